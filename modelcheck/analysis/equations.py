@@ -130,8 +130,8 @@ def least_value(type_: Type) -> Value:
             return 0
         case Range(low):
             return low
-        case Union(_, forms):
-            return (0, *(least_value(field.type) for field in forms[0].fields))
+        case Union(_, variants):
+            return (0, *(least_value(field.type) for field in variants[0].fields))
         case Map(key, value):
             return (least_value(value),) * cardinality(key)
     return ()

@@ -20,8 +20,8 @@ def types_in(type_: Type) -> Iterator[Type]:
     """Yield a type and all the types nested in it, outer ones first."""
     yield type_
     match type_:
-        case Union(_, forms):
-            for field in (field for form in forms for field in form.fields):
+        case Union(_, variants):
+            for field in (field for variant in variants for field in variant.fields):
                 yield from types_in(field.type)
         case Option(inner) | Set(inner) | Bag(inner) | Seq(inner):
             yield from types_in(inner)
@@ -67,8 +67,8 @@ def renamed(type_: Type, value: Any, name: Callable[[Member], int]) -> Value:
     match type_:
         case Sort():
             return name((type_, value))
-        case Union(_, forms):
-            fields = zip(forms[value[0]].fields, value[1:], strict=True)
+        case Union(_, variants):
+            fields = zip(variants[value[0]].fields, value[1:], strict=True)
             return (value[0], *(renamed(field.type, each, name) for field, each in fields))
         case Option(inner) | Seq(inner):
             return tuple(renamed(inner, each, name) for each in value)

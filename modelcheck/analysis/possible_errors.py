@@ -134,8 +134,8 @@ def _may_be_missing(place: Place) -> bool:
 def _conversions(node: Any) -> Iterator[tuple[Type, Type | None]]:
     """Yield (required type, actual type or None) for each value that the node converts."""
     match node:
-        case Make(form, arguments, type=Union(_, forms)):
-            wanted = (field.type for field in forms[form].fields)
+        case Make(variant, arguments, type=Union(_, variants)):
+            wanted = (field.type for field in variants[variant].fields)
             yield from zip(wanted, (each.type for each in arguments), strict=True)
         case Call(called, arguments) | Invoke(called, arguments):
             wanted = (type_ for _, type_ in called.parameters)

@@ -30,5 +30,5 @@ def hints(model: Model) -> dict[str, str]:
 def _expression(head: str, variable: Variable) -> str:
     """Return an expression about a variable of a lane: `n1.role`, or `h1 at charge`."""
     if variable.is_process and isinstance(variable.type, Union):
-        return f"{head} {variable.type.forms[0].name}"
+        return f"{head} {variable.type.variants[0].name}"
     return f"{head}.{variable.name}"

@@ -261,8 +261,8 @@ def _numbers(type_: Type, value: Any) -> Iterator[tuple[Inferred, int]]:
     match type_:
         case Range() if type_.inferred is not None:
             yield type_.inferred, value
-        case Union(_, forms):
-            for field, part in zip(forms[value[0]].fields, value[1:], strict=True):
+        case Union(_, variants):
+            for field, part in zip(variants[value[0]].fields, value[1:], strict=True):
                 yield from _numbers(field.type, part)
         case Option(inner) | Map(_, inner) | Set(inner) | Bag(inner) | Seq(inner):
             if isinstance(type_, Set | Bag | Seq) and type_.inferred is not None:

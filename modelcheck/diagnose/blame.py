@@ -32,8 +32,8 @@ from modelcheck.model.terms import (
     Implies,
     In,
     IsEmpty,
-    IsForm,
     IsPresent,
+    IsVariant,
     Item,
     Let,
     Majority,
@@ -226,7 +226,7 @@ class _BlameSearch:
                 yield from self._values((left, right), frame)
             case Compare(_, left_, right_):
                 yield from self._values((*left_, *right_), frame)
-            case IsForm(inner) | IsPresent(inner) | IsEmpty(inner) | Majority(inner):
+            case IsVariant(inner) | IsPresent(inner) | IsEmpty(inner) | Majority(inner):
                 yield from self._values((inner,), frame)
             case And(operands) | Or(operands):
                 for operand in operands:

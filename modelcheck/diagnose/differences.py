@@ -110,12 +110,12 @@ def agree(ours: Type, value: Any, theirs: Type, other: Any) -> bool:
             entries = _common_entries(ours, value, theirs, other)
             return all(agree(ours.value, a, theirs.value, b) for _, a, b in entries)
         case Union(), Union():
-            form = ours.forms[value[0]]
-            its_form = theirs.forms[other[0]]
-            return form.name == its_form.name and all(
-                agree(field.type, own, its_form.fields[at].type, other[at + 1])
-                for field, own in zip(form.fields, value[1:], strict=True)
-                if (at := its_form.position(field.name)) is not None
+            variant = ours.variants[value[0]]
+            its_variant = theirs.variants[other[0]]
+            return variant.name == its_variant.name and all(
+                agree(field.type, own, its_variant.fields[at].type, other[at + 1])
+                for field, own in zip(variant.fields, value[1:], strict=True)
+                if (at := its_variant.position(field.name)) is not None
             )
         case (
             Option(item) | Set(item) | Bag(item) | Seq(item),

@@ -186,7 +186,7 @@ class Observer(Evaluators):
     def _as_written(self, domain: core.Term, frame: Frame) -> core.Term:
         """Strip what a process adds to the domain of a parameter: a test of `at`, and locals."""
         match domain:
-            case core.If(core.IsForm(core.Read(variable)) as is_here, inner) if (
+            case core.If(core.IsVariant(core.Read(variable)) as is_here, inner) if (
                 variable.is_process and self._plain(is_here)(frame)
             ):
                 while isinstance(inner, core.Let):

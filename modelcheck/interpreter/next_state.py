@@ -106,11 +106,11 @@ def _enter(type_: Type, value: Any, at: object, step: Step, span: Span | None) -
     """Follow one step of a path into a value; return the tuple index and the type there."""
     if isinstance(step, str):
         assert isinstance(type_, Union) and isinstance(at, AtField)
-        form = type_.forms[value[0]]
+        variant = type_.variants[value[0]]
         index = fields_of(type_, step, at.type)[value[0]]
         if index is None:
-            raise undefined(no_field_message(step, form.name), span)
-        return index + 1, form.fields[index].type
+            raise undefined(no_field_message(step, variant.name), span)
+        return index + 1, variant.fields[index].type
     key, key_type = step
     if isinstance(type_, Map):
         return slot(type_.key, key, key_type, span), type_.value

@@ -43,8 +43,8 @@ from modelcheck.model.terms import (
     Get,
     If,
     Implies,
-    IsForm,
     IsPresent,
+    IsVariant,
     Item,
     Let,
     Make,
@@ -62,7 +62,7 @@ from modelcheck.model.terms import (
     Truth,
     Universe,
 )
-from modelcheck.model.types import Form, Sort, Union
+from modelcheck.model.types import Sort, Union, Variant
 from modelcheck.model.values import NONE, values_of
 
 _MOST_CALLS = 100_000
@@ -166,10 +166,10 @@ class Evaluators:
                 return lambda frame: option(frame) != NONE
             case Item():
                 return unless_empty(of(term.option), _CONTENT, NO_ITEM, term.span)
-            case IsForm():
+            case IsVariant():
                 subject = of(term.subject)
-                form = term.form
-                return lambda frame: subject(frame)[0] == form
+                variant = term.variant
+                return lambda frame: subject(frame)[0] == variant
             case Get():
                 return _get(term, of)
             case Replace():
@@ -249,13 +249,15 @@ def _call(term: Call, of: Of, body: Evaluator) -> Evaluator:
 
 def _make(term: Make, of: Of) -> Evaluator:
     assert isinstance(term.type, Union)
-    form = term.type.forms[term.form]
-    number = term.form
-    if not form.fields:
+    variant = term.type.variants[term.variant]
+    number = term.variant
+    if not variant.fields:
         value = (number,)
         return lambda frame: value
-    pairs = zip(form.fields, term.arguments, strict=True)
-    fields = [passed(argument, field.name, field.type, form.name, of) for field, argument in pairs]
+    pairs = zip(variant.fields, term.arguments, strict=True)
+    fields = [
+        passed(argument, field.name, field.type, variant.name, of) for field, argument in pairs
+    ]
     return lambda frame: (number, *[field(frame) for field in fields])
 
 
@@ -271,7 +273,7 @@ def _get(term: Get, of: Of) -> Evaluator:
         value = subject(frame)
         place = places[value[0]]
         if place is None:
-            raise undefined(no_field_message(name, union.forms[value[0]].name), span)
+            raise undefined(no_field_message(name, union.variants[value[0]].name), span)
         return value[place]
 
     return get
@@ -282,23 +284,24 @@ def _replace(term: Replace, of: Of) -> Evaluator:
     union = term.type
     assert isinstance(union, Union)
 
-    def change(form: Form, name: str, value: Term) -> tuple[int, Evaluator] | None:
-        index = form.position(name)
+    def change(variant: Variant, name: str, value: Term) -> tuple[int, Evaluator] | None:
+        index = variant.position(name)
         if index is None:
             return None
-        return index + 1, passed(value, name, form.fields[index].type, form.name, of)
+        return index + 1, passed(value, name, variant.fields[index].type, variant.name, of)
 
     changes = [
-        [(name, change(form, name, value)) for name, value in term.fields] for form in union.forms
+        [(name, change(variant, name, value)) for name, value in term.fields]
+        for variant in union.variants
     ]
 
     def replace(frame: Frame) -> Any:
         old = subject(frame)
-        form = old[0]
+        variant = old[0]
         new = list(old)
-        for name, found in changes[form]:
+        for name, found in changes[variant]:
             if found is None:
-                raise undefined(no_field_message(name, union.forms[form].name), term.span)
+                raise undefined(no_field_message(name, union.variants[variant].name), term.span)
             place, evaluate = found
             new[place] = evaluate(frame)
         return tuple(new)

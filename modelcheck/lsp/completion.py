@@ -68,7 +68,7 @@ _KINDS: Final[dict[type, str]] = {
     names.SortEntity: "sort",
     names.TypeEntity: "type",
     names.BoundType: "type",
-    names.FormEntity: "form",
+    names.VariantEntity: "form",
     names.TemplateEntity: "template",
     names.ObjectEntity: "object",
     names.ProtocolEntity: "protocol",
@@ -252,8 +252,8 @@ def _in_term(
         yield from _after(f"{subject.name.removeprefix(f'{module.instance}.')}.", _names(module))
     elif subject is not None:
         if isinstance(subject, Union) and not subject.is_fresh:
-            for form in subject.forms:
-                yield from (Item(each.name, "field", written(each.type)) for each in form.fields)
+            for variant in subject.variants:
+                yield from (Item(each.name, "field", written(each.type)) for each in variant.fields)
         for name, each in readable_variables(module, subject).items():
             yield Item(name, "variable", written(each.type))
         if scope:

@@ -35,7 +35,7 @@ BOUND: Final = "bound name"
 _KINDS: Final[dict[type, str]] = {
     tree.Alias: "type",
     tree.Union: "type",
-    tree.Form: "form",
+    tree.Variant: "form",
     tree.FieldDeclaration: "field",
     tree.Variable: "variable",
     tree.Let: "let",

@@ -384,7 +384,7 @@ def _symbols(ls: Server, params: lsp.DocumentSymbolParams) -> list[lsp.DocumentS
 
 def _outline(ls: Server, nodes: Iterable[tree.Node]) -> Iterator[lsp.DocumentSymbol]:
     for node in sorted(nodes, key=lambda each: each.span.start):
-        parts = ("groups", "variables", "forms", "operations", "members", "properties")
+        parts = ("groups", "variables", "variants", "operations", "members", "properties")
         inner = list(_outline(ls, (each for part in parts for each in getattr(node, part, ()))))
         names = [(e.kind, e.name) for e in declared_by(node) if e.kind != "rule"]
         match node:

@@ -20,8 +20,8 @@ def constant(type_: Type, value: Value) -> Term:
         case Int() | Range() | Sort():
             assert isinstance(value, int)
             return terms.Number(value, type=type_)
-        case UnionType(_, forms):
-            fields = zip(forms[parts[0]].fields, parts[1:], strict=True)
+        case UnionType(_, variants):
+            fields = zip(variants[parts[0]].fields, parts[1:], strict=True)
             return terms.Make(parts[0], tuple(constant(f.type, v) for f, v in fields), type=type_)
         case Option(item):
             if not value:

@@ -54,9 +54,9 @@ def index_failure(position: int, length: int, span: Span | None = None) -> Failu
     return Failure("undefined", message, span, help=help)
 
 
-def no_field_message(name: str, form: str) -> str:
+def no_field_message(name: str, variant: str) -> str:
     """Return the error message for reading a field that the value's variant lacks."""
-    return f"the variant `{form}` has no field `{name}`"
+    return f"the variant `{variant}` has no field `{name}`"
 
 
 def division_message(operator: str, divisor: int) -> str:

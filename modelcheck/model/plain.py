@@ -74,13 +74,13 @@ def plain(type_: Type, value: Value) -> Plain:
             return int(value)
         case Sort():
             return show(type_, value)
-        case Union(_, forms):
+        case Union(_, variants):
             assert isinstance(value, tuple) and isinstance(value[0], int)
-            form = forms[value[0]]
+            variant = variants[value[0]]
             if type_.is_enum:
-                return form.name
-            pairs = zip(form.fields, value[1:], strict=True)
-            return Record(form.name, {f.name: plain(f.type, v) for f, v in pairs})
+                return variant.name
+            pairs = zip(variant.fields, value[1:], strict=True)
+            return Record(variant.name, {f.name: plain(f.type, v) for f, v in pairs})
         case Option(item):
             assert isinstance(value, tuple)
             return plain(item, value[0]) if value else None

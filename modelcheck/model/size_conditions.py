@@ -88,9 +88,11 @@ def _for_a_value(type_: Type) -> list[SizeCondition]:
             return [SizeCondition(low, high)]
         case Map(key, value):
             return _unless_without_keys(key, _for_a_value(value))
-        case Union(_, forms):  # one variant is enough
-            variants = ([c for f in form.fields for c in _for_a_value(f.type)] for form in forms)
-            return min(variants, key=len)
+        case Union(_, variants):  # one variant is enough
+            needed = (
+                [c for f in variant.fields for c in _for_a_value(f.type)] for variant in variants
+            )
+            return min(needed, key=len)
         case _:  # an option can be `none`, and a collection can be empty
             return []
 

@@ -12,7 +12,6 @@ from modelcheck.model.types import (
     Bool,
     DeclaredRange,
     Field,
-    Form,
     Int,
     Map,
     Nothing,
@@ -23,6 +22,7 @@ from modelcheck.model.types import (
     Sort,
     Type,
     Union,
+    Variant,
 )
 
 
@@ -45,8 +45,8 @@ def within(inner: Type, outer: Type) -> bool:
         case Map(key, a), Map(other, b):
             return key == other and within(a, b)
         case Union(), Union():
-            return len(inner.forms) == len(outer.forms) and all(
-                _form_within(a, b) for a, b in zip(inner.forms, outer.forms, strict=True)
+            return len(inner.variants) == len(outer.variants) and all(
+                _variant_within(a, b) for a, b in zip(inner.variants, outer.variants, strict=True)
             )
         case _:
             return False
@@ -56,7 +56,7 @@ def _holds_as_many(bound: int | None, other: int | None) -> bool:
     return bound is None or (other is not None and other <= bound)
 
 
-def _form_within(inner: Form, outer: Form) -> bool:
+def _variant_within(inner: Variant, outer: Variant) -> bool:
     return [f.name for f in inner.fields] == [f.name for f in outer.fields] and all(
         within(a.type, b.type) for a, b in zip(inner.fields, outer.fields, strict=True)
     )
@@ -72,11 +72,11 @@ def covers(target: Type, source: Type) -> bool:
             return True
         case Range(low, high), Range(first, last):
             return (low <= first and last <= high) or first > last
-        case Union(_, forms), Union(_, others):
+        case Union(_, variants), Union(_, others):
             return all(
                 covers(f.type, g.type)
-                for form, other in zip(forms, others, strict=True)
-                for f, g in zip(form.fields, other.fields, strict=True)
+                for variant, other in zip(variants, others, strict=True)
+                for f, g in zip(variant.fields, other.fields, strict=True)
             )
         case Option(item), Option(other_item):
             return covers(item, other_item)
@@ -105,7 +105,7 @@ def always_fits(type_: Type) -> bool:
         case Range():
             return False
         case Union():
-            return all(always_fits(f.type) for form in type_.forms for f in form.fields)
+            return all(always_fits(f.type) for variant in type_.variants for f in variant.fields)
         case Option():
             return always_fits(type_.item)
         case Set() | Bag() | Seq():
@@ -125,10 +125,10 @@ def agree(left: Type, right: Type) -> bool:
             return True
         case Sort(name), Sort(other):
             return name == other
-        case Union(_, forms) as one, Union(_, others) as other_union:
+        case Union(_, variants) as one, Union(_, others) as other_union:
             if one.origin != other_union.origin and one.is_fresh:
                 return False  # each fresh type numbers its values by itself
-            return len(forms) == len(others) and all(map(_forms_agree, forms, others))
+            return len(variants) == len(others) and all(map(_variants_agree, variants, others))
         case (Option(a), Option(b)) | (Set(a), Set(b)) | (Bag(a), Bag(b)) | (Seq(a), Seq(b)):
             return agree(a, b)
         case Map(key, a), Map(other_key, b) if not _equal_only_for_some_sizes(key, other_key):
@@ -155,7 +155,7 @@ def _equal_only_for_some_sizes(left: Type, right: Type) -> bool:
     return {type(left), type(right)} == {Int, Range} and INT not in (left, right)
 
 
-def _forms_agree(left: Form, right: Form) -> bool:
+def _variants_agree(left: Variant, right: Variant) -> bool:
     return (
         left.name == right.name
         and len(left.fields) == len(right.fields)
@@ -227,8 +227,8 @@ def _joined(left: Type, right: Type) -> Type:
             return Seq(join(a, b) or a, _larger(k, m))
         case Map(key, a), Map(_, b):
             return Map(key, join(a, b) or a)
-        case Union(name, forms, origin=origin), Union(_, others) if left != right:
-            return Union(name, tuple(map(_joined_form, forms, others)), origin=origin)
+        case Union(name, variants, origin=origin), Union(_, others) if left != right:
+            return Union(name, tuple(map(_joined_variant, variants, others)), origin=origin)
         case _:
             return left
 
@@ -237,6 +237,8 @@ def _larger(left: int | None, right: int | None) -> int | None:
     return None if left is None or right is None else max(left, right)
 
 
-def _joined_form(left: Form, right: Form) -> Form:
+def _joined_variant(left: Variant, right: Variant) -> Variant:
     pairs = zip(left.fields, right.fields, strict=True)
-    return Form(left.name, tuple(Field(a.name, join(a.type, b.type) or a.type) for a, b in pairs))
+    return Variant(
+        left.name, tuple(Field(a.name, join(a.type, b.type) or a.type) for a, b in pairs)
+    )

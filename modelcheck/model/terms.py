@@ -1,7 +1,7 @@
 """The typed expressions (`Term`) and domains of which guards, updates and properties consist.
 
 The unions `Term` and `Domain` are closed. An expression has no side effect and binds nothing beyond
-its own body: pattern matching (`n.role is Leading(t, _) and t > 1`) has become a test (`IsForm`)
+its own body: pattern matching (`n.role is Leading(t, _) and t > 1`) has become a test (`IsVariant`)
 and `Let`s of the matched parts around the code that may use the names. Every expression carries its
 type and, if it comes from a file, its span. Neither takes part in equality.
 
@@ -110,9 +110,9 @@ class OperationResult(Typed):
 
 @frozen
 class Make(Typed):
-    """An expression that constructs variant number `form` of a union, checking field bounds."""
+    """An expression that constructs variant number `variant` of a union, checking field bounds."""
 
-    form: int
+    variant: int
     arguments: tuple[Term, ...]
 
 
@@ -138,11 +138,11 @@ class Item(Typed):
 
 
 @frozen
-class IsForm(_Predicate):
-    """The test whether a union value is of the variant with the number `form`."""
+class IsVariant(_Predicate):
+    """The test whether a union value is of the variant with the number `variant`."""
 
     subject: Term
-    form: int
+    variant: int
 
 
 @frozen
@@ -161,12 +161,12 @@ class Get(Typed):
 
 def fields_of(union: Union, name: str, type_: Type) -> list[int | None]:
     """Return the index of the field with this name and type in each variant, or None there."""
-    places = [form.position(name) for form in union.forms]
+    places = [variant.position(name) for variant in union.variants]
     if len(places) == 1:
         return places
     return [
-        None if i is None or not within(form.fields[i].type, type_) else i
-        for form, i in zip(union.forms, places, strict=True)
+        None if i is None or not within(variant.fields[i].type, type_) else i
+        for variant, i in zip(union.variants, places, strict=True)
     ]
 
 
@@ -598,7 +598,7 @@ Term: TypeAlias = (
     | Present
     | IsPresent
     | Item
-    | IsForm
+    | IsVariant
     | Get
     | Replace
     | SetOf

@@ -100,7 +100,7 @@ class Field:
 
 
 @frozen
-class Form:
+class Variant:
     """One variant of a union type: a name, and fields in order.
 
     next_actions  if it stands for a point at which a process waits, the actions that can come next,
@@ -136,29 +136,29 @@ class Union:
     """
 
     name: str = field(eq=False)
-    forms: tuple[Form, ...]
+    variants: tuple[Variant, ...]
     ordered: bool = field(default=False, eq=False, repr=False, kw_only=True)
     origin: TypeOrigin | None = field(default=None, eq=False, repr=False, kw_only=True)
 
     @property
     def is_enum(self) -> bool:
         """True if no variant of the union has fields."""
-        return all(not form.fields for form in self.forms)
+        return all(not variant.fields for variant in self.variants)
 
     @property
     def is_fresh(self) -> bool:
         """True for a type that is declared with `type T = fresh`."""
-        return any(each.name == FRESH_FIELD for form in self.forms for each in form.fields)
+        return any(each.name == FRESH_FIELD for variant in self.variants for each in variant.fields)
 
     @property
     def is_process(self) -> bool:
         """True if this is the type of the variable that holds the state of a process."""
-        return any(form.is_control_point for form in self.forms)
+        return any(variant.is_control_point for variant in self.variants)
 
-    def form_index(self, name: str) -> int | None:
+    def variant_index(self, name: str) -> int | None:
         """Return the index of the variant `name`; None if there is none."""
-        for index, form in enumerate(self.forms):
-            if form.name == name:
+        for index, variant in enumerate(self.variants):
+            if variant.name == name:
                 return index
         return None
 

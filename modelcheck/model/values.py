@@ -36,7 +36,6 @@ from modelcheck.model.stopping import polling
 from modelcheck.model.types import (
     Bag,
     Bool,
-    Form,
     Int,
     Map,
     Nothing,
@@ -47,6 +46,7 @@ from modelcheck.model.types import (
     Sort,
     Type,
     Union,
+    Variant,
     is_text,
 )
 
@@ -76,7 +76,7 @@ def is_finite(type_: Type) -> bool:
         case Sort():
             return type_.size is not None
         case Union():
-            return all(is_finite(f.type) for form in type_.forms for f in form.fields)
+            return all(is_finite(f.type) for variant in type_.variants for f in variant.fields)
         case Option():
             return is_finite(type_.item)
         case Set():
@@ -103,8 +103,8 @@ def cardinality(type_: Type) -> int:
         case Sort():
             assert type_.size is not None, "the sort's size is set by a check"
             return type_.size
-        case Union(_, forms):
-            return min(MOST, sum(form_cardinality(form) for form in forms))
+        case Union(_, variants):
+            return min(MOST, sum(variant_cardinality(variant) for variant in variants))
         case Option(item):
             return min(MOST, 1 + cardinality(item))
         case Set(element, bound):
@@ -130,10 +130,10 @@ def cardinality(type_: Type) -> int:
 # much larger than MOST.
 
 
-def form_cardinality(form: Form) -> int:
+def variant_cardinality(variant: Variant) -> int:
     """Return the number of values of one variant of a union, capped at `MOST`."""
     result = 1
-    for field in form.fields:
+    for field in variant.fields:
         result = min(MOST, result * cardinality(field.type))
     return result
 
@@ -187,12 +187,12 @@ def values_of(type_: Type) -> tuple[Value, ...]:
         case Sort():
             assert type_.size is not None, "the sort's size is set by a check"
             return tuple(range(type_.size))
-        case Union(_, forms):
+        case Union(_, variants):
             return tuple(
                 (index, *fields)
-                for index, form in enumerate(forms)
-                if form_cardinality(form) > 0
-                for fields in polling(product(*(values_of(f.type) for f in form.fields)))
+                for index, variant in enumerate(variants)
+                if variant_cardinality(variant) > 0
+                for fields in polling(product(*(values_of(f.type) for f in variant.fields)))
             )
         case Option(item):
             return (NONE, *((value,) for value in values_of(item)))
@@ -245,10 +245,12 @@ def misfit(type_: Type, value: Value) -> Misfit | None:
         case Range(low, high):
             assert isinstance(value, int)
             return None if low <= value <= high else ("range", type_, value)
-        case Union(_, forms):
+        case Union(_, variants):
             assert isinstance(value, tuple)
-            form = forms[value[0]]  # type: ignore[index]
-            return _first_misfit((f.type, v) for f, v in zip(form.fields, value[1:], strict=True))
+            variant = variants[value[0]]  # type: ignore[index]
+            return _first_misfit(
+                (f.type, v) for f, v in zip(variant.fields, value[1:], strict=True)
+            )
         case Option(item):
             assert isinstance(value, tuple)
             return _first_misfit((item, v) for v in value)
@@ -315,19 +317,19 @@ def show(type_: Type, value: Value, field_names: bool = False) -> str:
         case Sort():
             assert isinstance(value, int)
             return _member_name(type_, value)
-        case Union(_, forms):
+        case Union(_, variants):
             assert isinstance(value, tuple)
-            form = forms[value[0]]  # type: ignore[index]
-            if not form.fields:
-                return form.name
-            named = form.is_control_point or (field_names and len(form.fields) > 1)
+            variant = variants[value[0]]  # type: ignore[index]
+            if not variant.fields:
+                return variant.name
+            named = variant.is_control_point or (field_names and len(variant.fields) > 1)
             shown = (
                 (f"{f.name}=" if named else "") + show(f.type, v, field_names)
-                for f, v in zip(form.fields, value[1:], strict=True)
+                for f, v in zip(variant.fields, value[1:], strict=True)
             )
             # Without the blank, the locals would look like the arguments of the action.
-            blank = " " if form.is_control_point else ""
-            return f"{form.name}{blank}({', '.join(shown)})"
+            blank = " " if variant.is_control_point else ""
+            return f"{variant.name}{blank}({', '.join(shown)})"
         case Option(item):
             assert isinstance(value, tuple)
             return show(item, value[0], field_names) if value else "none"

@@ -30,7 +30,6 @@ from modelcheck.model.model import Model
 from modelcheck.model.types import (
     Bag,
     Bool,
-    Form,
     Int,
     Map,
     Nothing,
@@ -41,6 +40,7 @@ from modelcheck.model.types import (
     Sort,
     Type,
     Union,
+    Variant,
 )
 from modelcheck.model.values import State, Value, cardinality, key_positions, values_of
 from modelcheck.source import Span
@@ -109,8 +109,10 @@ def _width(type_: Type) -> int:
     if is_dense(type_):
         return max(0, cardinality(type_) - 1).bit_length()
     match type_:
-        case Union(_, forms):
-            return tag_width(type_) + max((form_width(form) for form in forms), default=0)
+        case Union(_, variants):
+            return tag_width(type_) + max(
+                (variant_width(variant) for variant in variants), default=0
+            )
         case Option(item):
             return 1 + width(item)
         case Set(element) if is_bit_set(type_):
@@ -125,14 +127,14 @@ def _width(type_: Type) -> int:
             raise Unsupported("a record with a field of type `int`")
 
 
-def form_width(form: Form) -> int:
+def variant_width(variant: Variant) -> int:
     """Return the total number of bits in the fields of a union variant."""
-    return sum(width(field.type) for field in form.fields)
+    return sum(width(field.type) for field in variant.fields)
 
 
 def tag_width(union: Union) -> int:
     """Return the number of bits in a union's tag, which identifies the variant."""
-    return max(0, len(union.forms) - 1).bit_length()
+    return max(0, len(union.variants) - 1).bit_length()
 
 
 def is_small(type_: Type) -> bool:
@@ -176,11 +178,11 @@ def part(whole: int, before: int, bits: int) -> int:
 
 
 @lru_cache(maxsize=65536)
-def field_offsets(union: Union, form: int) -> tuple[int, ...]:
+def field_offsets(union: Union, variant: int) -> tuple[int, ...]:
     """Return the bit offset of each field of a union variant."""
     whole = width(union)
     tag = tag_width(union)
-    widths = [width(field.type) for field in union.forms[form].fields]
+    widths = [width(field.type) for field in union.variants[variant].fields]
     starts = accumulate(widths, initial=tag)
     return tuple(part(whole, start, bits) for start, bits in zip(starts, widths, strict=False))
 
@@ -216,8 +218,8 @@ def stride_of(type_: Set | Bag | Seq | Map) -> int:
 def contains_sequence(type_: Type) -> bool:
     """Return true if the type contains a collection or map, so its codes do not sort as values."""
     match type_:
-        case Union(_, forms):
-            return any(contains_sequence(f.type) for form in forms for f in form.fields)
+        case Union(_, variants):
+            return any(contains_sequence(f.type) for variant in variants for f in variant.fields)
         case Option(item):
             return contains_sequence(item)
         case Seq() | Set() | Bag() | Map():
@@ -246,10 +248,10 @@ def pack(type_: Type, value: Any) -> int:
             if not value:
                 return 0
             return 1 << part(whole, 0, 1) | pack(item, value[0]) << part(whole, 1, bits)
-        case Union(_, forms):
+        case Union(_, variants):
             code: int = value[0] << tag_offset(type_)
             offsets = field_offsets(type_, value[0])
-            fields = forms[value[0]].fields
+            fields = variants[value[0]].fields
             for one, offset, each in zip(fields, offsets, value[1:], strict=True):
                 code |= pack(one.type, each) << offset
             return code
@@ -288,11 +290,11 @@ def unpack(type_: Type, code: int) -> Value:
             if not _cut(code, part(whole, 0, 1), 1):
                 return ()
             return (unpack(item, _cut(code, part(whole, 1, bits), bits)),)
-        case Union(_, forms):
-            form = _cut(code, tag_offset(type_), tag_width(type_))
-            offsets = field_offsets(type_, form)
-            fields = zip(forms[form].fields, offsets, strict=True)
-            return (form, *(unpack(f.type, _cut(code, at, width(f.type))) for f, at in fields))
+        case Union(_, variants):
+            variant = _cut(code, tag_offset(type_), tag_width(type_))
+            offsets = field_offsets(type_, variant)
+            fields = zip(variants[variant].fields, offsets, strict=True)
+            return (variant, *(unpack(f.type, _cut(code, at, width(f.type))) for f, at in fields))
         case Set(element) if is_bit_set(type_):
             members = values_of(element)
             return tuple(members[i] for i in range(len(members)) if code >> i & 1)

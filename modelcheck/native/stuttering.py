@@ -61,7 +61,7 @@ def _of_locals(model: Model, layout: StateLayout) -> Iterator[GhostLocalBits]:
         union = variable.type
         for point, ghosts in enumerate(variable.ghost_locals):
             assert isinstance(union, Union)
-            fields = union.forms[point].fields
+            fields = union.variants[point].fields
             offsets = field_offsets(union, point)
             mask = sum(low_bits(width(fields[each].type)) << offsets[each] for each in ghosts)
             for member in range((entry.copies or 1) if mask else 0):

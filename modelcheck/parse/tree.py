@@ -152,7 +152,7 @@ class Binder(Node):
 
 
 @frozen
-class FormPattern(Node):
+class VariantPattern(Node):
     """A pattern that matches a variant (`Write(a, _, 3)`, `Idle`) or a parameter's value.
 
     arguments  None when no parentheses were written
@@ -204,7 +204,7 @@ class SeqPattern(Node):
 
 
 Pattern: TypeAlias = (
-    SeqPattern | FormPattern | SomePattern | NonePattern | BindPattern | IntPattern | BoolPattern
+    SeqPattern | VariantPattern | SomePattern | NonePattern | BindPattern | IntPattern | BoolPattern
 )
 
 
@@ -237,7 +237,7 @@ class Call(Node):
 class Make(Node):
     """An expression that constructs a variant from its fields: `Write(n, t, v)`."""
 
-    form: Identifier
+    variant: Identifier
     arguments: tuple[Term, ...]
 
 
@@ -766,7 +766,7 @@ class FieldDeclaration(Node):
 
 
 @frozen
-class Form(Node):
+class Variant(Node):
     """One variant of a union type: `Leading(token: Token, seen: Value)`."""
 
     name: Identifier
@@ -792,7 +792,7 @@ class Union(Declaration):
     """
 
     name: Identifier
-    forms: tuple[Form, ...]
+    variants: tuple[Variant, ...]
     ordered: bool = False
     fresh: bool = False
 

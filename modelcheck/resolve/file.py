@@ -40,7 +40,7 @@ from modelcheck.resolve.symbols.names import (
     ParameterEntity,
     SortEntity,
     declare,
-    declare_single_forms,
+    declare_single_variants,
 )
 from modelcheck.resolve.symbols.scope import Scope
 from modelcheck.resolve.symbols.uses import UNWANTED, Uses
@@ -339,7 +339,7 @@ class _Loader:
         del self.open[source.real_path]
         # After a failed import, a missing type would be mistaken for a new variant.
         if source.real_path not in self.broken:
-            declare_single_forms(module)
+            declare_single_variants(module)
             lower_processes(module, self.collector)
             declare_parts(module, self.collector)
         self.done[source.real_path] = module

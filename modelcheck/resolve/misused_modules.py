@@ -14,7 +14,7 @@ from attrs import evolve
 from modelcheck.diagnostics import Diagnostic, Label, Severity
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.parts import ModuleUse, parts_of
-from modelcheck.resolve.symbols.names import FormEntity, Module, TypeEntity
+from modelcheck.resolve.symbols.names import Module, TypeEntity, VariantEntity
 from modelcheck.source import Span
 
 _BEFORE_MODULES = (tree.Import, tree.Parameter, tree.Sort, tree.Union, tree.Alias, tree.Template)
@@ -54,7 +54,7 @@ def _one_for_each_missing_import(
     for error in found:
         is_unknown = error.id in ("unknown-constructor", "unknown-type")
         entities = (each.upper.get(str(error.subject)) for each in libraries if is_unknown)
-        types = (each.type if isinstance(each, FormEntity) else each for each in entities)
+        types = (each.type if isinstance(each, VariantEntity) else each for each in entities)
         missing = next((each for each in types if isinstance(each, TypeEntity)), None)
         if missing is None:
             yield error

@@ -137,7 +137,7 @@ def _unbounded_locals(model: Model) -> frozenset[tuple[str, str]]:
     for variable in model.variables:
         if variable.is_process and isinstance(variable.type, Union):
             process = variable.owner.name if variable.owner.key is None else variable.name
-            for local in (each for form in variable.type.forms for each in form.fields):
+            for local in (each for variant in variable.type.variants for each in variant.fields):
                 key = process, local.name
                 is_int[key] = is_int.get(key, True) and local.type in (INT, Option(INT))
     return frozenset(filter(is_int.__getitem__, is_int))

@@ -50,14 +50,14 @@ def encode(type_: Type, value: Value) -> Any:
             return number if -_EXACT < number < _EXACT else {"#bigint": str(number)}
         case Sort():
             return show(type_, value)
-        case Union(_, forms):
+        case Union(_, variants):
             assert isinstance(value, tuple) and isinstance(value[0], int)
-            form = forms[value[0]]
+            variant = variants[value[0]]
             fields = {
-                f.name: encode(f.type, v) for f, v in zip(form.fields, value[1:], strict=True)
+                f.name: encode(f.type, v) for f, v in zip(variant.fields, value[1:], strict=True)
             }
-            is_record = len(forms) == 1 and not form.is_control_point
-            return fields if is_record else {"tag": form.name, "value": fields}
+            is_record = len(variants) == 1 and not variant.is_control_point
+            return fields if is_record else {"tag": variant.name, "value": fields}
         case Option(item):
             assert isinstance(value, tuple)
             if not value:

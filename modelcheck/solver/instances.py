@@ -232,9 +232,9 @@ def leaves(state: Sequence[Sym]) -> Iterator[Any]:
     """Yield the Z3 constants of which a symbolic state of a finite instance consists."""
     for sym in state:
         match sym:
-            case Tagged(tag, forms):
+            case Tagged(tag, variants):
                 yield from leaves([tag])
-                for fields in forms:
+                for fields in variants:
                     yield from leaves(fields or ())
             case Unordered(items=items, is_listed=True):
                 for item in items or ():

@@ -216,19 +216,22 @@ class _Finder:
                 others = {"false" if value else "true": evolve(node, value=not value)}
             case tree.Upper(name):
                 others = {each: evolve(node, name=each) for each in self._variants_like(name)}
-            case tree.Make(form):
-                names = self._variants_like(form.name)
-                others = {each: evolve(node, form=evolve(form, name=each)) for each in names}
+            case tree.Make(variant):
+                names = self._variants_like(variant.name)
+                others = {each: evolve(node, variant=evolve(variant, name=each)) for each in names}
             case _:
                 pass
         for text, other in others.items():
-            old = node.form if isinstance(node, tree.Make) else node
+            old = node.variant if isinstance(node, tree.Make) else node
             yield Mutation.CONSTANT, node, other, f"with `{text}` for {_quoted(old)}"
 
     def _variants_like(self, name: str) -> list[str]:
         """The other variants of a union of the file whose fields have the types of this one's."""
         for union in (each for each in self.file.file.declarations if isinstance(each, tree.Union)):
-            types = {form.name.name: [each.type for each in form.fields] for form in union.forms}
+            types = {
+                variant.name.name: [each.type for each in variant.fields]
+                for variant in union.variants
+            }
             if name in types:
                 return [each for each in types if each != name and types[each] == types[name]]
         return []

@@ -61,11 +61,11 @@ def _unnamed(type_: Type, pattern: Pattern) -> Iterator[tuple[str, float]]:
     match type_:
         case Sort(name) if pattern is UNKNOWN:
             yield name, 1
-        case Union(_, forms) if pattern is UNKNOWN:
-            for field in (field for form in forms for field in form.fields):
+        case Union(_, variants) if pattern is UNKNOWN:
+            for field in (field for variant in variants for field in variant.fields):
                 yield from _unnamed(field.type, UNKNOWN)
-        case Union(_, forms):
-            for field, part in zip(forms[pattern[0]].fields, pattern[1:], strict=True):
+        case Union(_, variants):
+            for field, part in zip(variants[pattern[0]].fields, pattern[1:], strict=True):
                 yield from _unnamed(field.type, part)
         case Set() | Bag() | Seq() | Map() if pattern is UNKNOWN or isinstance(pattern, Entries):
             yield from ((sort.name, math.inf) for sort in sorts_in(type_))

@@ -202,15 +202,15 @@ def show_pattern(type_: Type, pattern: Pattern) -> str:
     if types.is_text(type_) and is_value(pattern):
         return show(type_, pattern)
     match type_:
-        case types.Union(_, forms) if forms[pattern[0]].fields and type_.is_process:
-            form = forms[pattern[0]]
-            stored = zip(form.fields, pattern[1:], strict=True)
+        case types.Union(_, variants) if variants[pattern[0]].fields and type_.is_process:
+            variant = variants[pattern[0]]
+            stored = zip(variant.fields, pattern[1:], strict=True)
             shown = (f"{each.name}={show_pattern(each.type, part)}" for each, part in stored)
-            return f"{form.name} ({', '.join(shown)})"
-        case types.Union(_, forms) if forms[pattern[0]].fields:
-            form = forms[pattern[0]]
-            fields = map(show_pattern, (each.type for each in form.fields), pattern[1:])
-            return f"{form.name}({', '.join(fields)})"
+            return f"{variant.name} ({', '.join(shown)})"
+        case types.Union(_, variants) if variants[pattern[0]].fields:
+            variant = variants[pattern[0]]
+            fields = map(show_pattern, (each.type for each in variant.fields), pattern[1:])
+            return f"{variant.name}({', '.join(fields)})"
         case types.Option(item) if pattern:
             return show_pattern(item, pattern[0])
         case types.Set(element) | types.Bag(element) | types.Seq(element):
@@ -429,8 +429,11 @@ class ValuePatterns:
 
     def _union(self, union: types.Union) -> _Convert:
         variants = {
-            form.name: (index, {each.name: self._converter(each.type) for each in form.fields})
-            for index, form in enumerate(union.forms)
+            variant.name: (
+                index,
+                {each.name: self._converter(each.type) for each in variant.fields},
+            )
+            for index, variant in enumerate(union.variants)
         }
 
         def convert(data: Any) -> Pattern:
@@ -445,8 +448,8 @@ class ValuePatterns:
                 given = {}
             elif not isinstance(data, dict):
                 return _unknown(data, f"a value of `{union.name}`")
-            elif len(variants) == 1 and union.forms[0].name not in data:
-                name = union.forms[0].name
+            elif len(variants) == 1 and union.variants[0].name not in data:
+                name = union.variants[0].name
                 given = data
             elif len(data) == 1:
                 [(name, given)] = data.items()
@@ -615,8 +618,8 @@ def is_known(type_: Type, pattern: Pattern) -> bool:
         return False
     if isinstance(type_, types.Map):
         return any(is_known(type_.value, each) for each in pattern.known.values())
-    if isinstance(type_, types.Union) and len(type_.forms) == 1 and type_.forms[0].fields:
-        return any(map(is_known, (each.type for each in type_.forms[0].fields), pattern[1:]))
+    if isinstance(type_, types.Union) and len(type_.variants) == 1 and type_.variants[0].fields:
+        return any(map(is_known, (each.type for each in type_.variants[0].fields), pattern[1:]))
     return True
 
 

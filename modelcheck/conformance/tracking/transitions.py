@@ -278,8 +278,8 @@ def beyond_type(type_: Type, pattern: Pattern) -> Iterator[BeyondType]:
     match type_, pattern:
         case Range(low, high), int() if not low <= pattern <= high:
             yield BeyondType(type_, pattern)
-        case Union(_, forms), (int(index), *parts):
-            for field, part in zip(forms[index].fields, parts, strict=True):
+        case Union(_, variants), (int(index), *parts):
+            for field, part in zip(variants[index].fields, parts, strict=True):
                 yield from beyond_type(field.type, part)
         case Option(inner) | Set(inner) | Bag(inner) | Seq(inner), tuple():
             capacity = None if isinstance(type_, Option) else type_.bound

@@ -13,8 +13,8 @@ from collections.abc import Callable
 from functools import lru_cache
 from itertools import accumulate
 
-from modelcheck.model.types import Bag, Form, Map, Nothing, Option, Seq, Set, Type, Union
-from modelcheck.model.values import cardinality, form_cardinality, values_of
+from modelcheck.model.types import Bag, Map, Nothing, Option, Seq, Set, Type, Union, Variant
+from modelcheck.model.values import cardinality, values_of, variant_cardinality
 from modelcheck.native.ir import Operand, low_bits
 from modelcheck.native.layout import (
     WORD,
@@ -49,8 +49,8 @@ from modelcheck.native.lower.parts import (
     item_of,
     length_of,
     list_of,
-    make_form,
     make_some,
+    make_variant,
     put_element,
     set_bit,
     tag_of,
@@ -73,9 +73,11 @@ def rank_of(c: Context, value: Value) -> Operand:
                 lambda: f.add(1, rank_of(c, item_of(c, value))),
                 lambda: 0,
             )
-        case Union(_, forms):
-            bases = _bases(forms)
-            return _by_form(c, value, lambda form: _rank_in(c, value, form, bases[form]))
+        case Union(_, variants):
+            bases = _bases(variants)
+            return _by_variant(
+                c, value, lambda variant: _rank_in(c, value, variant, bases[variant])
+            )
         case Map() | Set() | Bag() | Seq() if cardinality(type_) == 1:
             return 0  # If that value is empty, the type of its elements can be too large to rank.
         case Map():
@@ -86,35 +88,37 @@ def rank_of(c: Context, value: Value) -> Operand:
             return 0  # The type is Nothing, so this code is unreachable.
 
 
-def _rank_in(c: Context, value: Value, form: int, base: int) -> Operand:
+def _rank_in(c: Context, value: Value, variant: int, base: int) -> Operand:
     assert isinstance(value.type, Union)
-    if form_cardinality(value.type.forms[form]) == 0:
+    if variant_cardinality(value.type.variants[variant]) == 0:
         return 0  # No value has this variant, and its other fields can be too large to rank.
     f = c.f
     total: Operand = 0
-    for index, field in enumerate(value.type.forms[form].fields):
+    for index, field in enumerate(value.type.variants[variant].fields):
         scaled = f.mul(total, cardinality(field.type))
-        total = f.add(scaled, rank_of(c, field_of(c, value, form, index)))
+        total = f.add(scaled, rank_of(c, field_of(c, value, variant, index)))
     return f.add(total, base)
 
 
-def _by_form(c: Context, value: Value, of: Callable[[int], Operand]) -> Operand:
+def _by_variant(c: Context, value: Value, of: Callable[[int], Operand]) -> Operand:
     """Emit `of(variant)` for the variant that a union value has at run time."""
     assert isinstance(value.type, Union)
     f = c.f
-    forms = value.type.forms
+    variants = value.type.variants
     tag = tag_of(c, value)
     if isinstance(tag, int):
         return of(tag)
     result = of(0) if not contains_sequence(value.type) else 0
-    for form in range(len(forms)):
-        here = f.icmp("eq", tag, form)
+    for variant in range(len(variants)):
+        here = f.icmp("eq", tag, variant)
         if contains_sequence(value.type):
             before = result
-            result = f.choose(here, lambda form=form: of(form), lambda before=before: before)  # type: ignore[misc]
-        elif form > 0:
+            result = f.choose(
+                here, lambda variant=variant: of(variant), lambda before=before: before
+            )  # type: ignore[misc]
+        elif variant > 0:
             # The fields' bits can be read safely whatever the variant, so no branch is needed.
-            result = f.select(here, of(form), result)
+            result = f.select(here, of(variant), result)
     return result
 
 
@@ -171,26 +175,26 @@ def unrank(c: Context, type_: Type, index: Operand) -> Value:
                 lambda: code_of(c, make_some(c, unrank(c, item, f.sub(index, 1)))),
             )
             return from_code(c, type_, chosen)
-        case Union(_, forms) if is_small(type_):
+        case Union(_, variants) if is_small(type_):
             code: Operand = 0
-            for number, base in enumerate(_bases(forms)[:-1]):
-                made = _unrank_form(c, type_, number, f.sub(index, base))
+            for number, base in enumerate(_bases(variants)[:-1]):
+                made = _unrank_variant(c, type_, number, f.sub(index, base))
                 code = f.select(f.icmp("uge", index, base), made, code)
             return from_code(c, type_, code)
         case _:
             return _looked_up(c, type_, index)
 
 
-def _unrank_form(c: Context, union: Union, number: int, index: Operand) -> Operand:
-    if form_cardinality(union.forms[number]) == 0:
+def _unrank_variant(c: Context, union: Union, number: int, index: Operand) -> Operand:
+    if variant_cardinality(union.variants[number]) == 0:
         return 0
     f = c.f
     fields = list[Value]()
-    for field in reversed(union.forms[number].fields):
+    for field in reversed(union.variants[number].fields):
         count = cardinality(field.type)
         fields.append(unrank(c, field.type, f.urem(index, count)))
         index = f.udiv(index, count)
-    return code_of(c, make_form(c, union, number, fields[::-1]))
+    return code_of(c, make_variant(c, union, number, fields[::-1]))
 
 
 def at_rank(c: Context, type_: Type, rank: Operand) -> Value:
@@ -329,9 +333,9 @@ def _smaller(type_: Set | Bag | Seq, elements: int, longest: int) -> tuple[int, 
     return tuple(rows) or (0,)
 
 
-def _bases(forms: tuple[Form, ...]) -> list[int]:
+def _bases(variants: tuple[Variant, ...]) -> list[int]:
     """Return the rank of each variant's first value, followed by the total number of values."""
-    return list(accumulate(map(form_cardinality, forms), initial=0))
+    return list(accumulate(map(variant_cardinality, variants), initial=0))
 
 
 @lru_cache(maxsize=64)

@@ -203,8 +203,10 @@ def _names_at_most_one(symmetry: Symmetry, type_: Type) -> bool:
     match type_:
         case Option(item):
             return _names_at_most_one(symmetry, item)
-        case Union(_, forms):
-            changed = ([f.type for f in form.fields if symmetry.changes(f.type)] for form in forms)
+        case Union(_, variants):
+            changed = (
+                [f.type for f in variant.fields if symmetry.changes(f.type)] for variant in variants
+            )
             return all(len(x) == 1 and _names_at_most_one(symmetry, x[0]) for x in changed if x)
     return isinstance(type_, Sort)
 
@@ -315,19 +317,19 @@ def _each_part(c: Context, value: Value, body: Callable[..., None]) -> None:
     f = c.f
     type_ = value.type
 
-    def fields(form: int, count: int) -> None:
+    def fields(variant: int, count: int) -> None:
         for index in range(count):
-            body(form << 16 | index, field_of(c, value, form, index))
+            body(variant << 16 | index, field_of(c, value, variant, index))
 
     match type_:
         case _ if not width(type_) or not cardinality(type_):
             pass
         case Option():
             f.when(is_present(c, value), lambda: body(0, item_of(c, value)))
-        case Union(_, forms):
-            for number, form in enumerate(forms):
-                is_form = f.icmp("eq", tag_of(c, value), number)
-                f.when(is_form, partial(fields, number, len(form.fields)))
+        case Union(_, variants):
+            for number, variant in enumerate(variants):
+                is_variant = f.icmp("eq", tag_of(c, value), number)
+                f.when(is_variant, partial(fields, number, len(variant.fields)))
         case Seq():
             f.loop(0, length_of(c, value), lambda i: body(i, element_at(c, value, i)))
         case Set(element) if is_bit_set(type_):

@@ -69,19 +69,19 @@ def _cut_bits(c: Context, value: Value, offset: int, bits: int) -> Operand:
     return c.f.mask(c.f.lshr(code_of(c, value), offset), bits) if bits else 0
 
 
-def field_of(c: Context, value: Value, form: int, index: int) -> Value:
-    """Emit a read of field `index` of a union value that is known to have variant `form`."""
+def field_of(c: Context, value: Value, variant: int, index: int) -> Value:
+    """Emit a read of field `index` of a union value that is known to have variant `variant`."""
     assert isinstance(value.type, Union)
-    offset = field_offsets(value.type, form)[index]
-    return extract(c, value, offset, value.type.forms[form].fields[index].type)
+    offset = field_offsets(value.type, variant)[index]
+    return extract(c, value, offset, value.type.variants[variant].fields[index].type)
 
 
-def make_form(c: Context, union: Union, form: int, fields: list[Value]) -> Value:
-    """Emit a union value of variant `form`, from fields that already have the right types."""
+def make_variant(c: Context, union: Union, variant: int, fields: list[Value]) -> Value:
+    """Emit a union value of variant `variant`, from fields that already have the right types."""
     if is_dense(union):
-        return Word(union, form)
-    offsets = field_offsets(union, form)
-    number = Word(Range(0, len(union.forms) - 1), form)
+        return Word(union, variant)
+    offsets = field_offsets(union, variant)
+    number = Word(Range(0, len(union.variants) - 1), variant)
     return assemble(c, union, [(tag_offset(union), number), *zip(offsets, fields, strict=True)])
 
 

@@ -47,8 +47,8 @@ from modelcheck.native.lower.parts import (
     item_of,
     length_of,
     list_of,
-    make_form,
     make_some,
+    make_variant,
     put_element,
     tag_of,
 )
@@ -198,12 +198,14 @@ def rename(c: Context, value: Value) -> Value:
 def _rename_union(c: Context, value: Value, union: Union) -> Value:
     cell = Cells.holding(c, value)
 
-    def put(form: int) -> None:
-        fields = (field_of(c, value, form, i) for i in range(len(union.forms[form].fields)))
-        cell.put(make_form(c, union, form, [rename(c, each) for each in fields]))
+    def put(variant: int) -> None:
+        fields = (
+            field_of(c, value, variant, i) for i in range(len(union.variants[variant].fields))
+        )
+        cell.put(make_variant(c, union, variant, [rename(c, each) for each in fields]))
 
-    for number, form in enumerate(union.forms):
-        if any(c.symmetry.changes(each.type) for each in form.fields):
+    for number, variant in enumerate(union.variants):
+        if any(c.symmetry.changes(each.type) for each in variant.fields):
             c.f.when(c.f.icmp("eq", tag_of(c, value), number), partial(put, number))
     return cell.get()
 

@@ -36,8 +36,8 @@ from modelcheck.model.terms import (
     Implies,
     In,
     IsEmpty,
-    IsForm,
     IsPresent,
+    IsVariant,
     Let,
     Majority,
     Name,
@@ -165,7 +165,7 @@ def _evaluate(c: Context, term: Term, scope: Scope) -> Value:
         case Fold():
             return fold(c, term, scope)
         case (
-            IsPresent() | IsForm() | Not() | And() | Or() | Implies() | Equal() | Compare()
+            IsPresent() | IsVariant() | Not() | And() | Or() | Implies() | Equal() | Compare()
             | In() | Subset() | IsEmpty() | Majority() | Forall() | Exists()
         ):  # fmt: skip
             return Word(BOOL, evaluate_flag(c, term, scope))
@@ -181,8 +181,8 @@ def evaluate_flag(c: Context, term: Term, scope: Scope) -> Flag:
             return f.not_(evaluate_flag(c, operand, scope))
         case IsPresent(option):
             return is_present(c, evaluate(c, option, scope))
-        case IsForm(subject, form):
-            return f.icmp("eq", tag_of(c, evaluate(c, subject, scope)), form)
+        case IsVariant(subject, variant):
+            return f.icmp("eq", tag_of(c, evaluate(c, subject, scope)), variant)
         case Equal(left, right):
             a = evaluate(c, left, scope)
             return are_equal(c, a, evaluate(c, right, scope))

@@ -15,8 +15,8 @@ from modelcheck.native.lower.parts import (
     field_of,
     is_present,
     item_of,
-    make_form,
     make_some,
+    make_variant,
     tag_of,
 )
 from modelcheck.native.lower.scope import Scope, Value
@@ -50,13 +50,13 @@ def union_term(c: Context, term: UnionTerm, scope: Scope) -> Value:
 def _make(c: Context, term: Make, scope: Scope) -> Value:
     union = term.type
     assert isinstance(union, Union)
-    form = union.forms[term.form]
+    variant = union.variants[term.variant]
     fields = []
-    for field, argument in zip(form.fields, term.arguments, strict=True):
+    for field, argument in zip(variant.fields, term.arguments, strict=True):
         value = c.evaluate(c, argument, scope)
-        what = f"`{field.name}` of `{form.name}`"
+        what = f"`{field.name}` of `{variant.name}`"
         fields.append(checked_value(c, value, field.type, scope, what, "would be", argument.span))
-    return make_form(c, union, term.form, fields)
+    return make_variant(c, union, term.variant, fields)
 
 
 def get_field(
@@ -72,31 +72,31 @@ def get_field(
     places  the field's index in each variant, or None
     """
     assert isinstance(subject.type, Union)
-    forms = subject.type.forms
-    type_ = next(f.fields[p].type for f, p in zip(forms, places, strict=True) if p is not None)
+    variants = subject.type.variants
+    type_ = next(f.fields[p].type for f, p in zip(variants, places, strict=True) if p is not None)
 
-    def field(form: int) -> Value:
-        if (place := places[form]) is not None:
-            return field_of(c, subject, form, place)
-        message = no_field_message(name, forms[form].name)
+    def field(variant: int) -> Value:
+        if (place := places[variant]) is not None:
+            return field_of(c, subject, variant, place)
+        message = no_field_message(name, variants[variant].name)
         fail_here(c, scope, "undefined", lambda _: message, span)
         return placeholder(c, type_)
 
-    return field(0) if len(forms) == 1 else _by_form(c, subject, field, type_)
+    return field(0) if len(variants) == 1 else _by_variant(c, subject, field, type_)
 
 
 def _with(c: Context, term: Replace, scope: Scope) -> Value:
     old = c.evaluate(c, term.subject, scope)
     union = term.type
     assert isinstance(union, Union)
-    return _by_form(c, old, lambda form: _with_in(c, term, union, form, old, scope), union)
+    return _by_variant(c, old, lambda variant: _with_in(c, term, union, variant, old, scope), union)
 
 
-def _by_form(c: Context, subject: Value, of: Callable[[int], Value], type_: Type) -> Value:
+def _by_variant(c: Context, subject: Value, of: Callable[[int], Value], type_: Type) -> Value:
     """Emit a switch that evaluates `of(variant)` for the subject's variant at run time."""
     assert isinstance(subject.type, Union)
     f = c.f
-    labels = [c.f.label("form") for _ in subject.type.forms]
+    labels = [c.f.label("form") for _ in subject.type.variants]
     none = c.f.label("none")
     f.switch(tag_of(c, subject), list(enumerate(labels)), none)
     f.begin(none)
@@ -107,17 +107,17 @@ def _by_form(c: Context, subject: Value, of: Callable[[int], Value], type_: Type
 def _with_in(
     c: Context, term: Replace, union: Union, number: int, old: Value, scope: Scope
 ) -> Value:
-    form = union.forms[number]
-    fields = [field_of(c, old, number, i) for i in range(len(form.fields))]
+    variant = union.variants[number]
+    fields = [field_of(c, old, number, i) for i in range(len(variant.fields))]
     for name, replacement in term.fields:
-        place = form.position(name)
+        place = variant.position(name)
         if place is None:
-            message = no_field_message(name, form.name)
+            message = no_field_message(name, variant.name)
             fail_here(c, scope, "undefined", lambda _, message=message: message, term.span)  # type: ignore[misc]
             return placeholder(c, union)
         value = c.evaluate(c, replacement, scope)
-        what = f"`{name}` of `{form.name}`"
+        what = f"`{name}` of `{variant.name}`"
         fields[place] = checked_value(
-            c, value, form.fields[place].type, scope, what, "would be", replacement.span
+            c, value, variant.fields[place].type, scope, what, "would be", replacement.span
         )
-    return make_form(c, union, number, fields)
+    return make_variant(c, union, number, fields)

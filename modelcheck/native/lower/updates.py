@@ -397,7 +397,7 @@ def _paths(
         assert isinstance(type_, Union)
         name = path[0].name
         places = fields_of(type_, path[0].name, path[0].type)
-        fields = [f.fields[i] for f, i in zip(type_.forms, places, strict=True) if i is not None]
+        fields = [f.fields[i] for f, i in zip(type_.variants, places, strict=True) if i is not None]
         for inside in dict.fromkeys(field.type for field in fields):
             for rest in _paths(inside, path[1:], keys):
                 yield (Field(name, inside), *rest)

@@ -67,8 +67,8 @@ from modelcheck.native.lower.parts import (
     item_of,
     length_of,
     list_of,
-    make_form,
     make_some,
+    make_variant,
     packed_alike,
     put_element,
     set_bit,
@@ -233,11 +233,11 @@ def _union_before(c: Context, a: Value, b: Value) -> Flag:
     other = tag_of(c, b)
     result = f.widen(f.icmp("ult", tag, other))
     same = f.icmp("eq", tag, other)
-    for number, form in enumerate(a.type.forms):
-        if not form.fields:
+    for number, variant in enumerate(a.type.variants):
+        if not variant.fields:
             continue
 
-        def fields(number: int = number, count: int = len(form.fields)) -> Operand:
+        def fields(number: int = number, count: int = len(variant.fields)) -> Operand:
             parts = [(field_of(c, a, number, i), field_of(c, b, number, i)) for i in range(count)]
             return _lexicographic(c, parts)
 
@@ -413,14 +413,14 @@ def _to_union(c: Context, value: Value, to: Union, misfit: Misfit) -> Value:
     arms = list[tuple[Value, str]]()
     end = c.f.label("union")
     tag = tag_of(c, value)
-    for number, form in enumerate(to.forms):
+    for number, variant in enumerate(to.variants):
         other = f.label("other")
         f.leave_unless(f.icmp("eq", tag, number), other)
         fields = [
             coerce(c, field_of(c, value, number, i), field.type, misfit)
-            for i, field in enumerate(form.fields)
+            for i, field in enumerate(variant.fields)
         ]
-        f.leave_with(make_form(c, to, number, fields), arms, end)
+        f.leave_with(make_variant(c, to, number, fields), arms, end)
         f.begin(other)
     f.unreachable()
     f.begin(end)

@@ -49,9 +49,9 @@ class BehaviourMaker(Maker):
         self, span: Span, name: t.Identifier, fields: tuple[t.FieldDeclaration, ...]
     ) -> t.Union:
         """Build the node for `type T(x: X)`: a union with the single variant `T`."""
-        form_span = Span(self.source, name.span.start, span.end)
-        form = t.Form(name, fields, span=form_span)
-        return t.Union(name, (form,), span=span)
+        variant_span = Span(self.source, name.span.start, span.end)
+        variant = t.Variant(name, fields, span=variant_span)
+        return t.Union(name, (variant,), span=span)
 
     # --- actions and processes ---------------------------------------------------
 

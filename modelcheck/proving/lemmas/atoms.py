@@ -31,8 +31,8 @@ from modelcheck.model.terms import (
     Equal,
     Function,
     IsEmpty,
-    IsForm,
     IsPresent,
+    IsVariant,
     Item,
     Name,
     Not,
@@ -171,14 +171,14 @@ class Atom:
 class Contains:
     """The test whether the first operand contains the second, or a record made of the others.
 
-    form  the variant of that record; None to look for the second operand itself
+    variant  the variant of that record; None to look for the second operand itself
     """
 
-    form: int | None = None
+    variant: int | None = None
 
     def element(self, values: tuple[Any, ...]) -> Any:
         """Return what is looked for, given the values of the operands after the first."""
-        return values[0] if self.form is None else (self.form, *values)
+        return values[0] if self.variant is None else (self.variant, *values)
 
     def __call__(self, collection: Any, *values: Any) -> bool:
         return self.element(values) in collection
@@ -297,7 +297,7 @@ class Family:
         """
 
         def is_existential(atom: Atom) -> bool:
-            if isinstance(atom.test, Contains) and atom.test.form is not None and atom.polarity:
+            if isinstance(atom.test, Contains) and atom.test.variant is not None and atom.polarity:
                 return any(each.indirect for each in atom.operands[1:])
             if isinstance(atom.parts[-1], Subset | IsEmpty):
                 return len(atom.operands) == 2
@@ -374,9 +374,11 @@ def guards_of(operands: Iterable[Operand]) -> tuple[Term, ...]:
 
 
 def _exclude_each_other(guards: Sequence[Term]) -> bool:
-    forms: dict[int, int] = {}
-    tests = (each for each in guards if isinstance(each, IsForm))
-    return any(forms.setdefault(id(each.subject), each.form) != each.form for each in tests)
+    variants: dict[int, int] = {}
+    tests = (each for each in guards if isinstance(each, IsVariant))
+    return any(
+        variants.setdefault(id(each.subject), each.variant) != each.variant for each in tests
+    )
 
 
 # --- types and expressions -----------------------------------------------------------
@@ -389,8 +391,8 @@ def type_key(type_: Type) -> str:
             return "number"
         case Sort(name):
             return name
-        case Union(_, forms):
-            return forms[0].name
+        case Union(_, variants):
+            return variants[0].name
         case Option(inner) | Set(inner) | Bag(inner) | Seq(inner):
             return f"{type(type_).__name__} {type_key(inner)}"
         case _:

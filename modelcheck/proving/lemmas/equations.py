@@ -13,7 +13,17 @@ from math import gcd
 from operator import mul
 from typing import Protocol, TypeAlias
 
-from modelcheck.model.terms import Arithmetic, Count, Equal, IsForm, Number, Or, Sum, Term, literal
+from modelcheck.model.terms import (
+    Arithmetic,
+    Count,
+    Equal,
+    IsVariant,
+    Number,
+    Or,
+    Sum,
+    Term,
+    literal,
+)
 from modelcheck.model.types import INT
 from modelcheck.proving.lemmas.atoms import Operand, Place
 from modelcheck.proving.lemmas.operands import position_mask
@@ -112,7 +122,7 @@ def merged(used: Sequence[tuple[int, Operand]]) -> list[tuple[int, Term]]:
         term = each.term
         key: object = term
         match term:
-            case Count(binders, IsForm(subject) | Equal(subject) as body):
+            case Count(binders, IsVariant(subject) | Equal(subject) as body):
                 key = factor, binders, subject
                 if isinstance(before := terms.get(key, (0, None))[1], Count):
                     others = before.body.operands if isinstance(before.body, Or) else (before.body,)

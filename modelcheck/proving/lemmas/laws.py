@@ -19,7 +19,7 @@ from modelcheck.model.terms import (
     Equal,
     If,
     IsEmpty,
-    IsForm,
+    IsVariant,
     Make,
     Name,
     Size,
@@ -148,7 +148,7 @@ class Laws:
                 continue
             if not _tests_first_value(atom.term):
                 yield Operand(Count(binders, atom.term, type=INT), uses=position_mask(places))
-            elif not isinstance(first.type, Union) or len(first.type.forms) == 2:
+            elif not isinstance(first.type, Union) or len(first.type.variants) == 2:
                 # All members begin with the first value, so it is the others that are counted. Of
                 # more than two variants, each of the others has an atom of its own.
                 opposite = negation(atom.term)
@@ -161,7 +161,7 @@ def _has_counting(part: object) -> bool:
 
 def _tests_first_value(test: Term) -> bool:
     match test:
-        case IsForm(_, 0) | Equal(_, Make(0, ()) | Absent()) | IsEmpty():
+        case IsVariant(_, 0) | Equal(_, Make(0, ()) | Absent()) | IsEmpty():
             return True
         case _:
             return False

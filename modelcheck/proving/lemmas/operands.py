@@ -16,8 +16,8 @@ from modelcheck.model.terms import (
     Domain,
     Get,
     Interval,
-    IsForm,
     IsPresent,
+    IsVariant,
     Item,
     Lookup,
     Make,
@@ -204,12 +204,12 @@ class Operands:
 
     def _values(self, type_: Type) -> list[Operand]:
         """List the values of an enum that the file can write; none for other types."""
-        forms = enumerate(type_.forms if isinstance(type_, Union) and type_.is_enum else ())
-        visible = (index for index, form in forms if form.name in self.proof.names)
+        variants = enumerate(type_.variants if isinstance(type_, Union) and type_.is_enum else ())
+        visible = (index for index, variant in variants if variant.name in self.proof.names)
         return [Operand(Make(index, (), type=type_), indirect=False) for index in visible]
 
     def _is_named(self, type_: Type) -> bool:
-        is_small = isinstance(type_, Union) and len(type_.forms) <= _MOST_NAMED
+        is_small = isinstance(type_, Union) and len(type_.variants) <= _MOST_NAMED
         return is_small and bool(self._values(type_))
 
     def _fits(self, operand: Operand, hole: Term) -> bool:
@@ -268,7 +268,9 @@ class Operands:
                 if each.owner != process.owner or each == process:
                     continue
                 if each.is_process and isinstance(each.type, Union):
-                    hidden |= {field.name for form in each.type.forms for field in form.fields}
+                    hidden |= {
+                        field.name for variant in each.type.variants for field in variant.fields
+                    }
                 else:
                     hidden.add(each.name)
         return _parts(operand, hidden)
@@ -291,8 +293,8 @@ class Operands:
                 yield Operand(each, weight=each.name in ends or each not in self.units.compared)
             for let in self.lets:
                 argument_lists = product(*(self._values(type_) for _, type_ in let.parameters))
-                for forms in islice(argument_lists, _MOST_ARGUMENTS):
-                    call = Call(let, tuple(each.term for each in forms), type=let.result)
+                for arguments in islice(argument_lists, _MOST_ARGUMENTS):
+                    call = Call(let, tuple(each.term for each in arguments), type=let.result)
                     yield Operand(call, static=self._is_static(call))
         elif len(places) == 1:
             for binder in self.binders(places[0]):
@@ -366,13 +368,17 @@ def _parts(operand: Operand, hidden: Container[str] = ()) -> Iterator[Operand]:
         case Option(item):
             present = (*guards, IsPresent(term))
             yield from _parts(evolve(operand, term=Item(term, type=item), guards=present))
-        case Union(_, forms) as union if not union.is_fresh:
-            for field in dict.fromkeys(each for form in forms for each in form.fields):
+        case Union(_, variants) as union if not union.is_fresh:
+            for field in dict.fromkeys(each for variant in variants for each in variant.fields):
                 if field.name in hidden:
                     continue
                 part = evolve(operand, term=Get(term, field.name, type=field.type))
-                tests = [IsForm(term, n) for n, form in enumerate(forms) if field in form.fields]
-                if len(tests) == len(forms):
+                tests = [
+                    IsVariant(term, n)
+                    for n, variant in enumerate(variants)
+                    if field in variant.fields
+                ]
+                if len(tests) == len(variants):
                     yield from _parts(part)
                 elif union.is_process:
                     # A local is one variable wherever it is stored, and as direct as a field.
@@ -414,7 +420,7 @@ def _distinct(operands: Iterable[Operand]) -> list[Operand]:
     """Keep the first operand for each expression; for a field, one for each variant."""
     first: dict[object, Operand] = {}
     for each in operands:
-        variants = (guard for guard in each.guards if isinstance(guard, IsForm))
+        variants = (guard for guard in each.guards if isinstance(guard, IsVariant))
         first.setdefault((each.term, *variants), each)
     return list(first.values())
 
@@ -441,10 +447,10 @@ def _member_types(proof: Proof) -> list[Type]:
                 pass
             case Range() | Int() if key and None not in (type_.low, type_.high):
                 found.append(type_)
-            case Union(_, forms):
+            case Union(_, variants):
                 if (key and type_.is_enum) or type_ in keys:
                     found.append(type_)
-                for field in (field for form in forms for field in form.fields):
+                for field in (field for variant in variants for field in variant.fields):
                     visit(field.type, key=False)
             case Option(inner) | Seq(inner):
                 visit(inner, key=False)

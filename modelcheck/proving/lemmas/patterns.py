@@ -261,8 +261,10 @@ def _conditions(node: Any, known: frozenset[Term], *, strict: bool) -> Iterator[
         case core.Item(option) if core.IsPresent(option) not in known:
             yield core.IsPresent(option)
         case core.Get(subject) if None in node.places:
-            forms = [core.IsForm(subject, n) for n, at in enumerate(node.places) if at is not None]
-            yield from forms[:1] if known.isdisjoint(forms) else ()
+            variants = [
+                core.IsVariant(subject, n) for n, at in enumerate(node.places) if at is not None
+            ]
+            yield from variants[:1] if known.isdisjoint(variants) else ()
         case core.At(sequence, index) if strict:
             yield from within(index, sequence)
         case core.End(_, whole) | core.Rest(whole) | core.Extreme(_, whole) if strict:

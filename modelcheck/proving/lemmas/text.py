@@ -32,8 +32,8 @@ from modelcheck.model.terms import (
     In,
     Interval,
     IsEmpty,
-    IsForm,
     IsPresent,
+    IsVariant,
     Item,
     Lookup,
     Majority,
@@ -115,7 +115,7 @@ def term_of(clause: Clause, vocabulary: Vocabulary, taken: Container[str]) -> Te
 
 def _narrowed(term: Term, premises: Container[Term]) -> Term:
     """Replace `x is A or x is B` by the one of them that is a premise, if there is one."""
-    if isinstance(term, Or) and all(isinstance(each, IsForm) for each in term.operands):
+    if isinstance(term, Or) and all(isinstance(each, IsVariant) for each in term.operands):
         return next((each for each in term.operands if each in premises), term)
     return term
 
@@ -226,13 +226,13 @@ class _Printer:
             case Arithmetic(operator, left, right):
                 own = _PRODUCT if operator in ("*", "div", "mod") else _SUM
                 return (f"{self.format(own, left)} {operator} {self.format(own + 1, right)}", own)
-            case IsForm(Read(variable) as state, form) if variable.is_process:
-                return self._at(state, form, positive=True)
-            case Not(IsForm(Read(variable) as state, form)) if variable.is_process:
-                return self._at(state, form, positive=False)
-            case Equal() | In() | IsForm() | IsPresent() | Compare() | Subset():
+            case IsVariant(Read(variable) as state, variant) if variable.is_process:
+                return self._at(state, variant, positive=True)
+            case Not(IsVariant(Read(variable) as state, variant)) if variable.is_process:
+                return self._at(state, variant, positive=False)
+            case Equal() | In() | IsVariant() | IsPresent() | Compare() | Subset():
                 return self._relation(term, positive=True), _RELATION
-            case Not(Equal() | In() | IsForm() | IsPresent() as relation):
+            case Not(Equal() | In() | IsVariant() | IsPresent() as relation):
                 return self._relation(relation, positive=False), _RELATION
             case Not(operand):
                 return f"not {self.format(_ATOM, operand)}", _NOT
@@ -252,14 +252,17 @@ class _Printer:
             case _:
                 return self._atom(term), _ATOM
 
-    def _at(self, state: Read, form: int, *, positive: bool) -> tuple[str, int]:
+    def _at(self, state: Read, variant: int, *, positive: bool) -> tuple[str, int]:
         """Format the test that a process is at a control point, or that it is not."""
         assert isinstance(state.variable.type, Union)
-        forms = state.variable.type.forms
-        test = forms[form].name
-        if END in forms[form].next_actions and self._processes.count(state.variable.owner) > 1:
+        variants = state.variable.type.variants
+        test = variants[variant].name
+        if (
+            END in variants[variant].next_actions
+            and self._processes.count(state.variable.owner) > 1
+        ):
             # `at end` would not say which of the member's processes is meant.
-            actions = (name for each in forms for name in each.next_actions if name != END)
+            actions = (name for each in variants for name in each.next_actions if name != END)
             test = f"at {{{', '.join(actions)}}}"
             positive = not positive
         text = f"{self._atom(state)} {test}"
@@ -288,8 +291,8 @@ class _Printer:
                 return f"{self.format(_ATOM, subject)}.{field}"
             case Lookup(whole, key) | At(whole, key) | Multiplicity(whole, key):
                 return f"{self.format(_ATOM, whole)}[{self.format(_OPEN, key)}]"
-            case Make(form, arguments, type=Union(_, forms)):
-                return self._applied(self._declared(forms[form].name), *arguments)
+            case Make(variant, arguments, type=Union(_, variants)):
+                return self._applied(self._declared(variants[variant].name), *arguments)
             case Call(function, arguments):
                 return self._applied(function.name, *arguments)
             case Universe(of):
@@ -339,14 +342,16 @@ class _Printer:
                 return f"{subject} is some({name})"
             case IsPresent(option):
                 return f"{self.format(_SUM, option)} {'!=' if positive else '=='} none"
-            case IsForm(Typed(type=Union(_, forms)) as subject, form):
+            case IsVariant(Typed(type=Union(_, variants)) as subject, variant):
                 test = "is" if positive else "is not"
-                return f"{self.format(_SUM, subject)} {test} {forms[form].name}"
+                return f"{self.format(_SUM, subject)} {test} {variants[variant].name}"
             case Equal(subject, (Make() as made) | Present(Make() as made)) if self._lacks(made):
                 # A pattern can name a variant that the file has not imported.
                 assert isinstance(made.type, Union)
                 test = "is" if positive else "is not"
-                return f"{self.format(_SUM, subject)} {test} {made.type.forms[made.form].name}"
+                return (
+                    f"{self.format(_SUM, subject)} {test} {made.type.variants[made.variant].name}"
+                )
             case Equal(left, right):
                 operator = "==" if positive else "!="
             case In(left, right):
@@ -363,7 +368,7 @@ class _Printer:
     def _lacks(self, value: Make) -> bool:
         """Return true for a variant without fields that the file has not imported."""
         assert isinstance(value.type, Union)
-        return not value.arguments and value.type.forms[value.form].name not in self._names
+        return not value.arguments and value.type.variants[value.variant].name not in self._names
 
     def _binders(self, binders: Sequence[Binder]) -> str:
         return ", ".join(map(self._binder, binders))

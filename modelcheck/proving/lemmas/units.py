@@ -100,8 +100,8 @@ class Units:
                 self._join((name, node.type), of(domain), _of_type(node.type))
                 for name, value in lets:
                     self._join((name, value.type), of(value))
-            case core.Make(form, values, type=Union(_, forms)):
-                for field, value in zip(forms[form].fields, values, strict=True):
+            case core.Make(variant, values, type=Union(_, variants)):
+                for field, value in zip(variants[variant].fields, values, strict=True):
                     self._join(field.name, of(value), _of_type(field.type))
             case core.Replace(_, fields):
                 for name, value in fields:

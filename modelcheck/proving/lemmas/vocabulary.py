@@ -28,7 +28,7 @@ from modelcheck.model.terms import (
     Get,
     In,
     IsEmpty,
-    IsForm,
+    IsVariant,
     Item,
     Majority,
     Make,
@@ -143,15 +143,15 @@ class Vocabulary(Operands):
         match operand.type:
             case Bool():
                 yield from condition(operand, link=operand.uses.bit_count() > 1)
-            case Union(_, forms) as union if len(forms) > 1 and not isinstance(term, Make):
+            case Union(_, variants) as union if len(variants) > 1 and not isinstance(term, Make):
                 is_enum = union.is_enum and not union.is_process
                 # Of two variants, one is the negation of the other, unless an option has neither.
-                both = len(forms) > 2 or (is_enum and isinstance(term, Item))
-                for form in range(len(forms) if both else 1):
+                both = len(variants) > 2 or (is_enum and isinstance(term, Item))
+                for variant in range(len(variants) if both else 1):
                     if is_enum:
-                        yield from has_value(operand, Make(form, (), type=union), (form,))
+                        yield from has_value(operand, Make(variant, (), type=union), (variant,))
                     else:
-                        yield from guarded(IsForm(term, form), _is_form(form), of)
+                        yield from guarded(IsVariant(term, variant), _is_variant(variant), of)
             case Option():
                 yield from guarded(Equal(term, Absent(type=operand.type)), NONE.__eq__, of)
             case Int() | Range() if operand.reads or operand.uses:
@@ -194,7 +194,7 @@ class Vocabulary(Operands):
                 yield from guarded(Subset(right.term, left.term), _is_superset, of)
                 common = Combine("intersect", left.term, right.term, type=left.type)
                 yield from guarded(IsEmpty(common), _are_disjoint, of, is_record(member))
-            case Union(_, forms) if len(forms) == 1 and left.type.is_enum:
+            case Union(_, variants) if len(variants) == 1 and left.type.is_enum:
                 pass  # the type has one value
             case Sort() | Union() | Option():
                 yield from equal(left, right)
@@ -244,10 +244,10 @@ class Vocabulary(Operands):
             if isinstance(holder.type, Set | Bag | Seq) and is_record(holder.type.element):
                 union = holder.type.element
                 assert isinstance(union, Union)
-                for index, form in enumerate(union.forms):
-                    if union.is_fresh or form.name not in self.proof.names:
+                for index, variant in enumerate(union.variants):
+                    if union.is_fresh or variant.name not in self.proof.names:
                         continue
-                    types = [each.type for each in form.fields]
+                    types = [each.type for each in variant.fields]
                     for chosen in self.arguments(types, light, uses, holder.uses):
                         made = Make(index, tuple(each.term for each in chosen), type=union)
                         if self._has_units(made):
@@ -263,7 +263,7 @@ class Vocabulary(Operands):
     def _has_units(self, made: Make) -> bool:
         """Return true if each unbounded number in a record has the unit of its field."""
         assert isinstance(made.type, Union)
-        pairs = zip(made.type.forms[made.form].fields, made.arguments, strict=True)
+        pairs = zip(made.type.variants[made.variant].fields, made.arguments, strict=True)
         return all(
             self.units.related(value, Get(made, field.name, type=INT))
             for field, value in pairs
@@ -375,8 +375,8 @@ def _constants(type_: Int | Range) -> range:
 # --- the tests of atoms, on values -----------------------------------------------------
 
 
-def _is_form(form: int) -> Callable[[Any], bool]:
-    return lambda value: bool(value[0] == form)
+def _is_variant(variant: int) -> Callable[[Any], bool]:
+    return lambda value: bool(value[0] == variant)
 
 
 def _is_subset(left: Any, right: Any) -> bool:

@@ -234,13 +234,13 @@ class Lane:
             return True
         return any(
             isinstance(o.variable.type, Set | Bag)
-            and _form_names(o.variable.type.element) & _form_names(mine.element)
+            and _variant_names(o.variable.type.element) & _variant_names(mine.element)
             for o in others
         )
 
 
-def _form_names(type_: Type) -> set[str]:
-    return {form.name for form in type_.forms} if isinstance(type_, Union) else set()
+def _variant_names(type_: Type) -> set[str]:
+    return {variant.name for variant in type_.variants} if isinstance(type_, Union) else set()
 
 
 def _is_pile(slot: Slot) -> bool:

@@ -215,9 +215,9 @@ def _entered(step: Action, points: Mapping[int, Shape]) -> _EnteredStep:
     """Take apart a step as `processes/expansion.py` builds it."""
     control, *lines = step.body
     move = lines[-1]
-    assert isinstance(control, stmt.Guard) and isinstance(control.condition, core.IsForm)
+    assert isinstance(control, stmt.Guard) and isinstance(control.condition, core.IsVariant)
     assert isinstance(move, stmt.Assign)
-    stored = points.get(control.condition.form)
+    stored = points.get(control.condition.variant)
     if not isinstance(stored, Known):
         return _EnteredStep({}, tuple(lines), move.value, is_reached=False)
     names = {}

@@ -73,7 +73,7 @@ def _has_shape(value: core.Term, shape: Shape, member: core.Term | None) -> core
     assert isinstance(shape, Known), "no process owns a value that varies"
     match value.type:
         case Union(_, variants):
-            tests: list[core.Term] = [core.IsForm(value, shape.tag, span=span)]
+            tests: list[core.Term] = [core.IsVariant(value, shape.tag, span=span)]
             for inner, field in zip(shape.fields, variants[shape.tag].fields, strict=True):
                 part = core.Get(value, field.name, type=field.type, span=span)
                 tests.append(_has_shape(part, inner, member))
@@ -106,8 +106,8 @@ def of_member(
         return core.Equal(value, member, span=span) if can_be(value.type) else None
 
     for key in (each for each in keys if isinstance(each, Union)):
-        for number, form in enumerate(key.forms):
-            if len(form.fields) == 1 and can_be(form.fields[0].type):
+        for number, variant in enumerate(key.variants):
+            if len(variant.fields) == 1 and can_be(variant.fields[0].type):
                 value = core.Make(number, (member,), type=key, span=span)
                 yield Bind(_name(key, number, span), value, span=span)
             else:
@@ -117,7 +117,7 @@ def of_member(
 def _name(key: Union, number: int, span: Span) -> str:
     """Return a name for a connection that cannot be written in a file."""
     origin = " ".join(map(str, key.origin or ()))
-    return f"<{origin} {key.forms[number].name} {span.start}>"
+    return f"<{origin} {key.variants[number].name} {span.start}>"
 
 
 def _containing(key: Union, number: int, test: _Test, span: Span) -> Iterator[core.Binder]:
@@ -131,11 +131,13 @@ def _containing(key: Union, number: int, test: _Test, span: Span) -> Iterator[co
 def _in_variant(
     value: core.Term, union: Union, number: int, test: _Test, span: Span
 ) -> core.Term | None:
-    fields = (core.Get(value, f.name, type=f.type, span=span) for f in union.forms[number].fields)
+    fields = (
+        core.Get(value, f.name, type=f.type, span=span) for f in union.variants[number].fields
+    )
     inside = _any([_in_value(each, test, span) for each in fields], span)
     if inside is None:
         return None
-    return core.And((core.IsForm(value, number, span=span), inside), span=span)
+    return core.And((core.IsVariant(value, number, span=span), inside), span=span)
 
 
 def _in_value(value: core.Term, test: _Test, span: Span) -> core.Term | None:
@@ -147,7 +149,7 @@ def _in_value(value: core.Term, test: _Test, span: Span) -> core.Term | None:
         return core.And((core.IsPresent(value, span=span), inside), span=span)
     tests = [test(value)]
     if isinstance(type_, Union):
-        tests += [_in_variant(value, type_, n, test, span) for n in range(len(type_.forms))]
+        tests += [_in_variant(value, type_, n, test, span) for n in range(len(type_.variants))]
     return _any(tests, span)
 
 

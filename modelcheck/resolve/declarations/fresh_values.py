@@ -52,7 +52,7 @@ def with_fresh_values(actions: Sequence[Action], variables: Sequence[Variable]) 
 
 def _unused(fresh: Union, variables: Sequence[Variable]) -> core.Term:
     """Build a value whose number is positive, and is not that of a value in a variable."""
-    numbers = fresh.forms[0].fields[0].type
+    numbers = fresh.variants[0].fields[0].type
     taken: core.Term = core.SetOf((core.literal(0),), type=Set(numbers))
     # Ghosts count, since properties compare them. A `proof` variable must not change the steps.
     for each in variables:
@@ -100,14 +100,14 @@ def _numbers_in(
     if not any(is_fresh(each) and agree(each, fresh) for each in types_in(value.type)):
         return
     match value.type:
-        case Union(_, (form,)) if is_fresh(value.type):
-            field = form.fields[0]
+        case Union(_, (variant,)) if is_fresh(value.type):
+            field = variant.fields[0]
             number = core.Get(value, field.name, type=field.type)
             yield core.Collect(number, _guarded(binders, tests), type=Set(field.type))
-        case Union(_, forms):
-            for index, form in enumerate(forms):
-                more = (*tests, core.IsForm(value, index)) if len(forms) > 1 else tests
-                for field in form.fields:
+        case Union(_, variants):
+            for index, variant in enumerate(variants):
+                more = (*tests, core.IsVariant(value, index)) if len(variants) > 1 else tests
+                for field in variant.fields:
                     part = core.Get(value, field.name, type=field.type)
                     yield from _numbers_in(part, fresh, binders, more)
         case Option(item):

@@ -174,7 +174,7 @@ class Ownership:
     def _possible_connections(self, crash: Crash, key: Union) -> Iterator[str]:
         """Yield the values that a reader may take for connections of a group, without evidence."""
         target = crash.statement.owner.span.text
-        yield from (each.name for each in key.forms if is_named_after(each.name, target))
+        yield from (each.name for each in key.variants if is_named_after(each.name, target))
         has_process = any(each.owner in crash.groups for each in self.protocol.processes)
         if not (has_process or crash.module or crash.place.instance):
             # Nothing says which actions are those of such a group.

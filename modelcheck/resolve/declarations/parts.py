@@ -32,7 +32,7 @@ from modelcheck.resolve.symbols.names import (
     Module,
     ModuleInstance,
     TemplateEntity,
-    declare_single_forms,
+    declare_single_variants,
 )
 
 MOST_INSTANCES: Final = 100
@@ -178,7 +178,7 @@ class ModuleUse:
             given = self.use.bindings
             at = self.use.template.span
             bind_parameters(what, head, given, made, user, at, terms, CLOSED)
-        declare_single_forms(made)
+        declare_single_variants(made)
         placed = [(each, made) for each in self.declarations()]
         private = made.lower.keys() - offered
         for part in filter(None, map(self.inner, self.members)):

@@ -408,8 +408,8 @@ class StateBlock:
                 self._validate_width(item, span, copies)
             case Bag(element) | Seq(element):
                 self._validate_width(element, span, copies)
-            case Union(_, forms):
-                for each in (field for form in forms for field in form.fields):
+            case Union(_, variants):
+                for each in (field for variant in variants for field in variant.fields):
                     self._validate_width(each.type, span, copies)
 
     def _validate_has_values(self, variable: Variable, declared: tree.Variable, span: Span) -> None:

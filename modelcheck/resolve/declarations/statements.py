@@ -591,7 +591,7 @@ def _of_several_types(value: core.Term) -> Span | None:
         match value:
             case core.Get(inner, _) | core.Lookup(inner, _) | core.At(inner, _):
                 value = inner
-    if isinstance(value, core.If) and isinstance(value.condition, core.IsForm):
+    if isinstance(value, core.If) and isinstance(value.condition, core.IsVariant):
         return value.condition.subject.span
     return None
 

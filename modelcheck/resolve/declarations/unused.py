@@ -13,11 +13,11 @@ from modelcheck.model.visit import walk
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.symbols.names import (
-    FormEntity,
     Module,
     ParameterEntity,
     ProtocolEntity,
     SortEntity,
+    VariantEntity,
 )
 from modelcheck.resolve.symbols.variables import written
 
@@ -89,7 +89,7 @@ def _unused_names(module: Module) -> Iterator[tuple[str, tree.Identifier]]:
     used = set(_used(module))
     for each in module.declarations:
         for what, name in _declared(each):
-            if used.isdisjoint([name.name, *_forms(module, name.name)]):
+            if used.isdisjoint([name.name, *_variants(module, name.name)]):
                 yield what, name
         parts = tree.nodes((each, tree.messages(each)))
         inside = {part.name for part in parts if isinstance(part, tree.Name)}
@@ -128,10 +128,10 @@ def _bound(each: tree.AnyDeclaration) -> Iterator[tuple[str, tree.Identifier]]:
             yield "`let`", part.name
 
 
-def _forms(module: Module, name: str) -> list[str]:
+def _variants(module: Module, name: str) -> list[str]:
     """Return the variant names of a type; a use of a variant counts as a use of the type."""
     type_ = module.upper.get(name)
-    return [n for n, e in module.upper.items() if isinstance(e, FormEntity) and type_ in e.types]
+    return [n for n, e in module.upper.items() if isinstance(e, VariantEntity) and type_ in e.types]
 
 
 def _used(module: Module) -> Iterator[str]:
@@ -144,7 +144,7 @@ def _used(module: Module) -> Iterator[str]:
                 | tree.NamedType(name)
                 | tree.Call(tree.Identifier(name))
                 | tree.Make(tree.Identifier(name))
-                | tree.FormPattern(tree.Identifier(name))
+                | tree.VariantPattern(tree.Identifier(name))
                 | tree.EffectCall(tree.Identifier(name))
                 | tree.ProcedureCall(tree.Identifier(name))
                 | tree.Group("each", tree.Identifier(name))

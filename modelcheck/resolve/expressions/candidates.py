@@ -53,7 +53,7 @@ def of_value(value: core.Term, name: str, scope: Scope) -> Candidates:
     """Return the candidates for `value.name`."""
     type_ = value.type
     record = None
-    if isinstance(type_, Union) and any(each.position(name) is not None for each in type_.forms):
+    if isinstance(type_, Union) and any(each.position(name) is not None for each in type_.variants):
         record = type_
     for table in scope.module.enclosing():
         variables = []

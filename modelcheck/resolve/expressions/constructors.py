@@ -9,13 +9,13 @@ from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree
 from modelcheck.model.types import (
     Bag,
-    Form,
     Nothing,
     Option,
     Seq,
     Set,
     Type,
     Union,
+    Variant,
     origin_of,
 )
 from modelcheck.parse import tree
@@ -25,7 +25,6 @@ from modelcheck.resolve.symbols.builtins import number_of_values
 from modelcheck.resolve.symbols.names import (
     BoundType,
     BoundValue,
-    FormEntity,
     ObjectEntity,
     ParameterEntity,
     ProtocolEntity,
@@ -33,6 +32,7 @@ from modelcheck.resolve.symbols.names import (
     TemplateEntity,
     TypeEntity,
     UpperEntity,
+    VariantEntity,
 )
 from modelcheck.resolve.symbols.scope import Scope
 from modelcheck.resolve.symbols.types import describe
@@ -46,22 +46,22 @@ def upper_word(
     e: ElaborationContext, term: tree.Upper | tree.Make, scope: Scope, hint: Type | None
 ) -> core.Term:
     """Elaborate a constructor with its arguments, a parameter, or a type as a set of values."""
-    word = term.form if isinstance(term, tree.Make) else term
+    word = term.variant if isinstance(term, tree.Make) else term
     arguments = term.arguments if isinstance(term, tree.Make) else ()
     name = word.name
     span = term.span
     entity = scope.module.find_upper(name)
     if expected := _expected_union(e, name, entity, hint, word.span):
-        return _make_form(e, expected, name, arguments, span, scope)
+        return _make_variant(e, expected, name, arguments, span, scope)
     e.uses.add(word.span, entity)
-    if isinstance(entity, FormEntity):
-        return _make_form(e, _union_meant(e, entity, hint, span), name, arguments, span, scope)
+    if isinstance(entity, VariantEntity):
+        return _make_variant(e, _union_meant(e, entity, hint, span), name, arguments, span, scope)
     if isinstance(entity, TypeEntity):
         type_ = e.types.declared(entity, word.span)
-        forms = type_.forms if isinstance(type_, Union) else ()
+        variants = type_.variants if isinstance(type_, Union) else ()
         # Without its arguments, the name of a record is its type.
-        if any(each.name == name and (arguments or not each.fields) for each in forms):
-            return _make_form(e, entity, name, arguments, span, scope)
+        if any(each.name == name and (arguments or not each.fields) for each in variants):
+            return _make_variant(e, entity, name, arguments, span, scope)
     for argument in arguments:
         e.term(argument, scope)
     match entity:
@@ -105,14 +105,14 @@ def _expected_union(
     A parameter or type of this name keeps its meaning, because it can be a value too.
     """
     union = hint.item if isinstance(hint, Option) else hint
-    if not isinstance(union, Union) or (index := union.form_index(name)) is None:
+    if not isinstance(union, Union) or (index := union.variant_index(name)) is None:
         return None
-    if isinstance(entity, FormEntity):
+    if isinstance(entity, VariantEntity):
         if any(agree(union, e.types.declared(each, span)) for each in entity.types):
             return None
     elif not isinstance(entity, TemplateEntity | ObjectEntity | ProtocolEntity | None):
         return None
-    e.uses.add(span, union.forms[index])
+    e.uses.add(span, union.variants[index])
     return union
 
 
@@ -121,7 +121,7 @@ def unknown_upper(
 ) -> core.Term:
     """Report an undeclared upper-case name, and suggest similar ones; `hint` is its type."""
     union = hint.item if isinstance(hint, Option) else hint
-    variants = [each.name for each in union.forms] if isinstance(union, Union) else []
+    variants = [each.name for each in union.variants] if isinstance(union, Union) else []
     help_ = did_you_mean(name, variants or scope.module.upper_names())
     if variants and not help_:
         parameters = scope.module.names_of(ParameterEntity, BoundValue)
@@ -188,29 +188,29 @@ def too_wide(e: ElaborationContext, span: Span, headline: str) -> core.Term:
 
 
 def _union_meant(
-    e: ElaborationContext, form: FormEntity, hint: Type | None, span: Span
+    e: ElaborationContext, variant: VariantEntity, hint: Type | None, span: Span
 ) -> TypeEntity:
     """Choose, by the expected type, among the unions that have a variant of this name."""
-    if not form.others:
-        return form.type
+    if not variant.others:
+        return variant.type
     while isinstance(hint, Option | Set | Bag | Seq):
         hint = hint.item if isinstance(hint, Option) else hint.element
     # Several of the unions may have the same variants, so the expected declaration comes first.
     expected = None if hint is None else origin_of(hint)
-    for each in sorted(form.types, key=lambda each: each.origin != expected):
+    for each in sorted(variant.types, key=lambda each: each.origin != expected):
         if hint is not None and agree(hint, e.types.declared(each, span)):
             return each
     e.error(
         "ambiguous-variant",
-        f"ambiguous variant: `{form.name}` belongs to "
-        f"{listing([each.name for each in form.types])}",
+        f"ambiguous variant: `{variant.name}` belongs to "
+        f"{listing([each.name for each in variant.types])}",
         span,
-        help=(f"add a type annotation: `let ...: {form.type.name} = {shortened(span)}`",),
+        help=(f"add a type annotation: `let ...: {variant.type.name} = {shortened(span)}`",),
     )
-    return form.type
+    return variant.type
 
 
-def _make_form(
+def _make_variant(
     e: ElaborationContext,
     union: TypeEntity | Union,
     name: str,
@@ -221,17 +221,17 @@ def _make_form(
     type_ = union if isinstance(union, Union) else e.types.declared(union, span)
     if not isinstance(type_, Union) or reject_inspection(e.collector, type_, span):
         return e.wrong(span)
-    index = type_.form_index(name)
-    assert index is not None, "a form belongs to its type"
-    form = type_.forms[index]
-    if len(arguments) != len(form.fields):
+    index = type_.variant_index(name)
+    assert index is not None, "a variant belongs to its type"
+    variant = type_.variants[index]
+    if len(arguments) != len(variant.fields):
         declared = [] if isinstance(union, Union) else [_declared_at(union, name)]
-        help_ = [f"write `{signature(form)}`"]
+        help_ = [f"write `{signature(variant)}`"]
         if not arguments:
             help_.append(f"to test only the variant, write `is {name}` or `is not {name}`")
         e.error(
             "constructor-arguments",
-            f"`{name}` takes {number_of(len(form.fields), 'argument')}, not {len(arguments)}",
+            f"`{name}` takes {number_of(len(variant.fields), 'argument')}, not {len(arguments)}",
             span,
             labels=(Label(each, "declared here") for each in declared),
             help=help_,
@@ -241,14 +241,18 @@ def _make_form(
         return e.wrong(span)
     elaborated = tuple(
         e.wanted(argument, scope, each.type)
-        for argument, each in zip(arguments, form.fields, strict=True)
+        for argument, each in zip(arguments, variant.fields, strict=True)
     )
     return core.Make(index, elaborated, type=type_, span=span)
 
 
-def signature(form: Form) -> str:
+def signature(variant: Variant) -> str:
     """Write a variant with the names of its fields: `Vote(by, term)`, `Idle`."""
-    return f"{form.name}({', '.join(f.name for f in form.fields)})" if form.fields else form.name
+    return (
+        f"{variant.name}({', '.join(f.name for f in variant.fields)})"
+        if variant.fields
+        else variant.name
+    )
 
 
 def with_fields(e: ElaborationContext, term: tree.With, scope: Scope) -> core.Term:
@@ -266,7 +270,7 @@ def with_fields(e: ElaborationContext, term: tree.With, scope: Scope) -> core.Te
                 help=("to change an entry of a map, assign to it: `m[k] := v`",),
             )
         return e.wrong(term.span)
-    every = frozenset(range(len(type_.forms)))
+    every = frozenset(range(len(type_.variants)))
     # If no variant is possible, the expression is never evaluated, so allow any field.
     possible = scope.facts.get(subject, every) or every
     fields: list[tuple[str, core.Term]] = []
@@ -274,13 +278,13 @@ def with_fields(e: ElaborationContext, term: tree.With, scope: Scope) -> core.Te
     for name, value in term.fields:
         types: list[Type] = []
         for index in sorted(possible):
-            variant = type_.forms[index]
+            variant = type_.variants[index]
             position = variant.position(name.name)
             if position is not None:
                 types.append(variant.fields[position].type)
         alike = types and all(agree(each, types[0]) for each in types)
         if len(types) < len(possible) or not alike or name.name in seen:
-            all_fields = [f.name for form in type_.forms for f in form.fields]
+            all_fields = [f.name for variant in type_.variants for f in variant.fields]
             close = near(name.name, all_fields)
             e.error(
                 "with-field",
@@ -304,11 +308,11 @@ def with_fields(e: ElaborationContext, term: tree.With, scope: Scope) -> core.Te
     return core.Replace(subject, tuple(fields), type=type_, span=term.span)
 
 
-def _declared_at(entity: TypeEntity, form: str) -> Span:
+def _declared_at(entity: TypeEntity, variant: str) -> Span:
     declaration = entity.declaration
     if isinstance(declaration, tree.Union):
-        for each in declaration.forms:
-            if each.name.name == form:
+        for each in declaration.variants:
+            if each.name.name == variant:
                 return each.name.span
     return entity.span
 

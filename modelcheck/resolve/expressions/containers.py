@@ -19,7 +19,12 @@ from modelcheck.model.types import (
 )
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.binders import bind
-from modelcheck.resolve.expressions.context import ElaborationContext, bare, between, is_shared_form
+from modelcheck.resolve.expressions.context import (
+    ElaborationContext,
+    bare,
+    between,
+    is_shared_variant,
+)
 from modelcheck.resolve.symbols.builtins import element_type, size_interval
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.scope import Scope
@@ -159,7 +164,7 @@ def index_of(e: ElaborationContext, term: tree.Index, scope: Scope) -> core.Term
 def membership(e: ElaborationContext, term: tree.In, scope: Scope) -> core.Term:
     """Elaborate a membership test, `x in S`, or its negation."""
     items = getattr(bare(term.collection), "items", ())
-    shared = any(is_shared_form(each, scope.module) for each in items)
+    shared = any(is_shared_variant(each, scope.module) for each in items)
     hint = Set(e.term(term.element, scope).type) if shared else None
     collection = e.plain(term.collection, scope, hint)
     if not isinstance(collection.type, Set | Bag | Seq | Nothing):

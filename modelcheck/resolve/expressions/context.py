@@ -409,7 +409,7 @@ class ElaborationContext(ABC):
         self, left: tree.Term, right: tree.Term, scope: Scope
     ) -> tuple[core.Term, core.Term]:
         """Elaborate both operands of an operator, using one's type as the hint for the other."""
-        if (is_literal(left) or is_shared_form(left, scope.module)) and not is_literal(right):
+        if (is_literal(left) or is_shared_variant(left, scope.module)) and not is_literal(right):
             second = self.term(right, scope)
             return self.term(left, scope, second.type), second
         first = self.term(left, scope)
@@ -566,7 +566,7 @@ def is_literal(term: tree.Term) -> bool:
     return isinstance(bare(term), kinds)
 
 
-def is_shared_form(term: tree.Term, module: Module) -> bool:
+def is_shared_variant(term: tree.Term, module: Module) -> bool:
     """Return true if an expression is a constructor whose name several unions declare."""
     match bare(term):
         case tree.Upper(name) | tree.Make(tree.Identifier(name)):

@@ -39,8 +39,8 @@ def help_for_mismatch(found: Type, wanted: Type) -> tuple[str, ...]:
             return ("to make a set of one element, put it in braces",)
         case Seq(element) if agree(found, element):
             return ("to make a sequence of one element, put it in square brackets",)
-        case Union() if len(wanted.forms) > 1 and isinstance(found, Union) and found.is_enum:
-            return (there_are(each.name for each in wanted.forms),)
+        case Union() if len(wanted.variants) > 1 and isinstance(found, Union) and found.is_enum:
+            return (there_are(each.name for each in wanted.variants),)
         case _:
             return ()
 

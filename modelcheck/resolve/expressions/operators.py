@@ -249,8 +249,8 @@ def numbers_of(term: core.Term) -> tuple[core.Term, ...]:
     if is_ordered_enum(term.type):
         return (position_of(term),)
     match term.type:
-        case Union(_, (form,)) as record if not record.is_fresh:
-            fields = (core.Get(term, f.name, type=f.type, span=term.span) for f in form.fields)
+        case Union(_, (variant,)) as record if not record.is_fresh:
+            fields = (core.Get(term, f.name, type=f.type, span=term.span) for f in variant.fields)
             parts = list(map(numbers_of, fields))
             return sum(parts, ()) if all(parts) else ()
     return (term,) if is_number(term.type) else ()
@@ -285,8 +285,8 @@ def is_ordered(e: ElaborationContext, term: core.Term, span: Span, operator: str
         help_ = "only numbers, ordered enums, and tuples or records of these, are ordered"
         if is_ordered_enum(type_):
             help_ = f"compare it with another value of {describe(type_)}"
-        elif isinstance(type_, Union) and type_.is_enum and len(type_.forms) > 1:
-            variants = " < ".join(form.name for form in type_.forms)
+        elif isinstance(type_, Union) and type_.is_enum and len(type_.variants) > 1:
+            variants = " < ".join(variant.name for variant in type_.variants)
             help_ = f"to order the enum, declare it with `<`: `type {type_.name} = {variants}`"
         e.error("not-ordered", headline, span, help=(help_,))
     return False

@@ -46,8 +46,8 @@ def pattern_test(e: ElaborationContext, term: tree.Is, scope: Scope) -> TypedCon
     excluded: dict[core.Term, frozenset[int]] = {}
     if len(tests) == 1:  # only then does a failed match exclude the variant
         whole = tests[0]
-        if isinstance(whole, core.IsForm) and isinstance(union := whole.subject.type, Union):
-            excluded[whole.subject] = frozenset(range(len(union.forms))) - {whole.form}
+        if isinstance(whole, core.IsVariant) and isinstance(union := whole.subject.type, Union):
+            excluded[whole.subject] = frozenset(range(len(union.variants))) - {whole.variant}
         elif isinstance(whole, core.Not):
             excluded[subject] = PRESENT  # the pattern is `none`
     whole = evolve(whole, span=term.span)
@@ -86,8 +86,8 @@ class _Matcher:
             case tree.BindPattern(name):
                 if name != "_":
                     self.bind(name, subject, pattern.span)
-            case tree.FormPattern():
-                self.form(pattern, subject)
+            case tree.VariantPattern():
+                self.variant(pattern, subject)
             case tree.SomePattern(item):
                 option = self.option(subject, pattern.span)
                 if option is not None:
@@ -186,7 +186,7 @@ class _Matcher:
             help=("use a pattern of the same type, or `_` to match anything",),
         )
 
-    def form(self, pattern: tree.FormPattern, subject: core.Term) -> None:
+    def variant(self, pattern: tree.VariantPattern, subject: core.Term) -> None:
         """Compile a variant pattern: a test of the variant, then a match of each field."""
         type_ = subject.type
         name = pattern.name.name
@@ -198,36 +198,39 @@ class _Matcher:
         if reject_inspection(self.e.collector, type_, pattern.span):
             self.lost(pattern)
             return
-        index = type_.form_index(name) if isinstance(type_, Union) else None
+        index = type_.variant_index(name) if isinstance(type_, Union) else None
         if index is None:
-            self.not_a_form(pattern, subject, type_)
+            self.not_a_variant(pattern, subject, type_)
             self.lost(pattern)
             return
         assert isinstance(type_, Union)
         if pattern.arguments is None:
             self.reject_parameter_named(pattern.name, type_)
-        form = type_.forms[index]
-        self.e.uses.add(pattern.name.span, form)
+        variant = type_.variants[index]
+        self.e.uses.add(pattern.name.span, variant)
         # A union with one variant needs no test, but reports show the first test.
-        if len(type_.forms) > 1 or not self.tests:
-            self.test(core.IsForm(subject, index, span=pattern.span))
-        known = self.facts.get(subject, frozenset(range(len(type_.forms))))
+        if len(type_.variants) > 1 or not self.tests:
+            self.test(core.IsVariant(subject, index, span=pattern.span))
+        known = self.facts.get(subject, frozenset(range(len(type_.variants))))
         self.facts[subject] = known & {index}
         if pattern.arguments is None:
             return
-        if len(pattern.arguments) != len(form.fields):
+        if len(pattern.arguments) != len(variant.fields):
             self.e.error(
                 "pattern-arguments",
-                f"`{name}` has {number_of(len(form.fields), 'field')}, but the pattern has "
+                f"`{name}` has {number_of(len(variant.fields), 'field')}, but the pattern has "
                 f"{len(pattern.arguments)}",
                 pattern.span,
                 help=(
-                    f"write `{signature(form)}`, with `_` for fields to ignore, or just `{name}`",
+                    (
+                        f"write `{signature(variant)}`, with `_` for fields to ignore, "
+                        f"or just `{name}`"
+                    ),
                 ),
             )
             self.lost(pattern)
             return
-        for argument, each in zip(pattern.arguments, form.fields, strict=True):
+        for argument, each in zip(pattern.arguments, variant.fields, strict=True):
             part = core.Get(subject, each.name, type=each.type, span=subject.span)
             self.match(argument, part)
 
@@ -249,7 +252,7 @@ class _Matcher:
                 help=("rename the parameter",),
             )
 
-    def not_a_form(self, pattern: tree.FormPattern, subject: core.Term, type_: Type) -> None:
+    def not_a_variant(self, pattern: tree.VariantPattern, subject: core.Term, type_: Type) -> None:
         """Compile a pattern name that is no variant: compare with a parameter, or report it."""
         name = pattern.name.name
         entity = self.scope.module.find_upper(name) if pattern.arguments is None else None
@@ -272,10 +275,10 @@ class _Matcher:
                 help=("compare with `==`",),
             )
             return
-        forms = [form.name for form in type_.forms]
+        variants = [variant.name for variant in type_.variants]
         self.e.error(
             "unknown-variant",
             f"`{type_.name}` has no variant `{name}`",
             pattern.name.span,
-            help=(did_you_mean(name, forms) or f"its variants are {listing(forms[:8])}",),
+            help=(did_you_mean(name, variants) or f"its variants are {listing(variants[:8])}",),
         )

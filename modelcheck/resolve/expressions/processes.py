@@ -94,9 +94,9 @@ def at(e: ElaborationContext, term: tree.At, scope: Scope) -> TypedCondition:
     if not isinstance(state.type, Union):
         return TypedCondition(core.Parameter("at", type=BOOL, span=term.span))
     points = frozenset(point for each in term.actions for point in process.points[each.name])
-    tests = tuple(core.IsForm(state, point, span=term.span) for point in sorted(points))
+    tests = tuple(core.IsVariant(state, point, span=term.span) for point in sorted(points))
     test = tests[0] if len(tests) == 1 else core.Or(tests, span=term.span)
-    others = frozenset(range(len(state.type.forms))) - points
+    others = frozenset(range(len(state.type.variants))) - points
     return TypedCondition(test, (), {state: points}, {state: others})
 
 
@@ -194,7 +194,7 @@ def state_with_local(
         state = _state(e, process, member, term.subject.span, scope)
         if not isinstance(state.type, Union):
             return state
-        possible = scope.facts.get(state, frozenset(range(len(state.type.forms))))
+        possible = scope.facts.get(state, frozenset(range(len(state.type.variants))))
         if all(name in process.visible[point] for point in possible):
             found.append((process, state, possible))
     if len(found) != 1:
@@ -208,11 +208,11 @@ def state_with_local(
         if not (e.closed or e.is_for_message):
             observed = _protocol_table(scope).observed.locals
             observed.setdefault((process.name, point, name), set()).add(term.subject.span)
-        elif state.type.forms[point].position(name) is None:
+        elif state.type.variants[point].position(name) is None:
             # Only a message or an expression from the command line can get here.
             return e.error(
                 "local-without-value",
-                f"the local `{name}` is not stored {state.type.forms[point].name}",
+                f"the local `{name}` is not stored {state.type.variants[point].name}",
                 term.span,
                 notes=("a local is stored only where the model can still read it",),
                 help=("read it at that action in a property of the file, which keeps it stored",),

@@ -24,7 +24,7 @@ _Known: TypeAlias = Mapping[str, core.Call]
 
 def is_record(term: core.Term) -> bool:
     """Return true if an expression has a union type with exactly one variant."""
-    return isinstance(term.type, Union) and len(term.type.forms) == 1
+    return isinstance(term.type, Union) and len(term.type.variants) == 1
 
 
 def projected(e: ElaborationContext, record: core.Term, name: str, known: _Known) -> core.Term:
@@ -34,7 +34,7 @@ def projected(e: ElaborationContext, record: core.Term, name: str, known: _Known
     the type of the field; otherwise its value may not have been checked against that type yet.
     """
     assert isinstance(record.type, Union)
-    fields = record.type.forms[0].fields
+    fields = record.type.variants[0].fields
     position = [each.name for each in fields].index(name)
     match record:
         case core.Make(_, arguments):

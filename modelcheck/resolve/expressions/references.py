@@ -420,7 +420,7 @@ def _no_module_variable(
 def _may_have(found: Candidates, path: Sequence[tree.Identifier], scope: Scope) -> bool:
     """Return true if one of the candidates for the first name of a path has the second one."""
     records = [found.record, *(each.variable.type for each in found.processes if each.variable)]
-    variants = (variant for each in records if isinstance(each, Union) for variant in each.forms)
+    variants = (variant for each in records if isinstance(each, Union) for variant in each.variants)
     types = [f.type for variant in variants for f in variant.fields if f.name == path[0].name]
     types += (each.type for each in found.variables)
     items = (each.item if isinstance(each, Option) else each for each in types)
@@ -482,12 +482,14 @@ def _field(
 ) -> core.Term:
     name = term.field.name
     e.uses.add_field(term.field.span, type_)
-    possible = scope.facts.get(subject, frozenset(range(len(type_.forms))))
+    possible = scope.facts.get(subject, frozenset(range(len(type_.variants))))
     match subject:
         case core.Call(let, ()) if is_record(subject) and (let.module or scope.module.instance):
             return evolve(projected(e, subject, name, {}), span=term.span)
-    lacking = [type_.forms[i] for i in sorted(possible) if type_.forms[i].position(name) is None]
-    having = [form for form in type_.forms if form.position(name) is not None]
+    lacking = [
+        type_.variants[i] for i in sorted(possible) if type_.variants[i].position(name) is None
+    ]
+    having = [variant for variant in type_.variants if variant.position(name) is not None]
     if lacking:
         subject_text = shortened(term.subject.span)
         return e.error(
@@ -501,15 +503,18 @@ def _field(
             ),
             help=(f"match the variant first: `{subject_text} is {having[0].name} and ...`",),
         )
-    if not possible and len({f.type for form in having for f in form.fields if f.name == name}) > 1:
+    if (
+        not possible
+        and len({f.type for variant in having for f in variant.fields if f.name == name}) > 1
+    ):
         # The enclosing matches contradict each other, so this is never evaluated.
         return e.wrong(term.span)
     result: Type = NOTHING
-    forms = [type_.forms[i] for i in sorted(possible)] or having
-    for form in forms:
-        position = form.position(name)
+    variants = [type_.variants[i] for i in sorted(possible)] or having
+    for variant in variants:
+        position = variant.position(name)
         if position is not None:
-            joined = join(result, form.fields[position].type)
+            joined = join(result, variant.fields[position].type)
             if joined is None:
                 return e.error(
                     "field-types-differ",
@@ -522,12 +527,12 @@ def _field(
             result = joined
     read: core.Term = core.Get(subject, name, type=result, span=term.span)
     for index in sorted(possible):
-        place = type_.forms[index].position(name)
-        part = type_.forms[index].fields[place].type if place is not None else result
+        place = type_.variants[index].position(name)
+        part = type_.variants[index].fields[place].type if place is not None else result
         if isinstance(result, Option) and not isinstance(part, Option):
             # This variant has a `T` where another has a `T?`, so wrap its value.
             item = core.Get(subject, name, type=part, span=term.span)
-            here = core.IsForm(subject, index, span=term.span)
+            here = core.IsVariant(subject, index, span=term.span)
             read = core.If(here, e.as_option(item, result), read, type=result, span=term.span)
     return read
 
@@ -560,7 +565,9 @@ def _no_field(e: ElaborationContext, type_: Type, term: tree.Get, scope: Scope) 
             _of_another(e, type_.declared.name, other, term.field.span)
             return
     names = (
-        [f.name for form in type_.forms for f in form.fields] if isinstance(type_, Union) else []
+        [f.name for variant in type_.variants for f in variant.fields]
+        if isinstance(type_, Union)
+        else []
     )
     names += variables
     advice = (

@@ -8,7 +8,7 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.resolve.symbols.names import FormEntity, Module
+from modelcheck.resolve.symbols.names import Module, VariantEntity
 from modelcheck.source import Span
 
 
@@ -34,9 +34,9 @@ def unelaborated(file: Module, check: Iterable[Span] = ()) -> Module:
 
     @cache  # a variant and the table must get the same copy of a type
     def moved(entity: Any) -> Any:
-        if isinstance(entity, FormEntity):
+        if isinstance(entity, VariantEntity):
             first, *others = map(moved, entity.types)
-            return FormEntity(entity.name, entity.span, first, tuple(others))
+            return VariantEntity(entity.name, entity.span, first, tuple(others))
         if getattr(entity, "module", None) is file:
             return evolve(entity, module=copy)
         return entity

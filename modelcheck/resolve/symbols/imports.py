@@ -14,7 +14,6 @@ from modelcheck.diagnostics import Collector, Label, Severity, did_you_mean, lis
 from modelcheck.lazy_attrs import frozen
 from modelcheck.parse import tree
 from modelcheck.resolve.symbols.names import (
-    FormEntity,
     GroupEntity,
     LowerEntity,
     Module,
@@ -22,6 +21,7 @@ from modelcheck.resolve.symbols.names import (
     ProtocolEntity,
     TypeEntity,
     UpperEntity,
+    VariantEntity,
 )
 from modelcheck.source import Span
 
@@ -51,7 +51,7 @@ class Importer:
             self._put_upper(upper, name.span)
             if isinstance(upper, TypeEntity):
                 for each in imported.upper.values():
-                    if isinstance(each, FormEntity) and upper in each.types:
+                    if isinstance(each, VariantEntity) and upper in each.types:
                         self._put_upper(each, name.span)
         elif lower is not None and not isinstance(lower, GroupEntity):
             self._put(self.module.lower, lower, name.span)
@@ -104,15 +104,15 @@ class Importer:
     def _put_upper(self, entity: UpperEntity, at: Span) -> None:
         table = self.module.upper
         old = table.get(entity.name)
-        if isinstance(old, FormEntity) and isinstance(entity, FormEntity):
+        if isinstance(old, VariantEntity) and isinstance(entity, VariantEntity):
             types = tuple(dict.fromkeys((*old.types, *entity.types)))
             table[entity.name] = evolve(old, others=types[1:])
         elif old is None or entity.name not in self.module.unlisted:
             self._put(table, entity, at)
         # A variant gives way to another unlisted name, because its type can still select it.
-        elif isinstance(old, FormEntity):
+        elif isinstance(old, VariantEntity):
             table[entity.name] = entity
-        elif not isinstance(entity, FormEntity):
+        elif not isinstance(entity, VariantEntity):
             self._put(table, entity, at)
 
     def _put(self, table: dict[str, _Entity], entity: _Entity, at: Span) -> None:

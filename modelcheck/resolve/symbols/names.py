@@ -71,7 +71,7 @@ class TypeEntity(_Entity):
 
 
 @frozen(eq=False)
-class FormEntity(_Entity):
+class VariantEntity(_Entity):
     """The symbol table entry of a variant's constructor, with the union type it belongs to."""
 
     type: TypeEntity
@@ -130,7 +130,7 @@ UpperEntity: TypeAlias = (
     ParameterEntity
     | SortEntity
     | TypeEntity
-    | FormEntity
+    | VariantEntity
     | BoundType
     | BoundValue
     | TemplateEntity
@@ -347,8 +347,8 @@ class Declarer:
                 for name in d.names:
                     self.upper(SortEntity(name.name, name.span))
             case tree.Alias():
-                # `type T = A` declares the form A unless A is a type, which is known when all
-                # names are: see `declare_single_forms`.
+                # `type T = A` declares the variant A unless A is a type, which is known when all
+                # names are: see `declare_single_variants`.
                 self.upper(TypeEntity(d.name.name, d.name.span, module, d))
             case tree.Union():
                 self.union(d)
@@ -373,11 +373,11 @@ class Declarer:
         """Enter a union or record type and its constructors into the symbol table."""
         entity = TypeEntity(d.name.name, d.name.span, self.module, d)
         self.upper(entity)
-        for form in d.forms:
-            if form.name.name == d.name.name and len(d.forms) == 1:
+        for variant in d.variants:
+            if variant.name.name == d.name.name and len(d.variants) == 1:
                 # A record's type and constructor share one name.
                 continue
-            self.upper(FormEntity(form.name.name, form.name.span, entity))
+            self.upper(VariantEntity(variant.name.name, variant.name.span, entity))
 
     def group(self, group: tree.Group) -> None:
         """Enter a state group into the symbol table, unless it is an `each` group."""
@@ -400,7 +400,7 @@ class Declarer:
     def upper(self, entity: UpperEntity) -> None:
         """Enter an upper-case name and report a duplicate; unions may share a variant name."""
         match self.module.upper.setdefault(entity.name, entity), entity:
-            case FormEntity() as first, FormEntity(type=union) if union not in first.types:
+            case VariantEntity() as first, VariantEntity(type=union) if union not in first.types:
                 self.module.upper[entity.name] = evolve(first, others=(*first.others, union))
             case old, _ if old is not entity:
                 twice("duplicate-name", entity.name, entity.span, old.span, self.collector)
@@ -422,7 +422,7 @@ class Declarer:
         )
 
 
-def declare_single_forms(module: Module) -> None:
+def declare_single_variants(module: Module) -> None:
     """Declare `A` as the only variant of each `type T = A` in which `A` is not a known name.
 
     Imports must have been resolved.
@@ -435,5 +435,5 @@ def declare_single_forms(module: Module) -> None:
                 may_be_hidden = module.is_unlisted(name) or name not in module.upper
                 is_hidden = entity.module is module and may_be_hidden and not is_type
                 if old is None or is_hidden:
-                    module.upper[name] = FormEntity(name, ref.span, entity)
+                    module.upper[name] = VariantEntity(name, ref.span, entity)
                     module.unlisted.discard(name)

@@ -24,13 +24,13 @@ def position_of(value: core.Term) -> core.Term:
     enum = value.type
     assert isinstance(enum, Union)
     if isinstance(value, core.Make):
-        return core.literal(value.form)
+        return core.literal(value.variant)
     name = core.Name("<variant>", type=enum)
-    last = len(enum.forms) - 1
+    last = len(enum.variants) - 1
     chain: core.Term = core.literal(last)
     for index in reversed(range(last)):
         chain = core.If(
-            core.IsForm(name, index), core.literal(index), chain, type=Range(index, last)
+            core.IsVariant(name, index), core.literal(index), chain, type=Range(index, last)
         )
     return core.Let(name.name, value, chain, type=chain.type, span=value.span)
 
@@ -38,7 +38,7 @@ def position_of(value: core.Term) -> core.Term:
 def variant_at(position: core.Term, enum: Union, span: Span) -> core.Term:
     """Build the value of an ordered enum at a position, which must exist."""
     name = core.Name("<position>", type=position.type)
-    last = len(enum.forms) - 1
+    last = len(enum.variants) - 1
     chain: core.Term = core.Make(last, (), type=enum)
     for index in reversed(range(last)):
         variant = core.Make(index, (), type=enum)
@@ -57,7 +57,7 @@ def variants_between(low: core.Term, high: core.Term, span: Span) -> core.Term:
     """Build the set `low..high` of the values of an ordered enum, both ends included."""
     enum = low.type
     assert isinstance(enum, Union)
-    positions = Range(0, len(enum.forms) - 1)
+    positions = Range(0, len(enum.variants) - 1)
     interval = core.Interval(position_of(low), position_of(high), span=span)
     binder = core.Binder("<index>", interval, type=positions)
     variant = variant_at(core.Name(binder.name, type=positions), enum, span)

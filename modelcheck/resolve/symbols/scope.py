@@ -108,8 +108,8 @@ class Scope:
 def both(left: Facts, right: Facts) -> Facts:
     """Combine two sets of variant facts that both hold, by intersecting the possible variants."""
     merged = dict(left)
-    for term, forms in right.items():
-        merged[term] = merged[term] & forms if term in merged else forms
+    for term, variants in right.items():
+        merged[term] = merged[term] & variants if term in merged else variants
     return merged
 
 
@@ -125,8 +125,8 @@ def outside(lets: Lets, facts: Facts) -> Facts:
     """
     names = dict(lets)
     return {
-        term: forms
-        for term, forms in facts.items()
+        term: variants
+        for term, variants in facts.items()
         if not any(isinstance(e, Name) and e.name in names for e in walk(term, called=False))
     }
 

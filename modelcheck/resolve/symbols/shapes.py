@@ -59,7 +59,7 @@ def overlap(left: Shape, right: Shape) -> bool:
 def typed_fields(shape: Known, type_: Type) -> list[tuple[Shape, Type]]:
     """Return the fields of a shape with their types."""
     if isinstance(type_, Union):
-        types = (each.type for each in type_.forms[shape.tag].fields)
+        types = (each.type for each in type_.variants[shape.tag].fields)
         return list(zip(shape.fields, types, strict=True))
     return [(each, type_.item) for each in shape.fields if isinstance(type_, Option)]
 

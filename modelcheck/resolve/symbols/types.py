@@ -28,7 +28,6 @@ from modelcheck.model.types import (
     Bool,
     DeclaredRange,
     Field,
-    Form,
     Int,
     Map,
     Nothing,
@@ -39,6 +38,7 @@ from modelcheck.model.types import (
     Sort,
     Type,
     Union,
+    Variant,
 )
 from modelcheck.model.values import cardinality, is_finite
 from modelcheck.parse import tree
@@ -47,7 +47,6 @@ from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import (
     BoundType,
     BoundValue,
-    FormEntity,
     Module,
     ObjectEntity,
     ParameterEntity,
@@ -55,6 +54,7 @@ from modelcheck.resolve.symbols.names import (
     SortEntity,
     TemplateEntity,
     TypeEntity,
+    VariantEntity,
 )
 from modelcheck.resolve.symbols.uses import UNWANTED, Uses
 from modelcheck.source import Span
@@ -188,7 +188,7 @@ class TypeTable:
     def inferred_field(self, type_: Type) -> Inferred | None:
         """Return the inferred bound of a field that occurs in a type, or None if there is none."""
         unions = (each for each in types_in(type_) if isinstance(each, Union))
-        variants = (variant for union in unions for variant in union.forms)
+        variants = (variant for union in unions for variant in union.variants)
         fields = (each for variant in variants for each in variant.fields)
         for part in (part for each in fields for part in types_in(each.type)):
             if isinstance(part, Range | Set | Bag | Seq) and part.inferred is not None:
@@ -286,7 +286,7 @@ class TypeTable:
                     subject=name,
                 )
                 return NOTHING
-            case FormEntity():
+            case VariantEntity():
                 what = f"a variant of `{entity.type.name}`"
                 help_ = f"write its type, `{entity.type.name}`"
             case ParameterEntity() | BoundValue():
@@ -350,9 +350,9 @@ class TypeTable:
         if id(type_) in self._sizes:
             return self._sizes[id(type_)]
         match type_:
-            case Union(_, forms):
-                fields = (each for form in forms for each in form.fields)
-                return len(forms) + sum(self._parts(each.type) for each in fields)
+            case Union(_, variants):
+                fields = (each for variant in variants for each in variant.fields)
+                return len(variants) + sum(self._parts(each.type) for each in fields)
             case Option(item):
                 return self._parts(item)
             case Set(element) | Bag(element) | Seq(element):
@@ -368,9 +368,9 @@ class TypeTable:
             case tree.Alias():
                 ref = declaration.type
                 if isinstance(ref, tree.NamedType) and not ref.optional:
-                    form = entity.module.find_upper(ref.name)
-                    if isinstance(form, FormEntity) and form.type is entity:
-                        only = Form(ref.name)
+                    variant = entity.module.find_upper(ref.name)
+                    if isinstance(variant, VariantEntity) and variant.type is entity:
+                        only = Variant(ref.name)
                         self.uses.declare(only, ref.span)
                         return Union(entity.name, (only,), origin=entity.origin)
                 type_ = self.of(ref, entity.module)
@@ -379,26 +379,28 @@ class TypeTable:
                 return type_
             case tree.Union(fresh=True):
                 number = Field(FRESH_FIELD, self.sized(INT, entity.name, FRESH_FIELD))
-                return Union(entity.name, (Form(entity.name, (number,)),), origin=entity.origin)
+                return Union(entity.name, (Variant(entity.name, (number,)),), origin=entity.origin)
             case tree.Union():
-                forms = tuple(self._form(form, entity) for form in declaration.forms)
-                return Union(entity.name, forms, ordered=declaration.ordered, origin=entity.origin)
+                variants = tuple(self._variant(variant, entity) for variant in declaration.variants)
+                return Union(
+                    entity.name, variants, ordered=declaration.ordered, origin=entity.origin
+                )
             case _:
                 assert_never(declaration)
 
-    def _form(self, form: tree.Form, entity: TypeEntity) -> Form:
+    def _variant(self, variant: tree.Variant, entity: TypeEntity) -> Variant:
         seen: dict[str, Span] = {}
         fields: list[Field] = []
-        for each in form.fields:
+        for each in variant.fields:
             name = each.name.name
             if not is_new("duplicate-field", each.name, seen, self.collector):
                 continue
             fields.append(
-                Field(name, self.sized(self.of(each.type, entity.module), form.name.name, name))
+                Field(name, self.sized(self.of(each.type, entity.module), variant.name.name, name))
             )
             self.uses.declare(fields[-1], each.name.span)
-        made = Form(form.name.name, tuple(fields))
-        self.uses.declare(made, form.name.span)
+        made = Variant(variant.name.name, tuple(fields))
+        self.uses.declare(made, variant.name.span)
         return made
 
 

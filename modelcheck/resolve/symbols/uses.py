@@ -7,13 +7,13 @@ from typing import Final, TypeAlias
 from attrs import Factory
 
 from modelcheck.lazy_attrs import define
-from modelcheck.model.types import Field, Form, Type, Union
+from modelcheck.model.types import Field, Type, Union, Variant
 from modelcheck.model.variables import Variable
 from modelcheck.resolve.symbols.names import GroupEntity, LowerEntity, Module, UpperEntity
 from modelcheck.resolve.symbols.scope import Bound, Scope
 from modelcheck.source import Span
 
-Referent: TypeAlias = UpperEntity | LowerEntity | Bound | Variable | Form | Field | Span
+Referent: TypeAlias = UpperEntity | LowerEntity | Bound | Variable | Variant | Field | Span
 """The thing that a name refers to, or the position of its declaration."""
 
 
@@ -35,7 +35,7 @@ class Uses:
     unknown: dict[str, tuple[Scope, Type | GroupEntity | None]] = Factory(dict)
     modules: dict[str, Module] = Factory(dict)
     checks: dict[str, Uses] = Factory(dict)
-    _declared: dict[int, tuple[Form | Field, Span]] = Factory(dict)
+    _declared: dict[int, tuple[Variant | Field, Span]] = Factory(dict)
     """The positions of variants and fields, by `id`, since equality ignores positions."""
 
     def add(self, at: Span | None, referent: Referent | None, type_: Type | None = None) -> None:
@@ -46,7 +46,7 @@ class Uses:
         match referent:
             case None | Span():
                 places = (referent,)
-            case Form() | Field():
+            case Variant() | Field():
                 places = self._declared.get(id(referent), (None, None))[1:]
             case Bound():
                 places = referent.places or (referent.span,)
@@ -60,11 +60,11 @@ class Uses:
         """Record a use of a field, which refers to the fields of that name in all variants."""
         if not self.wanted:
             return
-        for form in union.forms:
-            if (position := form.position(at.text)) is not None:
-                self.add(at, form.fields[position])
+        for variant in union.variants:
+            if (position := variant.position(at.text)) is not None:
+                self.add(at, variant.fields[position])
 
-    def declare(self, part: Form | Field, at: Span) -> None:
+    def declare(self, part: Variant | Field, at: Span) -> None:
         """Record the position at which a variant or a field is declared."""
         if self.wanted:
             self._declared[id(part)] = part, at

@@ -191,10 +191,10 @@ def _as_set(bag: Unordered) -> Members:
 
 
 def _check_variants(type_: Type, sym: Tagged, source: Type, frame: Frame) -> None:
-    for number, fields in enumerate(sym.forms):
+    for number, fields in enumerate(sym.variants):
         if fields:
             types = field_types(type_, number)
             sources = field_types(source, number)
-            with frame.reach.under(sym.is_form(number)):
+            with frame.reach.under(sym.is_variant(number)):
                 for part in zip(types, fields, sources, strict=True):
                     check_bounds(*part, frame)

@@ -323,11 +323,11 @@ def field_of(value: Tagged, places: Sequence[int | None], type_: Type, frame: Fr
     places  its position in each variant; None for one that lacks it
     """
     cases = []
-    for number, (position, fields) in enumerate(zip(places, value.forms, strict=True)):
+    for number, (position, fields) in enumerate(zip(places, value.variants, strict=True)):
         if position is None:
-            frame.reach.fail("undefined", value.is_form(number))
+            frame.reach.fail("undefined", value.is_variant(number))
         elif fields is not None:
-            cases.append((value.is_form(number), fields[position]))
+            cases.append((value.is_variant(number), fields[position]))
     return one_of(cases, type_)
 
 

@@ -83,9 +83,13 @@ class Decoder:
                 return self.number(scalar(sym))
             case Union() | Option():
                 assert isinstance(sym, Tagged)
-                form = int(self.truth(sym.tag)) if len(sym.forms) == 2 else self.number(sym.tag)
-                fields = tuple(map(self.value, field_types(type_, form), sym.forms[form] or ()))
-                return (form, *fields) if isinstance(type_, Union) else fields
+                variant = (
+                    int(self.truth(sym.tag)) if len(sym.variants) == 2 else self.number(sym.tag)
+                )
+                fields = tuple(
+                    map(self.value, field_types(type_, variant), sym.variants[variant] or ())
+                )
+                return (variant, *fields) if isinstance(type_, Union) else fields
             case Set(element) | Bag(element):
                 assert isinstance(sym, Unordered)
                 make = make_set if isinstance(type_, Set) else make_bag

@@ -11,7 +11,7 @@ from attrs import evolve
 from modelcheck.model.model import Model
 from modelcheck.model.statements import AtField
 from modelcheck.model.subtypes import covers, within
-from modelcheck.model.types import INT, Bag, Form, Int, Map, Range, Seq, Set, Type, Union
+from modelcheck.model.types import INT, Bag, Int, Map, Range, Seq, Set, Type, Union, Variant
 from modelcheck.model.variables import Variable
 from modelcheck.solver.formulas.algebra import (
     Expr,
@@ -195,21 +195,21 @@ def _resolve(base: Sequence[Sym], write: Write, frame: Frame) -> None:
         value, type_ = _enter(value, type_, at, step, frame)
 
 
-def _position(form: Form, at: object) -> int | None:
+def _position(variant: Variant, at: object) -> int | None:
     """Return the index of the field that a path step names; None if the variant lacks it.
 
     A field of that name with another type does not count.
     """
     assert isinstance(at, AtField)
-    index = form.position(at.name)
-    return None if index is None or not within(form.fields[index].type, at.type) else index
+    index = variant.position(at.name)
+    return None if index is None or not within(variant.fields[index].type, at.type) else index
 
 
 def _enter(value: Sym, type_: Type, at: object, step: Into, frame: Frame) -> tuple[Sym, Type]:
     """Follow one step of an access path, and return the value and type there."""
     if isinstance(step, str):
         assert isinstance(type_, Union) and isinstance(value, Tagged) and isinstance(at, AtField)
-        places = [_position(form, at) for form in type_.forms]
+        places = [_position(variant, at) for variant in type_.variants]
         return field_of(value, places, at.type, frame), at.type
     key, key_type = step
     if isinstance(type_, Map):
@@ -297,16 +297,16 @@ def _into(
     rest = path[1:]
     if isinstance(step, str):
         assert isinstance(type_, Union) and isinstance(old, Tagged)
-        forms: list[tuple[Sym, ...] | None] = []
-        for form, fields in zip(type_.forms, old.forms, strict=True):
-            position = _position(form, write.place.path[-len(path)])
+        variants: list[tuple[Sym, ...] | None] = []
+        for variant, fields in zip(type_.variants, old.variants, strict=True):
+            position = _position(variant, write.place.path[-len(path)])
             if position is None or fields is None:
-                forms.append(fields)
+                variants.append(fields)
                 continue
-            inner = form.fields[position].type
+            inner = variant.fields[position].type
             new = _into(fields[position], inner, rest, write, renaming, hit, space)
-            forms.append((*fields[:position], new, *fields[position + 1 :]))
-        return Tagged(old.tag, tuple(forms))
+            variants.append((*fields[:position], new, *fields[position + 1 :]))
+        return Tagged(old.tag, tuple(variants))
     if isinstance(type_, Map):
         return _at_key(old, type_.key, type_.value, step[0], rest, write, renaming, hit, space)
     assert isinstance(type_, Seq) and isinstance(old, Slots | Indexed)
@@ -552,10 +552,12 @@ def _leaves(after: Sequence[Sym], write: Write) -> list[tuple[Expr, Type, Sym]]:
         for condition, here, value in outer:
             if isinstance(step, str):
                 assert isinstance(here, Union) and isinstance(value, Tagged)
-                for number, (form, fields) in enumerate(zip(here.forms, value.forms, strict=True)):
-                    if fields is not None and (index := _position(form, at)) is not None:
-                        there = both(condition, value.is_form(number))
-                        found.append((there, form.fields[index].type, fields[index]))
+                for number, (variant, fields) in enumerate(
+                    zip(here.variants, value.variants, strict=True)
+                ):
+                    if fields is not None and (index := _position(variant, at)) is not None:
+                        there = both(condition, value.is_variant(number))
+                        found.append((there, variant.fields[index].type, fields[index]))
             elif isinstance(here, Map):
                 assert isinstance(value, Entries)
                 found.append((condition, here.value, value.at(step[0])))

@@ -47,9 +47,9 @@ def _numbers(type_: Type, value: Sym) -> Iterator[tuple[Sym, Range]]:
     match type_, value:
         case Range() as bounds, _:
             yield value, bounds
-        case Union(_, forms), Tagged(_, variants):
-            for form, fields in zip(forms, variants, strict=True):
-                for field, each in zip(form.fields, fields or (), strict=True):
+        case Union(_, variants), Tagged(_, payloads):
+            for variant, fields in zip(variants, payloads, strict=True):
+                for field, each in zip(variant.fields, fields or (), strict=True):
                     yield from _numbers(field.type, each)
         case Option(item), Tagged(_, (_, (each,))):
             yield from _numbers(item, each)

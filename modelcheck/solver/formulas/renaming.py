@@ -33,12 +33,12 @@ def renamed(sym: Sym, renaming: Renaming) -> Sym:
     if not renaming:
         return sym
     match sym:
-        case Tagged(tag, forms):
+        case Tagged(tag, variants):
             return Tagged(
                 renamed_expr(tag, renaming),
                 tuple(
                     None if fields is None else tuple(renamed(f, renaming) for f in fields)
-                    for fields in forms
+                    for fields in variants
                 ),
             )
         case Unordered():

@@ -23,8 +23,8 @@ def _without_ghost_locals(variable: Variable, value: Sym) -> Sym:
         at = value.at
         return Entries(value.key, lambda member: _without_ghost_locals(variable, at(member)))
     assert isinstance(value, Tagged)
-    forms = (
+    variants = (
         fields and tuple(each for n, each in enumerate(fields) if n not in ghosts)
-        for fields, ghosts in zip(value.forms, variable.ghost_locals, strict=True)
+        for fields, ghosts in zip(value.variants, variable.ghost_locals, strict=True)
     )
-    return Tagged(value.tag, tuple(forms))
+    return Tagged(value.tag, tuple(variants))

@@ -77,19 +77,19 @@ MOST_IN_TABLE = 1024
 class Tagged:
     """A symbolic value of a union or option type: a tag, and the fields of each variant.
 
-    tag    the index of the variant. With exactly two variants it is a Boolean that is true for the
-           second (for an option: a value is present)
-    forms  the fields of each variant; None for a variant that the value certainly is not
+    tag       the index of the variant. With exactly two variants it is a Boolean that is true for
+              the second (for an option: a value is present)
+    variants  the fields of each variant; None for a variant that the value certainly is not
     """
 
     tag: Expr
-    forms: tuple[tuple[Sym, ...] | None, ...]
+    variants: tuple[tuple[Sym, ...] | None, ...]
 
-    def is_form(self, number: int) -> Expr:
+    def is_variant(self, number: int) -> Expr:
         """Build the formula that the value is of the variant with this index."""
-        if self.forms[number] is None:
+        if self.variants[number] is None:
             return False
-        if len(self.forms) == 2:
+        if len(self.variants) == 2:
             return self.tag if number else negated(self.tag)
         return equal(self.tag, number)
 
@@ -196,12 +196,12 @@ def universe(type_: Type) -> Sequence[Value]:
     return values_of(type_)
 
 
-def field_types(type_: Type, form: int) -> list[Type]:
+def field_types(type_: Type, variant: int) -> list[Type]:
     """Return the types of the fields of one variant of a union or an option."""
     if isinstance(type_, Option):
-        return [type_.item] * form
+        return [type_.item] * variant
     assert isinstance(type_, Union)
-    return [each.type for each in type_.forms[form].fields]
+    return [each.type for each in type_.variants[variant].fields]
 
 
 # --- constants ---------------------------------------------------------------------
@@ -214,9 +214,9 @@ def lift(type_: Type, value: Any) -> Sym:
             return bool(value)
         case Int() | Range() | Sort():
             return int(value)
-        case Union(_, forms):
+        case Union(_, variants):
             fields = map(lift, field_types(type_, value[0]), value[1:])
-            return tagged(value[0], len(forms), tuple(fields))
+            return tagged(value[0], len(variants), tuple(fields))
         case Option(item):
             return present(lift(item, value[0])) if value else ABSENT
         case Set(element):
@@ -234,10 +234,10 @@ def lift(type_: Type, value: Any) -> Sym:
             assert_never(type_)
 
 
-def tagged(form: int, forms: int, fields: tuple[Sym, ...]) -> Tagged:
-    """Build a symbolic union value of the known variant `form`, out of `forms` variants."""
-    tag: Expr = bool(form) if forms == 2 else form
-    return Tagged(tag, tuple(fields if i == form else None for i in range(forms)))
+def tagged(variant: int, variants: int, fields: tuple[Sym, ...]) -> Tagged:
+    """Build a symbolic union value of the known variant `variant`, out of `variants` variants."""
+    tag: Expr = bool(variant) if variants == 2 else variant
+    return Tagged(tag, tuple(fields if i == variant else None for i in range(variants)))
 
 
 ABSENT = tagged(0, 2, ())
@@ -366,24 +366,24 @@ def _constant(type_: Type, sym: Sym) -> Any:
         return sym
     if not isinstance(sym, Tagged) or not isinstance(sym.tag, int):
         return None
-    form = int(sym.tag)
+    variant = int(sym.tag)
     # The elements of an empty literal have no type.
-    if (fields := sym.forms[form]) is None or not isinstance(type_, Union | Option):
+    if (fields := sym.variants[variant]) is None or not isinstance(type_, Union | Option):
         return None
-    head = [form] if isinstance(type_, Union) else []
-    values = [_constant(*pair) for pair in zip(field_types(type_, form), fields, strict=True)]
+    head = [variant] if isinstance(type_, Union) else []
+    values = [_constant(*pair) for pair in zip(field_types(type_, variant), fields, strict=True)]
     return None if None in values else (*head, *values)
 
 
 def is_value(type_: Type, sym: Sym, value: Any) -> Expr:
     """Build the formula that a symbolic value equals a concrete value."""
     if isinstance(sym, Tagged):
-        form, values = (value[0], value[1:]) if isinstance(type_, Union) else (len(value), value)
-        if (fields := sym.forms[form]) is None:
+        variant, values = (value[0], value[1:]) if isinstance(type_, Union) else (len(value), value)
+        if (fields := sym.variants[variant]) is None:
             return False
-        types = field_types(type_, form)
+        types = field_types(type_, variant)
         parts = (is_value(t, f, v) for t, f, v in zip(types, fields, values, strict=True))
-        return both(sym.is_form(form), *parts)
+        return both(sym.is_variant(variant), *parts)
     if isinstance(sym, Collection):
         return same(sym, lift(type_, value))
     return equal(scalar(sym), value)
@@ -475,14 +475,14 @@ def _lacks_variant_of(value: Tagged, other: Tagged) -> bool:
     For that of a missing variant, `{value}` would contain the variant with any fields. The set
     could be infinite, which makes the axioms contradictory.
     """
-    return isinstance(other.tag, int) and value.forms[other.tag] is None
+    return isinstance(other.tag, int) and value.variants[other.tag] is None
 
 
 def _same_fields(left: Tagged, right: Tagged) -> Iterator[Expr]:
-    for form, (a, b) in enumerate(zip(left.forms, right.forms, strict=True)):
+    for variant, (a, b) in enumerate(zip(left.variants, right.variants, strict=True)):
         if a and b:
             fields = every(same(x, y) for x, y in zip(a, b, strict=True))
-            yield implied(left.is_form(form), fields)
+            yield implied(left.is_variant(variant), fields)
 
 
 def either_outside(index: int, length: Expr, truth: Expr) -> Expr:
@@ -516,11 +516,11 @@ def merge(condition: Expr, then: Sym, otherwise: Sym) -> Sym:
         return then
     match then, otherwise:
         case Tagged(), Tagged():
-            forms = tuple(
+            variants = tuple(
                 None if a is None and b is None else _merge_slots(condition, a or (), b or ())
-                for a, b in zip(then.forms, otherwise.forms, strict=True)
+                for a, b in zip(then.variants, otherwise.variants, strict=True)
             )
-            return Tagged(choose(condition, then.tag, otherwise.tag), forms)
+            return Tagged(choose(condition, then.tag, otherwise.tag), variants)
         case Unordered(), Unordered():
             return _merge_weights(condition, then, otherwise)
         case Entries(), Entries():
@@ -647,9 +647,9 @@ def _shapes(type_: Type, name: str) -> Iterator[ValueShape]:
             variable = fresh(solver_sort(type_), name)
             yield ValueShape((variable,), variable, in_bounds(type_, variable))
         case Union() | Option():
-            count = len(type_.forms) if isinstance(type_, Union) else 2
+            count = len(type_.variants) if isinstance(type_, Union) else 2
             for number in range(count):
-                yield from _form_shapes(number, count, field_types(type_, number), name)
+                yield from _variant_shapes(number, count, field_types(type_, number), name)
         case Set() | Bag() | Seq() | Map():
             handle, value, typed = with_handle(type_, name)
             yield ValueShape((handle,), value, typed)
@@ -659,7 +659,7 @@ def _shapes(type_: Type, name: str) -> Iterator[ValueShape]:
             assert_never(type_)
 
 
-def _form_shapes(number: int, count: int, types: list[Type], name: str) -> Iterator[ValueShape]:
+def _variant_shapes(number: int, count: int, types: list[Type], name: str) -> Iterator[ValueShape]:
     for chosen in product(*(list(_shapes(t, name)) for t in types)):
         scalars = tuple(s for each in chosen for s in each.variables)
         value = tagged(number, count, tuple(each.value for each in chosen))

@@ -28,8 +28,8 @@ from modelcheck.model.terms import (
     Get,
     If,
     Implies,
-    IsForm,
     IsPresent,
+    IsVariant,
     Item,
     Let,
     Make,
@@ -120,14 +120,14 @@ def evaluate(term: Term, frame: Frame) -> Sym:
         case Present():
             return present(frame.value(term.item))
         case IsPresent():
-            return _tagged(term.option, frame).is_form(1)
+            return _tagged(term.option, frame).is_variant(1)
         case Item():
             option = _tagged(term.option, frame)
-            frame.reach.fail("undefined", option.is_form(0))
-            fields = option.forms[1]
+            frame.reach.fail("undefined", option.is_variant(0))
+            fields = option.variants[1]
             return anything(term.type) if fields is None else fields[0]
-        case IsForm():
-            return _tagged(term.subject, frame).is_form(term.form)
+        case IsVariant():
+            return _tagged(term.subject, frame).is_variant(term.variant)
         case Get():
             return field_of(_tagged(term.subject, frame), term.places, term.type, frame)
         case Replace():
@@ -185,28 +185,28 @@ def _tagged(term: Term, frame: Frame) -> Tagged:
 
 def _make(term: Make, frame: Frame) -> Sym:
     assert isinstance(term.type, Union)
-    pairs = zip(field_types(term.type, term.form), term.arguments, strict=True)
+    pairs = zip(field_types(term.type, term.variant), term.arguments, strict=True)
     fields = (converted(type_, argument, frame) for type_, argument in pairs)
-    return tagged(term.form, len(term.type.forms), tuple(fields))
+    return tagged(term.variant, len(term.type.variants), tuple(fields))
 
 
 def _replace(term: Replace, frame: Frame) -> Sym:
     old = _tagged(term.subject, frame)
     union = term.type
     assert isinstance(union, Union)
-    new: list[list[Sym] | None] = [None if f is None else list(f) for f in old.forms]
+    new: list[list[Sym] | None] = [None if f is None else list(f) for f in old.variants]
     for name, written in term.fields:
         # A variant without the field fails before the new value is evaluated.
-        for number, form in enumerate(union.forms):
-            if form.position(name) is None:
-                frame.reach.fail("undefined", old.is_form(number))
+        for number, variant in enumerate(union.variants):
+            if variant.position(name) is None:
+                frame.reach.fail("undefined", old.is_variant(number))
         value = frame.value(written)
-        for number, form in enumerate(union.forms):
-            position = form.position(name)
+        for number, variant in enumerate(union.variants):
+            position = variant.position(name)
             fields = new[number]
             if position is not None and fields is not None:
-                with frame.reach.under(old.is_form(number)):
-                    check_bounds(form.fields[position].type, value, written.type, frame)
+                with frame.reach.under(old.is_variant(number)):
+                    check_bounds(variant.fields[position].type, value, written.type, frame)
                 fields[position] = value
     return Tagged(old.tag, tuple(None if f is None else tuple(f) for f in new))
 

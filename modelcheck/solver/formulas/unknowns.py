@@ -20,7 +20,6 @@ from modelcheck.model.types import (
     Bag,
     Bool,
     Field,
-    Form,
     Int,
     Map,
     Nothing,
@@ -31,6 +30,7 @@ from modelcheck.model.types import (
     Sort,
     Type,
     Union,
+    Variant,
 )
 from modelcheck.model.values import misfit
 from modelcheck.model.visit import rebuilt
@@ -112,11 +112,12 @@ def unknown(
             if isinstance(type_, Range) and type_.low == type_.high:
                 return type_.low
             return leaf(solver_sort(type_))
-        case Union(_, forms):
+        case Union(_, variants):
             fields = tuple(
-                tuple(part(f.type, f".{form.name}.{f.name}") for f in form.fields) for form in forms
+                tuple(part(f.type, f".{variant.name}.{f.name}") for f in variant.fields)
+                for variant in variants
             )
-            return Tagged(_unknown_tag(len(forms), leaf), fields)
+            return Tagged(_unknown_tag(len(variants), leaf), fields)
         case Option(item):
             return Tagged(_unknown_tag(2, leaf), ((), (part(item, ".item"),)))
         case Set(element) | Bag(element):
@@ -167,7 +168,7 @@ def _with_empty_sequences(type_: Any) -> Any:
             return Seq(_with_empty_sequences(element), bound or 0)
         case Map(key, value):
             return Map(key, _with_empty_sequences(value))
-        case Option() | Union() | Form() | Field() | tuple():
+        case Option() | Union() | Variant() | Field() | tuple():
             return rebuilt(type_, _with_empty_sequences)
         case _:
             return type_
@@ -192,9 +193,9 @@ def _with_handle(type_: Set | Bag | Seq | Map, name: str) -> tuple[Any, Sym, Exp
 def of_any_shape(type_: Type, name: str) -> Sym:
     """Create one fresh value that covers all `shapes` of a type, with a handle for a collection."""
     match type_:
-        case Union(_, forms):
-            fields = tuple(tuple(of_any_shape(f.type, name) for f in e.fields) for e in forms)
-            return Tagged(_unknown_tag(len(forms), lambda sort, _: fresh(sort, name)), fields)
+        case Union(_, variants):
+            fields = tuple(tuple(of_any_shape(f.type, name) for f in e.fields) for e in variants)
+            return Tagged(_unknown_tag(len(variants), lambda sort, _: fresh(sort, name)), fields)
         case Option(item):
             return Tagged(fresh(TRUTH, name), ((), (of_any_shape(item, name),)))
         case Set() | Bag() | Seq() | Map():
@@ -203,10 +204,10 @@ def of_any_shape(type_: Type, name: str) -> Sym:
             return unknown(type_, fresh_name(name))
 
 
-def _unknown_tag(forms: int, leaf: Callable[..., Any]) -> Expr:
-    if forms == 1:
+def _unknown_tag(variants: int, leaf: Callable[..., Any]) -> Expr:
+    if variants == 1:
         return 0
-    tag: Expr = leaf(TRUTH if forms == 2 else NUMBER, ":form")
+    tag: Expr = leaf(TRUTH if variants == 2 else NUMBER, ":form")
     return tag
 
 
@@ -264,8 +265,8 @@ def _taken_apart(type_: Type, sym: Sym) -> list[tuple[Expr, str, tuple[Any, ...]
     if not isinstance(sym, Tagged):
         return [(True, "", (sym,))]
     result: list[tuple[Expr, str, tuple[Any, ...]]] = []
-    for number, fields in enumerate(sym.forms):
-        here = sym.is_form(number)
+    for number, fields in enumerate(sym.variants):
+        here = sym.is_variant(number)
         if here is False or fields is None:
             continue
         # The elements of an empty literal have no type.
@@ -294,7 +295,7 @@ def typed(type_: Type, sym: Sym) -> Expr:
             return in_bounds(type_, sym)
         case Union() | Option():
             assert isinstance(sym, Tagged)
-            return both(_is_some_form(sym), *_typed_forms(type_, sym))
+            return both(_is_some_variant(sym), *_typed_variants(type_, sym))
         case Set(element, bound):
             assert isinstance(sym, Members)
             if is_small(element):
@@ -341,15 +342,15 @@ def _typed_count(count: Any, may_occur: Expr) -> Expr:
     return both(count >= 0, implied(negated(equal(count, 0)), may_occur))
 
 
-def _typed_forms(type_: Type, sym: Tagged) -> Iterator[Expr]:
-    for number, fields in enumerate(sym.forms):
+def _typed_variants(type_: Type, sym: Tagged) -> Iterator[Expr]:
+    for number, fields in enumerate(sym.variants):
         if fields:
             types = field_types(type_, number)
             parts = every(typed(t, f) for t, f in zip(types, fields, strict=True))
-            yield implied(sym.is_form(number), parts)
+            yield implied(sym.is_variant(number), parts)
 
 
-def _is_some_form(sym: Tagged) -> Expr:
-    if isinstance(sym.tag, int) or len(sym.forms) == 2:
+def _is_some_variant(sym: Tagged) -> Expr:
+    if isinstance(sym.tag, int) or len(sym.variants) == 2:
         return True
-    return both(sym.tag >= 0, less(sym.tag, len(sym.forms)))
+    return both(sym.tag >= 0, less(sym.tag, len(sym.variants)))

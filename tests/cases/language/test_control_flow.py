@@ -159,8 +159,13 @@ check c
   expect holds, distinct 16
 """
     comes_out(text)
-    forms = formatted_protocol(text)["c"].model.variables[-1].type.forms  # type: ignore[union-attr]
-    assert [[each.name for each in form.fields] for form in forms] == [[], ["ask_n"], ["ask_n"], []]
+    variants = formatted_protocol(text)["c"].model.variables[-1].type.variants  # type: ignore[union-attr]
+    assert [[each.name for each in variant.fields] for variant in variants] == [
+        [],
+        ["ask_n"],
+        ["ask_n"],
+        [],
+    ]
 
 
 def test_an_argument_outside_its_type_is_a_runtime_error() -> None:

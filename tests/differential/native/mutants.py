@@ -217,9 +217,9 @@ def _no_item(old: Callable[..., Any]) -> Callable[..., Any]:
 def _first_field(old: Callable[..., Any]) -> Callable[..., Any]:
     """The first field instead of any other of its type."""
 
-    def field(self: Any, value: Any, form: int, index: int) -> Any:
-        types = [each.type for each in value.type.forms[form].fields]
-        return old(self, value, form, types.index(types[index]))
+    def field(self: Any, value: Any, variant: int, index: int) -> Any:
+        types = [each.type for each in value.type.variants[variant].fields]
+        return old(self, value, variant, types.index(types[index]))
 
     return field
 
@@ -227,9 +227,9 @@ def _first_field(old: Callable[..., Any]) -> Callable[..., Any]:
 def _fields_reversed(old: Callable[..., Any]) -> Callable[..., Any]:
     """Where all fields have one type."""
 
-    def make(self: Any, union: Any, form: int, fields: list[Any]) -> Any:
+    def make(self: Any, union: Any, variant: int, fields: list[Any]) -> Any:
         same = len({field.type for field in fields}) == 1
-        return old(self, union, form, fields[::-1] if same else fields)
+        return old(self, union, variant, fields[::-1] if same else fields)
 
     return make
 
@@ -332,7 +332,7 @@ MUTANTS = [
     Mutant(parts, "make_some", _no_item, "options"),
     Mutant(parts, "tag_of", _more, "unions"),
     Mutant(parts, "field_of", _first_field, "large"),
-    Mutant(parts, "make_form", _fields_reversed, "large"),
+    Mutant(parts, "make_variant", _fields_reversed, "large"),
     Mutant(enumeration, "rank_of", _more, "sets"),
     Mutant(enumeration, "rank_of", _always(0), "nested", "always the first"),
     Mutant(enumeration, "unrank", _plus(1, 1), "large"),

@@ -152,9 +152,9 @@ def _no_condition(old: Callable[..., Any]) -> Callable[..., Any]:
     return lambda self, *conditions: old(self)
 
 
-def _other_form(form: int, forms: int, fields: Any) -> Tagged:
-    tag = bool((form + 1) % 2) if forms == 2 else (form + 1) % forms
-    return Tagged(tag, tuple(fields if i == form else None for i in range(forms)))
+def _other_form(variant: int, variants: int, fields: Any) -> Tagged:
+    tag = bool((variant + 1) % 2) if variants == 2 else (variant + 1) % variants
+    return Tagged(tag, tuple(fields if i == variant else None for i in range(variants)))
 
 
 def _longer(slots: Slots) -> Slots:
@@ -265,8 +265,8 @@ MUTANTS = [
     Mutant(algebra, "for_all", _like(algebra, "exists"), "quantifiers"),
     Mutant(algebra, "exists", _like(algebra, "for_all"), "quantifiers"),
     # Values
-    Mutant(Tagged, "is_form", _negated, "unions"),
-    Mutant(Tagged, "is_form", _operand(1, lambda number: 0), "unions", "the first"),
+    Mutant(Tagged, "is_variant", _negated, "unions"),
+    Mutant(Tagged, "is_variant", _operand(1, lambda number: 0), "unions", "the first"),
     Mutant(symbols, "lift", _result(lambda v: v + 1 if type(v) is int else v), "rest"),
     Mutant(symbols, "tagged", lambda _: _other_form, "unions"),
     Mutant(symbols, "present", _always(ABSENT), "options"),
@@ -289,8 +289,8 @@ MUTANTS = [
     Mutant(symbols, "wider", _identity(0), "mixed"),
     Mutant(symbols, "shapes", _result(_without_last), "quantifiers"),
     Mutant(scalars, "in_bounds", _always(True), "rest"),
-    Mutant(unknowns, "_typed_forms", _always(()), "values"),
-    Mutant(unknowns, "_is_some_form", _always(True), "values"),
+    Mutant(unknowns, "_typed_variants", _always(()), "values"),
+    Mutant(unknowns, "_is_some_variant", _always(True), "values"),
     Mutant(unknowns, "has_capacity", _always(False), "values"),
     Mutant(symbols, "of_all_entries", _always(True), "values"),
     # What fits

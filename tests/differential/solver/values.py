@@ -12,7 +12,6 @@ from modelcheck.model.types import (
     BOOL,
     Bag,
     Field,
-    Form,
     Map,
     Option,
     Range,
@@ -21,6 +20,7 @@ from modelcheck.model.types import (
     Sort,
     Type,
     Union,
+    Variant,
 )
 from modelcheck.model.values import misfit, values_of
 from modelcheck.solver.formulas.algebra import term_of
@@ -35,7 +35,8 @@ from .agreement import Disagreement
 
 NUMBER, NODE = Range(1, 3), Sort("Node", 2)
 SHAPE = Union(
-    "Shape", (Form("A", ()), Form("B", (Field("x", NUMBER),)), Form("C", (Field("y", BOOL),)))
+    "Shape",
+    (Variant("A", ()), Variant("B", (Field("x", NUMBER),)), Variant("C", (Field("y", BOOL),))),
 )
 TYPES: tuple[Type, ...] = (
     BOOL,

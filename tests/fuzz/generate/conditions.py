@@ -132,7 +132,7 @@ def _enums(t: Terms, scope: Scope) -> Condition:
     assert isinstance(found.kind, Data)
     left, name = t.as_term(found, scope), t.world.local(found.kind, scope)
     right = t.chance.pick([r for r in reads if r.kind == found.kind]).text
-    variant = t.chance.pick(found.kind.forms).name
+    variant = t.chance.pick(found.kind.variants).name
     which, order = t.chance.pick(["min", "max"]), t.chance.pick(_ORDER)
     texts = [
         f"{left.text} {order} {variant}",
@@ -177,8 +177,8 @@ def _narrowed(t: Terms, scope: Scope, depth: int) -> Condition:
     item, x = option.kind.item, option.text
     if isinstance(item, Num):
         use = compare(t.chance.pick(_ORDER), Expr(x), t.number(scope, depth - 1))
-    elif isinstance(item, Data) and len(item.forms) == 1 and not item.is_enum:
-        field, kind = t.chance.pick(item.forms[0].fields)
+    elif isinstance(item, Data) and len(item.variants) == 1 and not item.is_enum:
+        field, kind = t.chance.pick(item.variants[0].fields)
         use = compare("==", Expr(f"{x}.{field}"), t.value(kind, scope, depth - 1))
     elif isinstance(item, Sort):
         use = compare("in", Expr(x), Expr(item.ref))
@@ -199,24 +199,24 @@ def _is_not(t: Terms, scope: Scope) -> Condition:
     return Condition(expr, known, scope.know(_fields(subject, text)))
 
 
-def _other_fields(subject: Read, form: str) -> tuple[Read, ...]:
+def _other_fields(subject: Read, variant: str) -> tuple[Read, ...]:
     """What is readable where a value of two forms has not this one."""
-    if not isinstance(subject.kind, Data) or len(subject.kind.forms) != 2:
+    if not isinstance(subject.kind, Data) or len(subject.kind.variants) != 2:
         return ()
-    names = [each.name for each in subject.kind.forms]
-    if form not in names:
+    names = [each.name for each in subject.kind.variants]
+    if variant not in names:
         return ()
-    return _fields(subject, names[1 - names.index(form)])
+    return _fields(subject, names[1 - names.index(variant)])
 
 
-def _fields(subject: Read, form: str) -> tuple[Read, ...]:
+def _fields(subject: Read, variant: str) -> tuple[Read, ...]:
     """What is readable where a value has the form."""
     if not isinstance(subject.kind, Data):
         return ()
     return tuple(
         Read(f"{subject.text}.{name}", kind, subject.root, known=True)
-        for each in subject.kind.forms
-        if each.name == form
+        for each in subject.kind.variants
+        if each.name == variant
         for name, kind in each.fields
     )
 

@@ -121,10 +121,10 @@ def _declaration(node: Any) -> Iterator[str]:
             yield "param: bool" if is_bool else "param: int" if is_int else "param: other types"
         case tree.Alias(_, tree.NamedType()):
             yield "type: alias"
-        case tree.Union(_, forms):
-            if len(forms) == 1:
+        case tree.Union(_, variants):
+            if len(variants) == 1:
                 yield "type: record"
-            elif all(not form.fields for form in forms):
+            elif all(not variant.fields for variant in variants):
                 yield "type: ordered enum" if node.ordered else "type: enum"
             else:
                 yield "type: union"
@@ -263,11 +263,11 @@ def _term(node: Any) -> Iterator[str]:
                 yield name
             elif name not in ("size", "len"):
                 yield "let applied"
-        case tree.FormPattern(_, arguments):
+        case tree.VariantPattern(_, arguments):
             yield "pattern: form" if arguments is None else "pattern: form with parts"
-            if any(isinstance(a, tree.FormPattern | tree.SomePattern) for a in arguments or ()):
+            if any(isinstance(a, tree.VariantPattern | tree.SomePattern) for a in arguments or ()):
                 yield "pattern: nested"
-        case tree.SomePattern(tree.FormPattern()):
+        case tree.SomePattern(tree.VariantPattern()):
             yield "pattern: nested"
         case tree.BindPattern(name):
             yield "pattern: _" if name == "_" else "pattern: name"

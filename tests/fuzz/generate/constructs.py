@@ -27,8 +27,8 @@ def of_file(file: tree.File) -> set[str]:
     for node in _walk(file):
         found.update(construct_names.of_node(node))
     unions = [each for each in file.declarations if isinstance(each, tree.Union)]
-    forms = [form.name.name for each in unions for form in each.forms]
-    if len(set(forms)) < len(forms):
+    variants = [variant.name.name for each in unions for variant in each.variants]
+    if len(set(variants)) < len(variants):
         found.add("shared form")
     return found
 
@@ -143,7 +143,7 @@ def _place(place: stmt.Place) -> Iterator[str]:
         yield "place: an entry of a map"
         if len(place.path) > 1:
             yield "place: an entry of a map in a map"
-    if isinstance(place.variable.type, Union) and len(place.variable.type.forms) > 1:
+    if isinstance(place.variable.type, Union) and len(place.variable.type.variants) > 1:
         yield "place: a field of a matched form"
     if isinstance(last, stmt.AtKey) and isinstance(place.variable.type, Seq):
         yield "place: a position in a sequence"

@@ -77,13 +77,13 @@ def _move(d: Draft, made: Drive, place: str, kind: Kind) -> None:
             if kind.bound is not None and not d.chance.dares():
                 measure = "len" if isinstance(kind, SeqOf) else "size"
                 made.bounds.append(f"{measure}({place}) < {kind.bound.text}")
-        case Data() if any(form.fields for form in kind.forms) and d.chance.feature(
+        case Data() if any(variant.fields for variant in kind.variants) and d.chance.feature(
             "write in a field", 0.7
         ):
-            form = d.chance.pick([form for form in kind.forms if form.fields])
-            if len(kind.forms) > 1:
-                made.guards.append(f"{place} is {form.name}")
-            name, part = d.chance.pick(form.fields)
+            variant = d.chance.pick([variant for variant in kind.variants if variant.fields])
+            if len(kind.variants) > 1:
+                made.guards.append(f"{place} is {variant.name}")
+            name, part = d.chance.pick(variant.fields)
             _move(d, made, f"{place}.{name}", part)
         case _:
             value = _any_value(d, made, kind)

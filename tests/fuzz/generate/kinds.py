@@ -40,7 +40,7 @@ class Sort:
 
 
 @frozen
-class Form:
+class Variant:
     name: str
     fields: tuple[tuple[str, Kind], ...] = ()
 
@@ -50,12 +50,12 @@ class Data:
     """A record, an enum or a union."""
 
     ref: str
-    forms: tuple[Form, ...]
+    variants: tuple[Variant, ...]
     ordered: bool = False
 
     @property
     def is_enum(self) -> bool:
-        return all(not form.fields for form in self.forms)
+        return all(not variant.fields for variant in self.variants)
 
 
 @frozen
@@ -145,7 +145,7 @@ def size(kind: Kind) -> int:
         case Sort():
             return kind.most
         case Data():
-            return sum(_product([size(f) for _, f in form.fields]) for form in kind.forms)
+            return sum(_product([size(f) for _, f in variant.fields]) for variant in kind.variants)
         case Opt():
             return 1 + size(kind.item)
         case SetOf():
@@ -234,15 +234,15 @@ def is_plain(kind: Kind) -> bool:
         case Opt():
             return is_plain(kind.item)
         case Data():
-            return all(is_plain(f) for form in kind.forms for _, f in form.fields)
+            return all(is_plain(f) for variant in kind.variants for _, f in variant.fields)
         case _:
             return True
 
 
 def is_ordered(kind: Kind) -> bool:
     """Whether `<` applies: to numbers, and to records of such."""
-    if isinstance(kind, Data) and len(kind.forms) == 1 and not kind.is_enum:
-        return all(is_ordered(f) for _, f in kind.forms[0].fields)
+    if isinstance(kind, Data) and len(kind.variants) == 1 and not kind.is_enum:
+        return all(is_ordered(f) for _, f in kind.variants[0].fields)
     return isinstance(kind, Num)
 
 

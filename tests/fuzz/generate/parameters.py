@@ -44,10 +44,10 @@ def typed_parameters(d: Draft) -> None:
     if enums and d.chance.feature("enum parameter", 0.15):
         kind = d.chance.pick(enums)
         assert isinstance(kind, Data)
-        forms = tuple(form.name for form in kind.forms)
+        variants = tuple(variant.name for variant in kind.variants)
         name = d.world.new_upper(["START", "KIND"])
-        d.add("param", name, [f"param {name}: {kind.ref} = {forms[0]}"])
-        d.world.parameters.append(Parameter(name, kind, forms, forms[0]))
+        d.add("param", name, [f"param {name}: {kind.ref} = {variants[0]}"])
+        d.world.parameters.append(Parameter(name, kind, variants, variants[0]))
     if d.chance.feature("range parameter", 0.12):
         kind2 = number(0, 2)
         name = d.world.new_upper(["FIRST", "BASE"])

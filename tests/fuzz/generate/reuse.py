@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from .chance import Stuck
 from .draft import Draft
-from .kinds import Data, Form, Num, Sort, number
+from .kinds import Data, Num, Sort, Variant, number
 from .templates import declare_template, use_template
 from .world import PROPERTY, Function
 
@@ -25,10 +25,10 @@ def import_library(d: Draft) -> None:
         d.world.upper.add("SPAN")
         bound = "SPAN"
     weight = Num(d.world.new_upper(["Weight"]), 0, high, high, True, str(high))
-    tone = Data(d.world.new_upper(["Tone"]), (Form("Low"), Form("High")))
+    tone = Data(d.world.new_upper(["Tone"]), (Variant("Low"), Variant("High")))
     parcel = Data(
         d.world.new_upper(["Parcel"]),
-        (Form("Parcel", ((d.world.new_field(["weight"]), weight), ("tone", tone))),),
+        (Variant("Parcel", ((d.world.new_field(["weight"]), weight), ("tone", tone))),),
     )
     d.world.upper |= {"Low", "High", "Parcel"}
     d.world.fields.add("tone")

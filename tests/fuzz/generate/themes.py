@@ -43,7 +43,7 @@ def themed(d: Draft, name: str, most: int) -> Kind:
     if name in ("record", "union"):
         declared = [k for k in d.world.kinds if isinstance(k, Data) and not k.is_enum]
         return d.chance.pick(
-            [k for k in declared if (len(k.forms) > 1) == (name == "union") and size(k) <= most]
+            [k for k in declared if (len(k.variants) > 1) == (name == "union") and size(k) <= most]
         )
     for _ in range(12):
         kind = collection(d, most, name)

@@ -12,11 +12,11 @@ from .kinds import (
     BOOL,
     Bound,
     Data,
-    Form,
     Kind,
     Num,
     Opt,
     Sort,
+    Variant,
     bag_of,
     is_plain,
     map_of,
@@ -106,27 +106,27 @@ def _bounds(d: Draft) -> tuple[str, int, int, int, str]:
 
 
 def _enum(d: Draft) -> None:
-    name, forms = d.chance.pick(_ENUMS)
-    count = d.chance.between(2, len(forms))
+    name, variants = d.chance.pick(_ENUMS)
+    count = d.chance.between(2, len(variants))
     kind = Data(
-        d.world.new_upper([name]), tuple(Form(d.world.new_upper([f])) for f in forms[:count])
+        d.world.new_upper([name]), tuple(Variant(d.world.new_upper([f])) for f in variants[:count])
     )
     kind = evolve(kind, ordered=d.chance.roll(0.5))
     between = " < " if kind.ordered else " | "
-    _declared(d, kind, [f"type {kind.ref} = {between.join(f.name for f in kind.forms)}"])
+    _declared(d, kind, [f"type {kind.ref} = {between.join(f.name for f in kind.variants)}"])
 
 
 def _record(d: Draft) -> None:
     name = d.world.new_upper(["Message", "Write", "Vote"])
-    form = Form(name, _fields(d, d.chance.between(1, 2), 12))
-    _declared(d, Data(name, (form,)), [f"type {_shown(form)}"])
+    variant = Variant(name, _fields(d, d.chance.between(1, 2), 12))
+    _declared(d, Data(name, (variant,)), [f"type {_shown(variant)}"])
 
 
 def _record_by_form(d: Draft) -> None:
     """`type T = A(x: X)`"""
     name = d.world.new_upper(["Wrapped"])
-    form = Form(d.world.new_upper(["Wrap"]), _fields(d, 1, 4))
-    _declared(d, Data(name, (form,)), [f"type {name} = {_shown(form)}"])
+    variant = Variant(d.world.new_upper(["Wrap"]), _fields(d, 1, 4))
+    _declared(d, Data(name, (variant,)), [f"type {name} = {_shown(variant)}"])
 
 
 def _carrier(d: Draft) -> None:
@@ -135,52 +135,52 @@ def _carrier(d: Draft) -> None:
     one = Bound("1", 1, 1)
     loads: list[Kind] = [set_of(item), bag_of(item, one), seq_of(item, one), map_of(item, BOOL)]
     load = d.chance.pick(loads)
-    form = Form(d.world.new_upper(["Batch"]), ((d.world.new_field(["load"]), load),))
-    _declared(d, Data(form.name, (form,)), [f"type {_shown(form)}"])
+    variant = Variant(d.world.new_upper(["Batch"]), ((d.world.new_field(["load"]), load),))
+    _declared(d, Data(variant.name, (variant,)), [f"type {_shown(variant)}"])
 
 
 def _shared_form(d: Draft) -> None:
     """An enum with a form of another union. Patterns name it; terms need to say whose it is."""
-    other = d.chance.pick([k for k in d.world.kinds if isinstance(k, Data) and len(k.forms) > 1])
-    form = d.chance.pick([each for each in other.forms if not each.fields])
-    own = Form(d.world.new_upper(["Spent"]))
-    kind = Data(d.world.new_upper(["Spare"]), (own, form))
-    _declared(d, kind, [f"type {kind.ref} = {own.name} | {form.name}"])
+    other = d.chance.pick([k for k in d.world.kinds if isinstance(k, Data) and len(k.variants) > 1])
+    variant = d.chance.pick([each for each in other.variants if not each.fields])
+    own = Variant(d.world.new_upper(["Spent"]))
+    kind = Data(d.world.new_upper(["Spare"]), (own, variant))
+    _declared(d, kind, [f"type {kind.ref} = {own.name} | {variant.name}"])
     for each in (other, kind):
-        name = d.world.new_lower([f"{each.ref}_{form.name}".lower()])
-        d.add("let", name, [f"let {name}: {each.ref} = {form.name}"])
-        d.world.shared[each.ref, form.name] = name
+        name = d.world.new_lower([f"{each.ref}_{variant.name}".lower()])
+        d.add("let", name, [f"let {name}: {each.ref} = {variant.name}"])
+        d.world.shared[each.ref, variant.name] = name
 
 
 def _single_form(d: Draft) -> None:
     """`type T = A`, where `A` is no type: one form, and a member for itself."""
-    name, form = d.world.new_upper(["Unit"]), Form(d.world.new_upper(["Only"]))
-    _declared(d, Data(name, (form,)), [f"type {name} = {form.name}"])
+    name, variant = d.world.new_upper(["Unit"]), Variant(d.world.new_upper(["Only"]))
+    _declared(d, Data(name, (variant,)), [f"type {name} = {variant.name}"])
 
 
 def _union(d: Draft) -> None:
     name = d.world.new_upper(["Role", "Status"])
     options = ["Idle", "Waiting", "Leading", "Gone"]
-    forms = [Form(d.world.new_upper(["Idle"]))] if d.chance.roll(0.7) else []
+    variants = [Variant(d.world.new_upper(["Idle"]))] if d.chance.roll(0.7) else []
     shared = _fields(d, 1, 4) if d.chance.roll(0.4) else ()
-    while len(forms) < d.chance.between(2, 3):
+    while len(variants) < d.chance.between(2, 3):
         fields = shared if shared and d.chance.roll(0.6) else _fields(d, d.chance.between(1, 2), 6)
-        forms.append(Form(d.world.new_upper([d.chance.pick(options), *options]), fields))
-    kind = Data(name, tuple(forms))
+        variants.append(Variant(d.world.new_upper([d.chance.pick(options), *options]), fields))
+    kind = Data(name, tuple(variants))
     if size(kind) > _LARGEST_TYPE:
         raise Stuck
     if d.chance.roll(0.4):
-        first, *rest = [_shown(form) for form in forms]
+        first, *rest = [_shown(variant) for variant in variants]
         lines = [f"type {name} = {first}", *(f"          | {each}" for each in rest)]
     else:
-        lines = [f"type {name} = {' | '.join(_shown(form) for form in forms)}"]
+        lines = [f"type {name} = {' | '.join(_shown(variant) for variant in variants)}"]
     _declared(d, kind, lines)
 
 
-def _shown(form: Form) -> str:
-    if not form.fields:
-        return form.name
-    return f"{form.name}({', '.join(f'{name}: {kind.ref}' for name, kind in form.fields)})"
+def _shown(variant: Variant) -> str:
+    if not variant.fields:
+        return variant.name
+    return f"{variant.name}({', '.join(f'{name}: {kind.ref}' for name, kind in variant.fields)})"
 
 
 def _fields(d: Draft, count: int, most: int) -> tuple[tuple[str, Kind], ...]:

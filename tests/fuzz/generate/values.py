@@ -8,7 +8,7 @@ from attrs import frozen
 
 from .chance import Stuck
 from .expressions import Expr, Level, call, literal
-from .kinds import Bool, Data, Form, Kind, Num, Opt, SeqOf, Sort
+from .kinds import Bool, Data, Kind, Num, Opt, SeqOf, Sort, Variant
 from .world import Read, Scope, common_fields
 
 if TYPE_CHECKING:
@@ -37,10 +37,10 @@ def value(t: Terms, kind: Kind, scope: Scope, depth: int) -> Expr:
 
 
 def _make(t: Terms, kind: Data, scope: Scope, depth: int) -> Expr:
-    form = t.chance.pick(kind.forms)
-    if not form.fields:
-        return Expr(t.world.shared.get((kind.ref, form.name), form.name))
-    return call(form.name, *(t.value(f, scope, depth - 1) for _, f in form.fields))
+    variant = t.chance.pick(kind.variants)
+    if not variant.fields:
+        return Expr(t.world.shared.get((kind.ref, variant.name), variant.name))
+    return call(variant.name, *(t.value(f, scope, depth - 1) for _, f in variant.fields))
 
 
 def _changed(t: Terms, kind: Data, scope: Scope, depth: int) -> Expr:
@@ -90,25 +90,26 @@ class _Matcher:
             more = [".."] if items and self.t.chance.roll(0.6) else []
             return Pattern(f"[{', '.join([*items, *more])}]", tuple(self.names))
         assert isinstance(kind, Data)
-        form = self.t.chance.pick(kind.forms)
-        text = self._form(form, self.depth, bare=0.5)
+        variant = self.t.chance.pick(kind.variants)
+        text = self._variant(variant, self.depth, bare=0.5)
         known = tuple(
-            Read(f"{subject.text}.{name}", f, subject.root, known=True) for name, f in form.fields
+            Read(f"{subject.text}.{name}", f, subject.root, known=True)
+            for name, f in variant.fields
         )
         return Pattern(text, tuple(self.names), known)
 
     def _option(self, kind: Opt, depth: int) -> str:
         chance = self.t.chance
         if isinstance(kind.item, Data) and chance.feature("form of an option", 0.2):
-            return self._form(chance.pick(kind.item.forms), depth, bare=0.3)
+            return self._variant(chance.pick(kind.item.variants), depth, bare=0.3)
         if chance.roll(0.4):
             return "none"
         return f"some({self._part(kind.item, depth)})"
 
-    def _form(self, form: Form, depth: int, bare: float) -> str:
-        if not form.fields or self.t.chance.roll(bare):
-            return form.name
-        return f"{form.name}({', '.join(self._part(f, depth) for _, f in form.fields)})"
+    def _variant(self, variant: Variant, depth: int, bare: float) -> str:
+        if not variant.fields or self.t.chance.roll(bare):
+            return variant.name
+        return f"{variant.name}({', '.join(self._part(f, depth) for _, f in variant.fields)})"
 
     def _part(self, kind: Kind, depth: int) -> str:
         """What stands for a part: a name, `_`, a literal, a parameter or a pattern."""
@@ -139,7 +140,7 @@ class _Matcher:
                 return self._option(kind, depth - 1)
             case "nested pattern":
                 assert isinstance(kind, Data)
-                return self._form(chance.pick(kind.forms), depth - 1, bare=0.2)
+                return self._variant(chance.pick(kind.variants), depth - 1, bare=0.2)
             case _:
                 return self._name(kind)
 
@@ -161,13 +162,13 @@ def negated_pattern(t: Terms, subject: Read) -> str:
         return t.chance.pick(["[]", "[_]", "[_, _, ..]"])
     if not isinstance(kind, Data):
         raise Stuck
-    form = t.chance.pick(kind.forms)
-    if not form.fields or t.chance.roll(0.5):
-        return form.name
+    variant = t.chance.pick(kind.variants)
+    if not variant.fields or t.chance.roll(0.5):
+        return variant.name
     parts = []
-    for _, part in form.fields:
+    for _, part in variant.fields:
         if isinstance(part, Num) and t.chance.roll(0.4):
             parts.append(literal(max(0, part.low)).text)
         else:
             parts.append("_")
-    return f"{form.name}({', '.join(parts)})"
+    return f"{variant.name}({', '.join(parts)})"

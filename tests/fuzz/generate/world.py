@@ -214,8 +214,8 @@ def telling(read: Read) -> float:
 
 def common_fields(kind: Data) -> list[tuple[str, Kind]]:
     """Fields that every form has."""
-    first, *rest = kind.forms
-    return [field for field in first.fields if all(field in form.fields for form in rest)]
+    first, *rest = kind.variants
+    return [field for field in first.fields if all(field in variant.fields for variant in rest)]
 
 
 def _new(options: list[str], taken: set[str]) -> str:

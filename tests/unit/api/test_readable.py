@@ -16,7 +16,6 @@ from modelcheck.model.types import (
     INT,
     Bag,
     Field,
-    Form,
     Map,
     Option,
     Range,
@@ -25,14 +24,15 @@ from modelcheck.model.types import (
     Sort,
     Type,
     Union,
+    Variant,
 )
 from modelcheck.model.values import Value
 from tests import corpus
 
 NODE = Sort("Node", 2, "n")
-COLOUR = Union("Colour", (Form("Red"), Form("Blue")))
-WRITE = Union("Write", (Form("Write", (Field("by", NODE), Field("seen", Option(COLOUR)))),))
-ROLE = Union("Role", (Form("Idle"), Form("Leading", (Field("terms", Seq(INT, 3)),))))
+COLOUR = Union("Colour", (Variant("Red"), Variant("Blue")))
+WRITE = Union("Write", (Variant("Write", (Field("by", NODE), Field("seen", Option(COLOUR)))),))
+ROLE = Union("Role", (Variant("Idle"), Variant("Leading", (Field("terms", Seq(INT, 3)),))))
 
 
 @pytest.mark.parametrize(
@@ -65,7 +65,7 @@ def test_a_number_that_is_held_as_a_bool_is_a_number() -> None:
 
 
 def test_a_map_may_have_records_for_keys() -> None:
-    pair = Union("Pair", (Form("Pair", (Field("a", BOOL), Field("b", BOOL))),))
+    pair = Union("Pair", (Variant("Pair", (Field("a", BOOL), Field("b", BOOL))),))
     table = plain(Map(pair, INT), (1, 2, 3, 4))
     assert isinstance(table, dict)
     assert table[Record("Pair", {"a": True, "b": False})] == 3

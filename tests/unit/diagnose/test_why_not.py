@@ -18,7 +18,6 @@ from modelcheck.model.types import (
     BOOL,
     Bag,
     Field,
-    Form,
     Map,
     Option,
     Range,
@@ -27,6 +26,7 @@ from modelcheck.model.types import (
     Sort,
     Type,
     Union,
+    Variant,
 )
 from modelcheck.model.values import Value, values_of
 from modelcheck.reference.search import explore
@@ -36,8 +36,8 @@ from tests.command import run
 
 FENCED = corpus.FENCED_LEADER
 NODE = Sort("Node", 2, "n")
-COLOUR = Union("Colour", (Form("Red"), Form("Blue")))
-LETTER = Union("Letter", (Form("Letter", (Field("by", NODE), Field("copies", Range(0, 3)))),))
+COLOUR = Union("Colour", (Variant("Red"), Variant("Blue")))
+LETTER = Union("Letter", (Variant("Letter", (Field("by", NODE), Field("copies", Range(0, 3)))),))
 
 LAMP = """\
 protocol Lamp

@@ -13,7 +13,6 @@ from modelcheck.model.types import (
     BOOL,
     Bag,
     Field,
-    Form,
     Map,
     Option,
     Range,
@@ -22,6 +21,7 @@ from modelcheck.model.types import (
     Sort,
     Type,
     Union,
+    Variant,
 )
 from modelcheck.model.values import Value, cardinality, make_bag, make_set, values_of
 from modelcheck.native.layout import (
@@ -51,11 +51,13 @@ _PLAIN = st.one_of(st.just(BOOL), _RANGES, st.builds(Sort, st.just("S"), st.inte
 
 
 def _union(fields: st.SearchStrategy[Type]) -> st.SearchStrategy[Type]:
-    form = st.lists(fields, max_size=3).map(
+    variant = st.lists(fields, max_size=3).map(
         lambda types: tuple(Field(f"f{i}", type_) for i, type_ in enumerate(types))
     )
-    return st.lists(form, min_size=1, max_size=4).map(
-        lambda forms: Union("U", tuple(Form(f"F{i}", each) for i, each in enumerate(forms)))
+    return st.lists(variant, min_size=1, max_size=4).map(
+        lambda variants: Union(
+            "U", tuple(Variant(f"F{i}", each) for i, each in enumerate(variants))
+        )
     )
 
 
@@ -89,10 +91,10 @@ def _values(type_: Type) -> st.SearchStrategy[Value]:
             return st.integers(0, type_.size - 1)
         case Option(item):
             return st.just(()) | st.tuples(_values(item))
-        case Union(_, forms):
+        case Union(_, variants):
             return st.one_of(
-                st.tuples(st.just(i), *(_values(field.type) for field in form.fields))
-                for i, form in enumerate(forms)
+                st.tuples(st.just(i), *(_values(field.type) for field in variant.fields))
+                for i, variant in enumerate(variants)
             )
         case Set(element, bound):
             most = 5 if bound is None else bound
@@ -165,9 +167,9 @@ def _width_by_hand(type_: Type) -> int:
     match type_:
         case Option(item):
             return 1 + width(item)
-        case Union(_, forms):
-            fields = [sum(width(field.type) for field in form.fields) for form in forms]
-            return (len(forms) - 1).bit_length() + max(fields)
+        case Union(_, variants):
+            fields = [sum(width(field.type) for field in variant.fields) for variant in variants]
+            return (len(variants) - 1).bit_length() + max(fields)
         case Map(key, value):
             return cardinality(key) * width(value)
         case Set(element) if is_bit_set(type_):
@@ -203,7 +205,7 @@ def test_a_value_of_more_than_a_million_bits_is_refused():
 
 @pytest.mark.parametrize("bits", [1, 31, 62, 63, 64, 65, 127, 128, 129, 4096])
 def test_parts_may_lie_across_words(bits):
-    record = Union("R", (Form("R", (Field("a", Seq(BOOL, 1)), Field("b", Map(BOOL, BOOL)))),))
+    record = Union("R", (Variant("R", (Field("a", Seq(BOOL, 1)), Field("b", Map(BOOL, BOOL)))),))
     type_ = Seq(record, -(-bits // width(record)))
     values = values_of(record)
     value = tuple(values[i % len(values)] for i in range(type_.bound))
@@ -291,6 +293,6 @@ def _lies_apart(layout: StateLayout) -> None:
 
 
 def test_the_number_of_plain_values_is_that_of_their_codes():
-    type_ = Union("U", (Form("A"), Form("B", (Field("x", Range(0, 2)), Field("y", BOOL)))))
+    type_ = Union("U", (Variant("A"), Variant("B", (Field("x", Range(0, 2)), Field("y", BOOL)))))
     codes = {pack(type_, value) for value in values_of(type_)}
     assert len(codes) == cardinality(type_) == 1 + prod((3, 2))

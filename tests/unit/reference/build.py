@@ -89,7 +89,7 @@ def place(variable: Variable, *path: Any) -> Place:
     for each in path[index is not None :]:
         if isinstance(each, str):
             assert isinstance(type_, Union)
-            fields = [f for form in type_.forms for f in form.fields if f.name == each]
+            fields = [f for variant in type_.variants for f in variant.fields if f.name == each]
             type_ = fields[0].type
             steps.append(AtField(each, type=type_))
         else:

@@ -21,7 +21,7 @@ from modelcheck.model.terms import (
     Forall,
     Get,
     If,
-    IsForm,
+    IsVariant,
     Let,
     Make,
     Next,
@@ -32,7 +32,7 @@ from modelcheck.model.terms import (
     Term,
     Values,
 )
-from modelcheck.model.types import BOOL, Field, Form, Option, Range, Set, Sort, Union
+from modelcheck.model.types import BOOL, Field, Option, Range, Set, Sort, Union, Variant
 
 from .build import (
     Building,
@@ -69,14 +69,14 @@ def fenced_leader(
     node, token, value = Sort("Node", nodes, "n"), Range(0, last_token), Range(0, last_value)
     write = Union(
         "Write",
-        (Form("Write", (Field("by", node), Field("token", token), Field("value", value))),),
+        (Variant("Write", (Field("by", node), Field("token", token), Field("value", value))),),
     )
     both_fields = (Field("token", token), Field("seen", value))
     role = Union(
         "Role",
         (
-            Form("Idle"), Form("Elected", both_fields[:1]),
-            Form("Leading", both_fields), Form("Waiting", both_fields),
+            Variant("Idle"), Variant("Elected", both_fields[:1]),
+            Variant("Leading", both_fields), Variant("Waiting", both_fields),
         ),
     )  # fmt: skip
     b = Building("FencedLeader")
@@ -95,14 +95,14 @@ def fenced_leader(
     any_write = (Binder("w", Values(read(writes)), type=write),)
     its_role, its_up = place(does, n), place(up, n)
 
-    def become(form: int, *arguments: Term) -> Term:
-        return Make(form, arguments, type=role)
+    def become(variant: int, *arguments: Term) -> Term:
+        return Make(variant, arguments, type=role)
 
     def of(subject: Term, field: str, type_: Range | Sort) -> Term:
         return Get(subject, field, type=type_)
 
-    def is_(subject: Term, form: int) -> Term:
-        return IsForm(subject, form)
+    def is_(subject: Term, variant: int) -> Term:
+        return IsVariant(subject, variant)
 
     def one(item: Term) -> Term:
         return SetOf((item,), type=Set(write))

@@ -34,8 +34,8 @@ from modelcheck.model.terms import (
     Implies,
     In,
     IsEmpty,
-    IsForm,
     IsPresent,
+    IsVariant,
     Item,
     Let,
     Lookup,
@@ -67,7 +67,6 @@ from modelcheck.model.types import (
     INT,
     Bag,
     Field,
-    Form,
     Map,
     Option,
     Range,
@@ -75,6 +74,7 @@ from modelcheck.model.types import (
     Set,
     Sort,
     Union,
+    Variant,
 )
 from modelcheck.model.variables import Owner, Variable
 
@@ -82,7 +82,9 @@ from .build import binder, eq, less, lit, minus, name, plus, to
 
 NODE = Sort("Node", 3, "n")
 NUMBERS, BAG, SEQ = Set(INT), Bag(INT), Seq(INT)
-ROLE = Union("Role", (Form("Idle"), Form("Busy", (Field("load", Range(0, 2)), Field("by", NODE)))))
+ROLE = Union(
+    "Role", (Variant("Idle"), Variant("Busy", (Field("load", Range(0, 2)), Field("by", NODE))))
+)
 IDLE = Make(0, (), type=ROLE)
 MAYBE = Option(INT)
 NONE = Absent(type=MAYBE)
@@ -138,7 +140,7 @@ MEANINGS = {
     "present": (Present(lit(4), type=MAYBE), (4,)),
     "is present": (IsPresent(NONE), False),
     "item": (Item(Present(lit(4), type=MAYBE), type=INT), 4),
-    "is form": (IsForm(busy(1), 1), True),
+    "is form": (IsVariant(busy(1), 1), True),
     "get": (Get(busy(1, 2), "by", type=NODE), 2),
     "replace": (Replace(busy(1, 2), (("load", lit(0)),), type=ROLE), (1, 0, 2)),
     "a set is sorted, without repeats": (a_set(3, 1, 3), (1, 3)),

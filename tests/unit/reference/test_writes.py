@@ -7,7 +7,7 @@ import pytest
 from modelcheck.model.model import Model
 from modelcheck.model.statements import Choice, Effect, Invoke, Lose, Repeat, ReturnOperation
 from modelcheck.model.terms import BagOf, Make, MapOf, Number, SeqOf, SetOf
-from modelcheck.model.types import Bag, Field, Form, Map, Range, Seq, Set, Union
+from modelcheck.model.types import Bag, Field, Map, Range, Seq, Set, Union, Variant
 from modelcheck.reference.semantics import ActionInstance, Semantics
 
 from .build import (
@@ -27,7 +27,7 @@ from .build import (
     when,
 )
 
-ROLE = Union("Role", (Form("Idle"), Form("Busy", (Field("load", Range(0, 3)),))))
+ROLE = Union("Role", (Variant("Idle"), Variant("Busy", (Field("load", Range(0, 3)),))))
 SMALL = Range(0, 3)
 
 

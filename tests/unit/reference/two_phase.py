@@ -3,19 +3,21 @@
 from __future__ import annotations
 
 from modelcheck.model.model import Invariant, Model
-from modelcheck.model.terms import Forall, In, IsForm, Make, Not, Or, SetOf, Size, Term
-from modelcheck.model.types import Field, Form, Set, Sort, Union
+from modelcheck.model.terms import Forall, In, IsVariant, Make, Not, Or, SetOf, Size, Term
+from modelcheck.model.types import Field, Set, Sort, Union, Variant
 
 from .build import Building, add, binder, both, eq, name, place, put, read, when
 
 WORKING, PREPARED, COMMITTED, ABORTED = range(4)
-PHASE = Union("Phase", tuple(Form(n) for n in ("Working", "Prepared", "Committed", "Aborted")))
-DECISION = Union("Decision", tuple(Form(n) for n in ("Open", "Commit", "Abort")))
+PHASE = Union("Phase", tuple(Variant(n) for n in ("Working", "Prepared", "Committed", "Aborted")))
+DECISION = Union("Decision", tuple(Variant(n) for n in ("Open", "Commit", "Abort")))
 
 
 def two_phase(managers: int) -> Model:
     rm = Sort("RM", managers, "r")
-    message = Union("Message", (Form("Ready", (Field("by", rm),)), Form("Commit"), Form("Abort")))
+    message = Union(
+        "Message", (Variant("Ready", (Field("by", rm),)), Variant("Commit"), Variant("Abort"))
+    )
     b = Building("TwoPhase")
     every, coordinator = b.owner("RM", rm), b.owner("coordinator")
     network = b.owner("network", channel=True)
@@ -27,17 +29,17 @@ def two_phase(managers: int) -> Model:
     r = name("r", rm)
     some = (binder("r", rm),)
 
-    def note(form: int, *arguments: Term) -> Term:
-        return Make(form, arguments, type=message)
+    def note(variant: int, *arguments: Term) -> Term:
+        return Make(variant, arguments, type=message)
 
     def one(item: Term) -> Term:
         return SetOf((item,), type=Set(item.type))
 
-    def become(form: int) -> Term:
-        return Make(form, (), type=PHASE)
+    def become(variant: int) -> Term:
+        return Make(variant, (), type=PHASE)
 
-    undecided = IsForm(read(decision), 0)
-    works = IsForm(read(phase, r), WORKING)
+    undecided = IsVariant(read(decision), 0)
+    works = IsVariant(read(phase, r), WORKING)
     its_phase = place(phase, r)
     b.action(
         "hear_ready", when(undecided, In(note(0, r), read(sent))), add(ready, one(r)),
@@ -56,14 +58,14 @@ def two_phase(managers: int) -> Model:
         choose=some, process=0,
     )  # fmt: skip
     b.action("give_up", when(works), put(its_phase, become(ABORTED)), choose=some, process=0)
-    for title, form, then in (("hear_commit", 1, COMMITTED), ("hear_abort", 2, ABORTED)):
+    for title, variant, then in (("hear_commit", 1, COMMITTED), ("hear_abort", 2, ABORTED)):
         b.action(
-            title, when(In(note(form), read(sent))), put(its_phase, become(then)),
+            title, when(In(note(variant), read(sent))), put(its_phase, become(then)),
             choose=some, process=0,
         )  # fmt: skip
 
     x, y = name("x", rm), name("y", rm)
-    split = both(IsForm(read(phase, x), COMMITTED), IsForm(read(phase, y), ABORTED))
+    split = both(IsVariant(read(phase, x), COMMITTED), IsVariant(read(phase, y), ABORTED))
     consistent = Invariant("Consistent", (Forall((binder("x", rm), binder("y", rm)), Not(split)),))
-    settled = Or((IsForm(read(phase, x), COMMITTED), IsForm(read(phase, x), ABORTED)))
+    settled = Or((IsVariant(read(phase, x), COMMITTED), IsVariant(read(phase, x), ABORTED)))
     return b.model(consistent, stops=Forall((binder("x", rm),), settled))

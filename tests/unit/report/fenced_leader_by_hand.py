@@ -27,7 +27,7 @@ from modelcheck.model.terms import (
     Universe,
     Values,
 )
-from modelcheck.model.types import BOOL, INT, Field, Form, Option, Range, Set, Sort, Union
+from modelcheck.model.types import BOOL, INT, Field, Option, Range, Set, Sort, Union, Variant
 from modelcheck.model.values import State, Value
 from modelcheck.model.variables import Owner, Variable
 from modelcheck.results.trace import Process, Step, Trace
@@ -57,15 +57,15 @@ NODE = Sort("Node", 2, "n")
 TOKEN = Range(0, 2)
 VALUE = Range(0, 2)
 WRITE = Union(
-    "Write", (Form("Write", (Field("by", NODE), Field("token", TOKEN), Field("value", VALUE))),)
+    "Write", (Variant("Write", (Field("by", NODE), Field("token", TOKEN), Field("value", VALUE))),)
 )
 ROLE = Union(
     "Role",
     (
-        Form("Idle"),
-        Form("Elected", (Field("token", TOKEN),)),
-        Form("Leading", (Field("token", TOKEN), Field("seen", VALUE))),
-        Form("Waiting", (Field("token", TOKEN), Field("seen", VALUE))),
+        Variant("Idle"),
+        Variant("Elected", (Field("token", TOKEN),)),
+        Variant("Leading", (Field("token", TOKEN), Field("seen", VALUE))),
+        Variant("Waiting", (Field("token", TOKEN), Field("seen", VALUE))),
     ),
 )
 

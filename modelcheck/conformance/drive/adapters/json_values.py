@@ -24,13 +24,13 @@ def as_json(type_: types.Type, value: Any) -> object:
             return int(value)
         case types.Sort():
             return show(type_, value)
-        case types.Union(_, forms):
-            form = forms[value[0]]
-            pairs = zip(form.fields, value[1:], strict=True)
+        case types.Union(_, variants):
+            variant = variants[value[0]]
+            pairs = zip(variant.fields, value[1:], strict=True)
             fields = {field.name: as_json(field.type, each) for field, each in pairs}
             if not fields:
-                return form.name
-            return fields if len(forms) == 1 else {form.name: fields}
+                return variant.name
+            return fields if len(variants) == 1 else {variant.name: fields}
         case types.Option(item):
             return as_json(item, value[0]) if value else None
         case types.Set(element) | types.Bag(element) | types.Seq(element):

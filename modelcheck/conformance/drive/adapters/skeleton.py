@@ -139,10 +139,10 @@ def _remarks(action: Action) -> Iterator[str]:
     for binder in action.binders:
         if isinstance(binder.type, types.Union):
             variants = (
-                f"{form.name}({', '.join(f.name for f in form.fields)})"
-                if form.fields
-                else form.name
-                for form in binder.type.forms
+                f"{variant.name}({', '.join(f.name for f in variant.fields)})"
+                if variant.fields
+                else variant.name
+                for variant in binder.type.variants
             )
             yield f"{binder.name} is {' or '.join(variants)}."
     guards = (each for each in action.guards if isinstance(each, Guard) and not each.limit)

@@ -118,10 +118,10 @@ def _record(parts: _Parts, path: str, type_: types.Type, pattern: Pattern) -> No
             for position, each in enumerate(values_of(key)):
                 entry = pattern.known.get(position, UNKNOWN)
                 _record(parts, f"{path}[{show(key, each)}]", item, entry)
-        case types.Union(_, forms):
-            form = forms[pattern[0]]
-            prefix = path if len(forms) == 1 else f"{path}.{form.name}"
-            for field, each in zip(form.fields, pattern[1:], strict=True):
+        case types.Union(_, variants):
+            variant = variants[pattern[0]]
+            prefix = path if len(variants) == 1 else f"{path}.{variant.name}"
+            for field, each in zip(variant.fields, pattern[1:], strict=True):
                 _record(parts, f"{prefix}.{field.name}", field.type, each)
         case types.Option(item) if pattern:
             _record(parts, path, item, pattern[0])

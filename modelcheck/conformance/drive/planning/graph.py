@@ -470,6 +470,6 @@ def _members(type_: types.Type, value: Any) -> Iterator[tuple[str, int]]:
             yield name, value
         case types.Option(item) if value:
             yield from _members(item, value[0])
-        case types.Union(_, forms):
-            for field, each in zip(forms[value[0]].fields, value[1:], strict=True):
+        case types.Union(_, variants):
+            for field, each in zip(variants[value[0]].fields, value[1:], strict=True):
                 yield from _members(field.type, each)

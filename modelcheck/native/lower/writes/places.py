@@ -156,13 +156,13 @@ def _field_place(
     tag = tag_of(c, here)
     places = fields_of(union, part.name, part.type)
     at: Operand = 0
-    for number, form in enumerate(union.forms):
+    for number, variant in enumerate(union.variants):
         place = places[number]
         is_here = f.icmp("eq", tag, number)
         if place is None:
-            message = no_field_message(field.name, form.name)
+            message = no_field_message(field.name, variant.name)
             undefined_if(c, is_here, scope, lambda _, message=message: message, span)  # type: ignore[misc]
-        elif form.fields[place].type != field.type:
+        elif variant.fields[place].type != field.type:
             bail_out_if(c, is_here, lambda: f.jump(missing))
         else:
             at = f.select(is_here, field_offsets(union, number)[place], at)

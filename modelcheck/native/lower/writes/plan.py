@@ -166,7 +166,7 @@ def _differ(x: _Key | str | None, y: _Key | str | None) -> bool:
     if isinstance(x.term, constants) and isinstance(y.term, constants):
         return x.term != y.term
     if isinstance(x.term, Make) and isinstance(y.term, Make):
-        return x.term.form != y.term.form
+        return x.term.variant != y.term.variant
     return False
 
 

@@ -215,11 +215,13 @@ def _fields(model: Model, rows: Sequence[Row], named_in_cells: bool) -> tuple[st
     types += [binder.type for action in model.actions for binder in action.binders]
     results = (each.shown_result for each in walk(model.actions) if isinstance(each, Effect))
     types += [each.result for each in results if each is not None]
-    forms = (form for type_ in types for union in _unions(type_) for form in union.forms)
+    variants = (
+        variant for type_ in types for union in _unions(type_) for variant in union.variants
+    )
     return tuple(
-        f"{form.name}({', '.join(field.name for field in form.fields)})"
-        for form in {form.name: form for form in forms}.values()
-        if form.name in occur and len(form.fields) > 1
+        f"{variant.name}({', '.join(field.name for field in variant.fields)})"
+        for variant in {variant.name: variant for variant in variants}.values()
+        if variant.name in occur and len(variant.fields) > 1
     )
 
 
@@ -230,9 +232,11 @@ def _applied_names(texts: Iterable[str]) -> set[str]:
 
 def _unions(type_: Type) -> Iterator[Union]:
     match type_:
-        case Union(_, forms):
+        case Union(_, variants):
             yield type_
-            for inner in dict.fromkeys(field.type for form in forms for field in form.fields):
+            for inner in dict.fromkeys(
+                field.type for variant in variants for field in variant.fields
+            ):
                 yield from _unions(inner)
         case Set(inner) | Bag(inner) | Seq(inner) | Option(inner) | Map(_, inner):
             yield from _unions(inner)

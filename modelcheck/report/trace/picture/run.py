@@ -258,7 +258,7 @@ def _leaves(type_: Type, value: Value) -> Iterator[tuple[Type, Value]]:
     """Yield the (type, value) leaves of nested records and options; collections count as leaves."""
     if isinstance(type_, Union) and not type_.is_enum:
         assert isinstance(value, tuple) and isinstance(value[0], int)
-        for field, part in zip(type_.forms[value[0]].fields, value[1:], strict=True):
+        for field, part in zip(type_.variants[value[0]].fields, value[1:], strict=True):
             yield from _leaves(field.type, part)
     elif isinstance(type_, Option):
         assert isinstance(value, tuple)

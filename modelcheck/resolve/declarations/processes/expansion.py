@@ -27,7 +27,7 @@ from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model.model import Initial
 from modelcheck.model.subtypes import agree, covers, join
-from modelcheck.model.types import END, Bag, Field, Form, Nothing, Seq, Set, Type, Union
+from modelcheck.model.types import END, Bag, Field, Nothing, Seq, Set, Type, Union, Variant
 from modelcheck.model.variables import Owner, Variable
 from modelcheck.model.visit import bound_names, names_read, read_in, walk
 from modelcheck.parse import tree
@@ -235,16 +235,16 @@ class Expansion(LocalTypes):
             return ()  # the decisive reads are known only after the file has been type-checked
         decisive = self._decisive_locals(self.module.observed.decisive_reads)
         ghosts = tuple(
-            tuple(n for n, each in enumerate(form.fields) if each.name not in decisive[point])
-            for point, form in zip(self.graph.points, self._type.forms, strict=True)
+            tuple(n for n, each in enumerate(variant.fields) if each.name not in decisive[point])
+            for point, variant in zip(self.graph.points, self._type.variants, strict=True)
         )
         return ghosts if any(ghosts) else ()
 
-    def _variant(self, point: ControlPoint) -> Form:
+    def _variant(self, point: ControlPoint) -> Variant:
         names = self.entity.labels[point.number]
         test = f"at {names[0]}" if len(names) == 1 else f"at {{{', '.join(names)}}}"
         fields = (Field(*each) for each in self._parameters(point, self._stored(point)))
-        return Form(test, tuple(fields), next_actions=tuple(names))
+        return Variant(test, tuple(fields), next_actions=tuple(names))
 
     def _stored(self, point: ControlPoint) -> set[str]:
         """Return the locals that are stored at a control point."""
@@ -290,7 +290,7 @@ class Expansion(LocalTypes):
         leaving = leaving or self.on_edge[edge]
         span = self.entity.declaration.name.span
         if isinstance(node, ControlPoint) and not node.is_skipped:
-            fields = self._type.forms[node.number].fields
+            fields = self._type.variants[node.number].fields
             values = tuple(self._passed(e.name, e.type, edge, leaving) for e in fields)
             return core.Make(node.number, values, type=self._type, span=span)
         if node not in self._functions:
@@ -456,10 +456,10 @@ class Expansion(LocalTypes):
         assert self.entity.variable is not None
         span = action.name.span
         state = evolve(read_of(self.entity.variable, self.member), span=span)
-        is_here = core.IsForm(state, point.number, span=span)
+        is_here = core.IsVariant(state, point.number, span=span)
         stored = tuple(
             (step.before[each.name], core.Get(state, each.name, type=each.type, span=span))
-            for each in self._type.forms[point.number].fields
+            for each in self._type.variants[point.number].fields
         )
         binders = tuple(_only_if(is_here, stored, each) for each in step.binders)
         place = stmt.Place(state.variable, state.index, type=self._type, span=span)

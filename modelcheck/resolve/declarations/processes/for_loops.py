@@ -23,7 +23,7 @@ from modelcheck.model.types import Nothing, Seq, Set
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.processes.flow import ControlPoint, FlowGraph, ForStart
 from modelcheck.resolve.declarations.processes.lowered import Iteration, KeptLet, bound_in
-from modelcheck.resolve.symbols.names import FormEntity, Module
+from modelcheck.resolve.symbols.names import Module, VariantEntity
 from modelcheck.source import one_line
 
 
@@ -61,7 +61,7 @@ def as_while(
 def _is_of_enum(domain: tree.InRange, module: Module) -> bool:
     """Return true if an end of a range is a variant. Such a range is a set, and is not counted."""
     ends = (each.name for each in (domain.low, domain.high) if isinstance(each, tree.Upper))
-    return any(isinstance(module.find_upper(each), FormEntity) for each in ends)
+    return any(isinstance(module.find_upper(each), VariantEntity) for each in ends)
 
 
 def _reject_rebinding(loop: tree.ForLoop, collector: Collector) -> None:

@@ -383,7 +383,7 @@ def _lasting_facts(scope: Scope, visible: Mapping[str, Bound]) -> Facts:
         assert isinstance(term, core.Name)
         return evolve(term, name=names[term.name])
 
-    return {renamed(term): forms for term, forms in _about(scope.facts, names).items()}
+    return {renamed(term): variants for term, variants in _about(scope.facts, names).items()}
 
 
 def _about(facts: Facts, names: Collection[str]) -> Facts:
@@ -396,4 +396,4 @@ def _about(facts: Facts, names: Collection[str]) -> Facts:
             case _:
                 return isinstance(term, core.Name) and term.name in names
 
-    return {term: forms for term, forms in facts.items() if is_about_local(term)}
+    return {term: variants for term, variants in facts.items() if is_about_local(term)}

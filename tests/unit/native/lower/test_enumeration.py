@@ -8,7 +8,19 @@ import pytest
 
 from modelcheck.model.model import Model
 from modelcheck.model.settings import Settings
-from modelcheck.model.types import BOOL, Bag, Field, Form, Map, Option, Range, Seq, Set, Type, Union
+from modelcheck.model.types import (
+    BOOL,
+    Bag,
+    Field,
+    Map,
+    Option,
+    Range,
+    Seq,
+    Set,
+    Type,
+    Union,
+    Variant,
+)
 from modelcheck.model.values import values_of
 from modelcheck.native.background_compile import compile_ir
 from modelcheck.native.ir import FunctionBuilder
@@ -21,9 +33,9 @@ _SMALL_SET = Set(Range(0, 3))
 _ROW = Union(
     "Row",
     (
-        Form("Few", (Field("log", Seq(Range(0, 6), 3)), Field("last", Range(-5, 7)))),
-        Form("None"),
-        Form("One", (Field("votes", _SMALL_SET), Field("sure", Option(BOOL)))),
+        Variant("Few", (Field("log", Seq(Range(0, 6), 3)), Field("last", Range(-5, 7)))),
+        Variant("None"),
+        Variant("One", (Field("votes", _SMALL_SET), Field("sure", Option(BOOL)))),
     ),
 )
 

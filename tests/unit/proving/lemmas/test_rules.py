@@ -14,8 +14,8 @@ from modelcheck.model.terms import (
     Call,
     Equal,
     Exists,
-    IsForm,
     IsPresent,
+    IsVariant,
     Item,
     Parameter,
     Read,
@@ -85,7 +85,7 @@ def test_a_pattern_that_reads_a_field_of_one_variant_is_guarded_by_that_variant(
     more = "type Job = Idle | Busy(n: int)"
     text = alarm("s.job is Busy and s.job.n > 3", "    job: Job = Idle", more)
     ((guard,),) = (each.guards for each in patterns(small(text, False)[0]))
-    assert isinstance(guard, IsForm) and guard.form == 1
+    assert isinstance(guard, IsVariant) and guard.variant == 1
 
 
 def test_a_name_that_a_printed_pattern_binds_is_not_used_outside_its_quantifier() -> None:

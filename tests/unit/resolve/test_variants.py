@@ -1,4 +1,4 @@
-"""What is known of a value's form, and which fields can therefore be read."""
+"""What is known of a value's variant, and which fields can therefore be read."""
 
 from __future__ import annotations
 
