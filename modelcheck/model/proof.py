@@ -199,8 +199,8 @@ class Instances(Protocol):
     def __call__(self, sizes: Mapping[str, int]) -> Proof | None:
         """Build the instance with these sizes and values; None if the file rejects them.
 
-        Booleans are given as 0 or 1. The instance's model is closed, like that of a check, and its
-        axioms are also predicates of `init`. Open sets and maps may have too many values for a
-        search.
+        Booleans are given as 0 or 1. The instance's model has no open parameters, like that of a
+        check, and its axioms are also predicates of `init`. Open sets and maps may have too many
+        values for a search.
         """
         ...

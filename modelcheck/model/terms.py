@@ -63,7 +63,7 @@ class Absent(Typed):
 
 @frozen
 class Parameter(Typed):
-    """A reference to a parameter that has no value yet. A closed model contains none."""
+    """A reference to a parameter that has no value yet. An instantiated model contains none."""
 
     name: str
 

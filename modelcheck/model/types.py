@@ -2,8 +2,8 @@
 
 Only expressions have the types `Int` and `Nothing`. `Int` has no known bounds (a parameter without
 a setting, or a `let` that takes any number). `Nothing` has no value (the element of `{}`, the item
-of `none`, and an expression that already has an error). No variable of a closed model has either.
-In the open model of a proof a variable may be an `Int`, and a sort may have no size.
+of `none`, and an expression that already has an error). No variable of an instantiated model has
+either. In the open model of a proof a variable may be an `Int`, and a sort may have no size.
 """
 
 from __future__ import annotations

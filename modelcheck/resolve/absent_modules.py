@@ -16,7 +16,7 @@ from modelcheck.model.settings import WITHOUT, Settings, is_rule
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.assumptions import is_true
 from modelcheck.resolve.declarations.instances import USE_IF
-from modelcheck.resolve.instantiate import Closing
+from modelcheck.resolve.instantiate import Instantiation
 from modelcheck.resolve.symbols.names import Module
 from modelcheck.resolve.symbols.scope import Scope
 from modelcheck.source import Span
@@ -34,9 +34,9 @@ def absent_modules(module: Module, settings: Mapping[str, tree.Setting]) -> Abse
         name = use.alias or use.template
         check = tree.Check(name, None, (), None, (), span=use.span)
         # Errors are dropped here, because building the model reports them.
-        closing = Closing(module, check, dict(settings), Collector())
+        instantiation = Instantiation(module, check, dict(settings), Collector())
         negation = tree.Not(use.condition, span=use.condition.span)
-        if is_true(negation, Scope(closing.module, USE_IF), closing.terms):
+        if is_true(negation, Scope(instantiation.module, USE_IF), instantiation.terms):
             absent[name.name] = use.condition.span
     return absent
 

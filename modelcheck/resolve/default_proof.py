@@ -32,7 +32,7 @@ from modelcheck.resolve.declarations.parts import parts_of
 from modelcheck.resolve.declarations.protocol import REFINES_IF
 from modelcheck.resolve.file import CheckInfo, ResolvedFile, proof_info
 from modelcheck.resolve.instance import sizes_and_budgets
-from modelcheck.resolve.instantiate import Closing
+from modelcheck.resolve.instantiate import Instantiation
 from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.resolve.proof_table import ProofTable
 from modelcheck.resolve.settings import settings_of
@@ -142,11 +142,11 @@ class _Draft:
             return False
         proof = self._declaration(opened)
         settings = {each.name.name: each for each in (*proof.settings, *self._given)}
-        closing = Closing(module, proof, settings, Collector(), frozenset(opened))
-        condition = closing.terms.constant_condition(
-            declared.condition, Scope(closing.module, REFINES_IF)
+        instantiation = Instantiation(module, proof, settings, Collector(), frozenset(opened))
+        condition = instantiation.terms.constant_condition(
+            declared.condition, Scope(instantiation.module, REFINES_IF)
         )
-        return not closing.collector.errors and closing.constant_value(condition) == 0
+        return not instantiation.collector.errors and instantiation.constant_value(condition) == 0
 
     def table(self, opened: Sequence[str]) -> ProofTable:
         """Return a table of proofs that has only this one."""

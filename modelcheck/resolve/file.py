@@ -27,7 +27,7 @@ from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.declarations.rank import rankings
 from modelcheck.resolve.declarations.refinement import refine
 from modelcheck.resolve.declarations.unused import warn_of_unused
-from modelcheck.resolve.expressions.context import CLOSED
+from modelcheck.resolve.expressions.context import CONSTANT
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.misused_modules import one_for_each_use
 from modelcheck.resolve.observations import elaborate_check_lines, record_observations
@@ -226,13 +226,13 @@ def open_elaborator(collector: Collector, uses: Uses = UNWANTED) -> Elaborator:
         type_ = elaborator.types.of(entity.type, entity.module)
         if entity.default is not None and entity not in validated:
             validated.add(entity)
-            elaborator.wanted(entity.default, Scope(entity.module, CLOSED), type_)
+            elaborator.wanted(entity.default, Scope(entity.module, CONSTANT), type_)
         return core.Parameter(entity.name, type=type_, span=span)
 
     validated: set[ParameterEntity] = set()
     elaborator = Elaborator(
         collector,
-        closed=False,
+        instantiated=False,
         sort=sort,
         parameter_term=parameter,
         constant_value=lambda term: None,

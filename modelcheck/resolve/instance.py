@@ -34,7 +34,7 @@ from modelcheck.resolve.declarations.refinement import refine
 from modelcheck.resolve.declarations.views import SHOWN
 from modelcheck.resolve.file import ResolvedFile
 from modelcheck.resolve.inferred_ranges import with_inferred_ranges
-from modelcheck.resolve.instantiate import SETTING, Closing
+from modelcheck.resolve.instantiate import SETTING, Instantiation
 from modelcheck.resolve.misused_modules import one_for_each_use
 from modelcheck.resolve.scenarios import members_in, scenarios_of
 from modelcheck.resolve.settings import excludes_other_faults, settings_of
@@ -82,9 +82,9 @@ def instantiate(
     overrides = overrides or Overrides()
     declared = file.table.checks[name] if isinstance(name, str) else name
     used = {} if capacities is None else capacities
-    closing = _closing(file, declared, overrides, used)
+    instantiation = _instantiation(file, declared, overrides, used)
     try:
-        made = _built(file, declared, overrides, closing)
+        made = _built(file, declared, overrides, instantiation)
     except SpecError as error:
         if enlarge_for_constant(error.diagnostics[0], used):
             return instantiate(file, name, overrides, used)
@@ -94,32 +94,38 @@ def instantiate(
 
         def errors_with(sizes: dict[Inferred, int]) -> Sequence[Diagnostic]:
             try:
-                _built(file, declared, overrides, _closing(file, declared, overrides, sizes))
+                _built(file, declared, overrides, _instantiation(file, declared, overrides, sizes))
             except SpecError as other:
                 return other.diagnostics
             return ()
 
         explained = (with_inferred_ranges(each, used, errors_with) for each in error.diagnostics)
         blamed = one_for_each_use(list(explained), file.module)
-        raise SpecError(map(closing.with_settings, blamed)) from None
+        raise SpecError(map(instantiation.with_settings, blamed)) from None
     return evolve(
         made,
         model=evolve(made.model, inferred=tuple(used)),
         resized=lambda sizes: instantiate(file, name, overrides, sizes).model,
-        sizes=lambda **how: sizes_of(made.model, closing, **how),
-        growth=lambda: growth_of(made.model, closing, file.table.restrictions(declared)),
+        sizes=lambda **how: sizes_of(made.model, instantiation, **how),
+        growth=lambda: growth_of(made.model, instantiation, file.table.restrictions(declared)),
         baselines=cache(
-            lambda violated: [*_baselines(file, declared, overrides, closing, violated)]
+            lambda violated: [*_baselines(file, declared, overrides, instantiation, violated)]
         ),
     )
 
 
 def _baselines(
-    file: ResolvedFile, declared: tree.Check, overrides: Overrides, closing: Closing, violated: str
+    file: ResolvedFile,
+    declared: tree.Check,
+    overrides: Overrides,
+    instantiation: Instantiation,
+    violated: str,
 ) -> Iterator[tuple[Undone, Callable[[], Check]]]:
     """Yield the entries of `Check.baselines`. Each check is built at most once, on demand."""
     has_other_faults = overrides.faults is not None
-    blocks = undone_settings(file.table, declared, closing.settings, has_other_faults, violated)
+    blocks = undone_settings(
+        file.table, declared, instantiation.settings, has_other_faults, violated
+    )
     for undone, block in blocks:
         faults = None if undone.kind == "faults" else overrides.faults
         yield undone, cache(partial(instantiate, file, block, Overrides(faults=faults)))
@@ -143,54 +149,59 @@ def sizes_and_budgets(file: ResolvedFile, name: str) -> tuple[dict[str, int], Bu
     the fault budgets that the check sets.
     """
     declared = file.table.checks[name]
-    closing = _closing(file, declared, Overrides(), {})
-    closing.everything()
-    budgets, _ = _budgets(file.table, declared, None, closing)
-    closing.collector.raise_if_errors()
-    sizes = {key: each.size or 0 for key, each in closing.sorts.items() if isinstance(each, Sort)}
-    for entity, term in closing.values.items():
-        if isinstance(term, Number | Truth) and closing.module.upper.get(entity.name) is entity:
+    instantiation = _instantiation(file, declared, Overrides(), {})
+    instantiation.everything()
+    budgets, _ = _budgets(file.table, declared, None, instantiation)
+    instantiation.collector.raise_if_errors()
+    sizes = {
+        key: each.size or 0 for key, each in instantiation.sorts.items() if isinstance(each, Sort)
+    }
+    for entity, term in instantiation.values.items():
+        if (
+            isinstance(term, Number | Truth)
+            and instantiation.module.upper.get(entity.name) is entity
+        ):
             sizes[entity.name] = int(term.value)
     return sizes, budgets
 
 
-def _closing(
+def _instantiation(
     file: ResolvedFile, declared: tree.Check, overrides: Overrides, capacities: dict[Inferred, int]
-) -> Closing:
+) -> Instantiation:
     """Combine a check's settings with the overrides and the sizes of inferred bounds."""
     collector = Collector()
     known = [e for e in overrides.settings if file.table.validate_setting(e, collector)]
     settings = changed(file.table.settings(declared), known)
     file.table.validate_left_out(declared, settings, collector)
     lines = tuple(file.table.restrictions(declared))
-    closing = Closing(
+    instantiation = Instantiation(
         file.module, declared, settings, collector, lines=lines, changed=overrides.changed
     )
-    closing.terms.types.uses = file.uses.of_check(declared.name.name)
-    closing.terms.is_for_check = True
-    closing.terms.types.interpreted = overrides.interpreted
-    closing.terms.types.capacities = capacities
-    return closing
+    instantiation.terms.types.uses = file.uses.of_check(declared.name.name)
+    instantiation.terms.is_for_check = True
+    instantiation.terms.types.interpreted = overrides.interpreted
+    instantiation.terms.types.capacities = capacities
+    return instantiation
 
 
 def _built(
-    file: ResolvedFile, declared: tree.Check, overrides: Overrides, closing: Closing
+    file: ResolvedFile, declared: tree.Check, overrides: Overrides, instantiation: Instantiation
 ) -> Check:
     """Build a check with the given sizes of inferred bounds. Raises SpecError."""
     table = file.table
-    collector = closing.collector
+    collector = instantiation.collector
     interpreted = overrides.interpreted
-    closing.everything()
+    instantiation.everything()
     collector.raise_if_errors()
-    budgets, written_budgets = _budgets(table, declared, overrides.faults, closing)
+    budgets, written_budgets = _budgets(table, declared, overrides.faults, instantiation)
     collector.raise_if_errors()
     restrictions = table.restrictions(declared)
     settings = settings_of(
-        closing.settings.values(), written_budgets, restrictions, table.omittable
+        instantiation.settings.values(), written_budgets, restrictions, table.omittable
     )
     protocol = Protocol(
-        closing.module,
-        closing.terms,
+        instantiation.module,
+        instantiation.terms,
         collector,
         budgets,
         refine,
@@ -220,14 +231,14 @@ def _built(
         scenarios=() if interpreted else scenarios_of(declared, protocol),
     )
     if any(each.for_proofs for each in model.variables):
-        actions = () if interpreted else _actions_with_proof_updates(closing, model, budgets)
+        actions = () if interpreted else _actions_with_proof_updates(instantiation, model, budgets)
         model = evolve(model, actions_with_proof_updates=actions)
     collector.raise_if_errors()
     return Check(
         declared.name.name,
         model,
         table.expectations(declared),
-        removed=tuple(closing.terms.removed.values()),
+        removed=tuple(instantiation.terms.removed.values()),
         skipped=tuple(protocol.skipped),
         doc=declared.doc,
         span=declared.name.span,
@@ -260,25 +271,27 @@ def enlarge_for_constant(error: Diagnostic, capacities: dict[Inferred, int]) -> 
 
 
 def _actions_with_proof_updates(
-    first: Closing, model: Model, budgets: Budgets
+    first: Instantiation, model: Model, budgets: Budgets
 ) -> tuple[Action, ...]:
     """Elaborate the actions again, keeping their updates of `proof` variables.
 
     An error in these updates must not make the check fail, so the result is () then.
     """
     errors = Collector()
-    closing = Closing(
+    instantiation = Instantiation(
         first.file, first.declared, first.settings, errors, lines=first.lines, changed=first.changed
     )
     # No search enlarges the capacities of `proof` variables, so they get large ones at once.
     names = {(each.owner.name, each.name) for each in model.variables if each.for_proofs}
-    closing.terms.types.capacities = {
+    instantiation.terms.types.capacities = {
         each: MODERATE[each.kind] if (each.owner, each.name) in names else size
         for each, size in (first.terms.types.capacities or {}).items()
     }
     try:
-        closing.everything()
-        protocol = Protocol(closing.module, closing.terms, errors, budgets, formulas=False)
+        instantiation.everything()
+        protocol = Protocol(
+            instantiation.module, instantiation.terms, errors, budgets, formulas=False
+        )
         protocol.elaborate()
         errors.raise_if_errors()
         return protocol.model(Settings()).actions
@@ -296,7 +309,10 @@ def _shown(term: tree.Term, protocol: Protocol) -> Term:
 
 
 def _budgets(
-    table: CheckTable, declared: tree.Check, over: tuple[tree.Budget, ...] | None, closing: Closing
+    table: CheckTable,
+    declared: tree.Check,
+    over: tuple[tree.Budget, ...] | None,
+    instantiation: Instantiation,
 ) -> tuple[Budgets, list[tree.Budget] | None]:
     """Return the fault budgets that replace the file's, evaluated and as written.
 
@@ -314,17 +330,19 @@ def _budgets(
     faults = (name for name, action in table.module.actions.items() if action.fault)
     budgets: dict[str, int | None] = dict.fromkeys(faults if only else (), 0)
     for each in written:
-        if table.validate_fault_name(each.fault, closing.collector):
-            budgets[each.fault.name] = None if each.bound is None else _budget(each.bound, closing)
+        if table.validate_fault_name(each.fault, instantiation.collector):
+            budgets[each.fault.name] = (
+                None if each.bound is None else _budget(each.bound, instantiation)
+            )
     return budgets, [evolve(budget, only=only) for budget in written]
 
 
-def _budget(written: tree.Term, closing: Closing) -> int:
+def _budget(written: tree.Term, instantiation: Instantiation) -> int:
     """Evaluate a fault budget. The result has no meaning if an error is reported."""
-    term = closing.terms.number(written, Scope(closing.module, SETTING))
-    bound = closing.constant_value(term) or 0
+    term = instantiation.terms.number(written, Scope(instantiation.module, SETTING))
+    bound = instantiation.constant_value(term) or 0
     if bound < 0:
-        closing.collector.error(
+        instantiation.collector.error(
             "negative-budget",
             f"a fault budget must not be negative, but is {bound}",
             written.span,

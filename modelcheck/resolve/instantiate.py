@@ -37,7 +37,7 @@ FIXED = "parameters"
 
 
 @define(eq=False)
-class Closing:
+class Instantiation:
     """Applies the settings of a check or proof: computes sort sizes and parameter values.
 
     file       the symbol table of the file, which is only read
@@ -77,7 +77,7 @@ class Closing:
         )
         self.terms = Elaborator(
             self.collector,
-            closed=True,
+            instantiated=True,
             sort=self.sort,
             parameter_term=self.parameter,
             constant_value=self.constant_value,

@@ -24,7 +24,7 @@ from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.declarations.rank import rankings
 from modelcheck.resolve.expressions.calls import function_alone
 from modelcheck.resolve.instance import enlarge_for_constant
-from modelcheck.resolve.instantiate import Closing
+from modelcheck.resolve.instantiate import Instantiation
 from modelcheck.resolve.misused_modules import one_for_each_use
 from modelcheck.resolve.proof_table import ProofTable, reject_goal_as_lemma
 from modelcheck.resolve.settings import settings_of
@@ -59,7 +59,7 @@ def elaborate_proof(
         table.checks.validate_proof_setting(each, collector)
     table.validate_constraint(declared, collector)
     collector.raise_if_errors()
-    closing = Closing(
+    instantiation = Instantiation(
         module,
         declared,
         {each.name.name: each for each in declared.settings},
@@ -69,9 +69,9 @@ def elaborate_proof(
     )
     used = dict(capacities or {})
     if sizes is not None:
-        closing.terms.types.capacities = used
-        closing.terms.types.unbounded_locals = unbounded
-        closing.terms.types.first_sizes = {kind: each[0] for kind, each in SIZES.items()}
+        instantiation.terms.types.capacities = used
+        instantiation.terms.types.unbounded_locals = unbounded
+        instantiation.terms.types.first_sizes = {kind: each[0] for kind, each in SIZES.items()}
 
     def resized(new: dict[Inferred, int]) -> Proof | None:
         try:
@@ -80,15 +80,19 @@ def elaborate_proof(
             return None
 
     try:
-        proof = _Proving(closing.module, table, declared, closing, sizes is not None).proof()
+        proof = _Proving(
+            instantiation.module, table, declared, instantiation, sizes is not None
+        ).proof()
     except SpecError as error:
         if enlarge_for_constant(error.diagnostics[0], used):
             return elaborate_proof(table, name, sizes, others, used, unbounded)
         blamed = one_for_each_use(error.diagnostics, module)
-        raise SpecError(map(closing.with_settings, blamed)) from None
+        raise SpecError(map(instantiation.with_settings, blamed)) from None
     if not used:
         return proof
-    return evolve(proof, capacities=tuple(used.items()), resized=resized, sampled=closing.truncated)
+    return evolve(
+        proof, capacities=tuple(used.items()), resized=resized, sampled=instantiation.truncated
+    )
 
 
 def _with(declared: tree.Proof, others: Sequence[tree.Setting]) -> tree.Proof:
@@ -106,35 +110,37 @@ class _Proving:
     module: Module
     table: ProofTable
     declared: tree.Proof
-    closing: Closing
+    instantiation: Instantiation
     finite: bool
 
     def proof(self) -> Proof:
         """Elaborate the protocol and the goals, and build the `Proof`. Raises SpecError."""
         protocol = Protocol(
             self.module,
-            self.closing.terms,
-            self.closing.collector,
+            self.instantiation.terms,
+            self.instantiation.collector,
             only=self.table.wanted(self.declared),
         )
-        self.closing.everything()
-        self.closing.collector.raise_if_errors()
+        self.instantiation.everything()
+        self.instantiation.collector.raise_if_errors()
         protocol.elaborate()
         for axiom in self.table.added_axioms:
             protocol.add_axiom(axiom)
         subject = f"the proof `{self.declared.name.name}`"
-        validate_presence(self._mentioned(), protocol.absent, subject, self.closing.collector)
-        self.closing.collector.raise_if_errors()
+        validate_presence(self._mentioned(), protocol.absent, subject, self.instantiation.collector)
+        self.instantiation.collector.raise_if_errors()
         model = self._model(protocol)
         arguments = tuple(self._argument(each, model, protocol) for each in self.declared.goals)
-        self.closing.collector.raise_if_errors()
+        self.instantiation.collector.raise_if_errors()
         general = tuple(each.name for each in self.declared.generalised)
         numbers = tuple(
             term
-            for term in dict.fromkeys(self.closing.values.values())
+            for term in dict.fromkeys(self.instantiation.values.values())
             if isinstance(term, Parameter) and not isinstance(term.type, Bool)
         )
-        truths = [e for e, value in self.closing.values.items() if isinstance(value.type, Bool)]
+        truths = [
+            e for e, value in self.instantiation.values.items() if isinstance(value.type, Bool)
+        ]
         called = {each.span for each in walk(model) if isinstance(each, Function)}
         proof = Proof(
             self.declared.name.name,
@@ -143,7 +149,7 @@ class _Proving:
             model,
             tuple(protocol.axioms),
             arguments,
-            tuple(each.position for each in self.closing.fixed),
+            tuple(each.position for each in self.instantiation.fixed),
             tuple(n for n in general if isinstance(self.module.upper.get(n), SortEntity)),
             tuple(n for n in general if self.module.upper.get(n) in truths),
             numbers,
@@ -153,7 +159,7 @@ class _Proving:
             defaults=self._defaults(),
             size_conditions=(
                 *implied_conditions(model, numbers),
-                *self.closing.terms.types.size_conditions,
+                *self.instantiation.terms.types.size_conditions,
             ),
             module_lemmas=self._module_lemmas(model, protocol.absent),
             doc=self.declared.doc,
@@ -177,8 +183,8 @@ class _Proving:
         """
         for name, entity in self.module.lower.items():
             if isinstance(entity, LetEntity) and wanted(name, entity):
-                made = function_alone(self.closing.terms, entity)
-                if self.closing.collector.errors:
+                made = function_alone(self.instantiation.terms, entity)
+                if self.instantiation.collector.errors:
                     return
                 if made is not None:
                     yield evolve(made, name=name)
@@ -198,9 +204,9 @@ class _Proving:
 
     def _defaults(self) -> Settings:
         """Return the parameters that have their default values, those of imported files too."""
-        mentioned = self.closing.general | self.closing.settings.keys()
+        mentioned = self.instantiation.general | self.instantiation.settings.keys()
         texts = {}
-        for entity in self.closing.values:
+        for entity in self.instantiation.values:
             is_own = self.module.upper.get(entity.name) is entity
             if entity.default is None or (is_own and entity.name in mentioned):
                 continue
@@ -224,13 +230,13 @@ class _Proving:
                 yield from ((process.variable.position, name) for name in process.locals)
 
     def _model(self, protocol: Protocol) -> Model:
-        written = settings_of(self.closing.settings.values())
-        model = protocol.model(Settings(self.closing.sizes) | written)
+        written = settings_of(self.instantiation.settings.values())
+        model = protocol.model(Settings(self.instantiation.sizes) | written)
         if not self.finite:
             return model
-        reading = validate_axioms(protocol.axioms, self.closing.collector)
-        validate_choices(protocol.properties, self.closing.collector, _MOST_CHOICES)
-        self.closing.collector.raise_if_errors()
+        reading = validate_axioms(protocol.axioms, self.instantiation.collector)
+        validate_choices(protocol.properties, self.instantiation.collector, _MOST_CHOICES)
+        self.instantiation.collector.raise_if_errors()
         return evolve(model, init=(*model.init, *reading))
 
     def _argument(self, goal: tree.Goal, model: Model, protocol: Protocol) -> Argument:
@@ -251,7 +257,9 @@ class _Proving:
             elif not self.table.is_default:  # which uses every lemma of the file, unasked
                 headline = f"the lemma `{lemma.name}` is the same as the goal `{same[0].name}`"
                 advice = "remove it from `using`, or change it to state an additional fact"
-                reject_goal_as_lemma(headline, used, same[0].span, advice, self.closing.collector)
+                reject_goal_as_lemma(
+                    headline, used, same[0].span, advice, self.instantiation.collector
+                )
         ranked = tuple(rankings(protocol, goal))
         return Argument(
             tuple(goals), tuple(lemmas), goal.method, goal.k or 1, ranked, span=goal.span

@@ -11,45 +11,47 @@ from modelcheck.model.settings import Settings
 from modelcheck.model.types import Sort
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.parts import ModuleUse, parts_of
-from modelcheck.resolve.instantiate import Closing
+from modelcheck.resolve.instantiate import Instantiation
 from modelcheck.resolve.symbols.names import LetEntity, Module, ParameterEntity, TypeEntity
 from modelcheck.resolve.upper_bounds import upper_bounds
 
 
-def sizes_of(model: Model, closing: Closing, *, ranges: bool = False) -> Settings:
+def sizes_of(model: Model, instantiation: Instantiation, *, ranges: bool = False) -> Settings:
     """Return the sort sizes, bounding parameters and fault budgets of a model, as numbers.
 
     A budget of 0 is left out, because it is meant to switch the fault off.
 
     ranges  also return the parameters that are upper bounds of range types
     """
-    return _sizes(model, closing, size_names(closing.module, ranges))
+    return _sizes(model, instantiation, size_names(instantiation.module, ranges))
 
 
-def growth_of(model: Model, closing: Closing, restrictions: Sequence[tree.Restriction]) -> Growth:
+def growth_of(
+    model: Model, instantiation: Instantiation, restrictions: Sequence[tree.Restriction]
+) -> Growth:
     """Return the sizes that `--grow` raises, and the number parameters that it leaves alone.
 
     restrictions  the check's own `init` and `constraint` lines
     """
-    module = closing.module
-    settable = (each for each in closing.values if module.upper.get(each.name) is each)
-    numbers = {e.name: e for e in settable if isinstance(closing.values[e], core.Number)}
-    written = {name: _written_value(entity, closing) for name, entity in numbers.items()}
+    module = instantiation.module
+    settable = (each for each in instantiation.values if module.upper.get(each.name) is each)
+    numbers = {e.name: e for e in settable if isinstance(instantiation.values[e], core.Number)}
+    written = {name: _written_value(entity, instantiation) for name, entity in numbers.items()}
     # A parameter such as `TOP = MAX + 1` follows `MAX`. Setting it would break that relation.
     derived = {
         name: value
         for name, value in written.items()
-        if value is not None and names_in([value]) & (numbers.keys() | closing.sorts.keys())
+        if value is not None and names_in([value]) & (numbers.keys() | instantiation.sorts.keys())
     }
     # Other checks do not apply, and the type of a parameter bounds no run.
     own = [e for e in module.declarations if not isinstance(e, tree.Check | tree.Parameter)]
     bounds = upper_bounds([*own, *restrictions], list(parts_of(module)), derived)
     # As with a fault budget, 0 is usually meant to switch something off.
-    bounds -= {name for name, each in numbers.items() if _is_zero(closing.values[each])}
+    bounds -= {name for name, each in numbers.items() if _is_zero(instantiation.values[each])}
     bounds |= size_names(module, ranges=False)
     while sources := names_in([derived[name] for name in bounds & derived.keys()]) - bounds:
         bounds |= sources
-    sizes = _sizes(model, closing, bounds - derived.keys())
+    sizes = _sizes(model, instantiation, bounds - derived.keys())
     others = numbers.keys() - sizes.values.keys() - derived.keys()
     left_alone = (name for name in module.upper if name in others)
     return Growth(sizes, tuple(left_alone))
@@ -59,19 +61,19 @@ def _is_zero(value: core.Term) -> bool:
     return isinstance(value, core.Number) and value.value == 0
 
 
-def _written_value(parameter: ParameterEntity, closing: Closing) -> tree.Term | None:
-    setting = closing.settings.get(parameter.name)
+def _written_value(parameter: ParameterEntity, instantiation: Instantiation) -> tree.Term | None:
+    setting = instantiation.settings.get(parameter.name)
     return parameter.default if setting is None else setting.value
 
 
-def _sizes(model: Model, closing: Closing, named: Container[str]) -> Settings:
+def _sizes(model: Model, instantiation: Instantiation, named: Container[str]) -> Settings:
     """Return the sizes of sorts, the number parameters among `named`, and the fault budgets."""
     values = {}
-    for name, entity in closing.module.upper.items():
-        if isinstance(sort := closing.sorts.get(name), Sort) and sort.size:
+    for name, entity in instantiation.module.upper.items():
+        if isinstance(sort := instantiation.sorts.get(name), Sort) and sort.size:
             values[name] = sort.size
         elif isinstance(entity, ParameterEntity) and name in named:
-            value = closing.values[entity]
+            value = instantiation.values[entity]
             if isinstance(value, core.Number):
                 values[name] = value.value
     budgets = {action.name: action.at_most for action in model.actions if action.at_most}

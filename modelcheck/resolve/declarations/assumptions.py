@@ -53,7 +53,9 @@ def is_true(condition: tree.Term, scope: Scope, terms: Elaborator) -> bool:
     """Return true if a condition is known to hold: not if it reads an open parameter of a proof."""
     with terms.collector.inside(scope.module.instance):
         term = terms.constant_condition(condition, scope)
-        return terms.closed and not terms.collector.errors and bool(terms.constant_value(term))
+        return (
+            terms.instantiated and not terms.collector.errors and bool(terms.constant_value(term))
+        )
 
 
 def _with_faults_as_booleans(
@@ -82,7 +84,7 @@ def _with_faults_as_booleans(
             )
         fault = faults[name]
         # Without settings, or after an error, the condition is only type-checked.
-        can_evaluate = terms.closed and not terms.collector.errors
+        can_evaluate = terms.instantiated and not terms.collector.errors
         is_enabled = can_evaluate and fault is not None and not is_disabled(fault)
         return tree.BoolLiteral(is_enabled, span=original.span)
 

@@ -48,7 +48,7 @@ def is_ruled_out(use: tree.Use, protocol: Module, terms: Elaborator) -> bool:
     if use.condition is None:
         return False
     condition = terms.condition(use.condition, Scope(protocol, USE_IF)).term
-    if not terms.closed or terms.collector.errors:
+    if not terms.instantiated or terms.collector.errors:
         return False
     if terms.settled(condition) and terms.constant_value(condition):
         return False

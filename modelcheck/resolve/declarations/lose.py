@@ -275,7 +275,7 @@ class Losing:
     ) -> None:
         # This is no error if `without` may have made all variables durable, or for `lose all` in a
         # module, which does not know the variables of the protocol that uses it.
-        if self.terms.closed or (module.instance and not within):
+        if self.terms.instantiated or (module.instance and not within):
             return
         help = ["mark the variables that a crash resets: `volatile role: Role = Idle`"]
         if within:

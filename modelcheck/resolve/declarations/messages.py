@@ -47,7 +47,7 @@ def messages_of(
         complete = [(line, way) for line, way in ways if needed <= way[1].names.keys()]
         # Without a complete way, the last one gives the error about the missing name.
         for line, (applies, inner) in complete or ways[-1:]:
-            if not (e.closed and aside.collector.errors):
+            if not (e.instantiated and aside.collector.errors):
                 made.append(
                     ViolationMessage(line, applies, text_of(aside, message.text, inner, user))
                 )
@@ -167,4 +167,4 @@ def _piece(
             made = Alternative(_binding(condition), if_true, if_false)
         case _:
             made = e.term(piece, scope)
-    return "?" if e.closed and e.collector.errors else made
+    return "?" if e.instantiated and e.collector.errors else made

@@ -23,7 +23,7 @@ from modelcheck.resolve.declarations.properties import (
     default_argument,
     open_parameters,
 )
-from modelcheck.resolve.expressions.context import CLOSED
+from modelcheck.resolve.expressions.context import CONSTANT
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.names import (
@@ -177,7 +177,7 @@ class ModuleUse:
             what = self.template.name
             given = self.use.bindings
             at = self.use.template.span
-            bind_parameters(what, head, given, made, user, at, terms, CLOSED)
+            bind_parameters(what, head, given, made, user, at, terms, CONSTANT)
         declare_single_variants(made)
         placed = [(each, made) for each in self.declarations()]
         private = made.lower.keys() - offered

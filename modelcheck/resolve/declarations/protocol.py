@@ -178,7 +178,7 @@ class Protocol:
             elif not (isinstance(each, tree.Use) and is_ruled_out(each, self.module, self.terms)):
                 placed.append((with_changes(each, self.changed), self.module))
         self.elaborate_placed(placed)
-        if not self.terms.closed:
+        if not self.terms.instantiated:
             for table in instances:
                 validate_values(table, self.terms)
 
@@ -218,7 +218,11 @@ class Protocol:
                         self.actions.append(self._action(each, module))
                 case tree.Process(name) if name.name in processes:
                     self.actions += self._process_actions(processes[name.name])
-        if self.module.file is not None and not self.terms.closed and not self.collector.errors:
+        if (
+            self.module.file is not None
+            and not self.terms.instantiated
+            and not self.collector.errors
+        ):
             self._find_connections(placed)
         self.stops = _stops(stops, placed)
         for each, _ in placed:
@@ -336,7 +340,7 @@ class Protocol:
         if declared.condition is None or self.refine is None:
             return False
         is_met = is_true(declared.condition, Scope(self.module, REFINES_IF), self.terms)
-        return self.terms.closed and not is_met
+        return self.terms.instantiated and not is_met
 
     def add_axiom(self, declared: tree.Axiom) -> None:
         """Elaborate an axiom, and append it to `axioms`."""
@@ -451,7 +455,7 @@ class Protocol:
         if declared.at_most is not None:
             elaborated = self.terms.number(declared.at_most, Scope(module, BOUND))
             own = intervals.constant(elaborated.type)
-            if own is None and self.terms.closed and not isinstance(elaborated.type, Nothing):
+            if own is None and self.terms.instantiated and not isinstance(elaborated.type, Nothing):
                 own = self.terms.constant_value(elaborated)
                 if self.terms.general and (read := read_in(elaborated)) is not None:
                     self._reject_open_bound(declared, read)
@@ -525,7 +529,7 @@ class Protocol:
             uses=tuple(((each.alias or each.template).name, _head(each)) for each in uses),
             views=tuple(self._views.values()) if self.terms.is_for_check else (),
         )
-        return with_equations(model) if self.terms.closed else model
+        return with_equations(model) if self.terms.instantiated else model
 
 
 def _stops(lines: Sequence[tuple[str, core.Term]], placed: Sequence[Placed]) -> core.Term | None:

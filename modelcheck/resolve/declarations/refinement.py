@@ -30,7 +30,7 @@ from modelcheck.resolve.declarations.parts import ModuleUse, part_alone
 from modelcheck.resolve.declarations.properties import validate_values
 from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.expressions.constructors import universe
-from modelcheck.resolve.expressions.context import CLOSED
+from modelcheck.resolve.expressions.context import CONSTANT
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.copies import unelaborated
 from modelcheck.resolve.symbols.duplicates import twice
@@ -172,7 +172,7 @@ def _abstract(
     """
     terms = concrete.terms
     elaborator = Elaborator(
-        collector, terms.closed, terms.sort, terms.parameter_term, terms.constant_value
+        collector, terms.instantiated, terms.sort, terms.parameter_term, terms.constant_value
     )
     if sizes is not None:
         elaborator.types.capacities = {}
@@ -199,7 +199,7 @@ def _abstract_module(
     user.lower.clear()
     abstract = Protocol(instance.table, elaborator, elaborator.collector)
     abstract.elaborate_placed(instance.placed)
-    if not elaborator.closed:
+    if not elaborator.instantiated:
         validate_values(instance.table, elaborator)
     _validate_own_state(abstract, declared)
     return abstract
@@ -316,7 +316,7 @@ def _parameter(
                 help=(f"write `{entity.name} = ...`, with an expression after `=`",),
             )
             return abstract.wrong(mapping.span)
-        return terms.wanted(mapping.value, Scope(module, CLOSED), type_)
+        return terms.wanted(mapping.value, Scope(module, CONSTANT), type_)
     own = module.find_upper(entity.name)
     at = declared.protocol.span
     if isinstance(own, ParameterEntity):
@@ -324,7 +324,7 @@ def _parameter(
     if isinstance(own, BoundValue):
         return terms.fit(own.term, type_, at)
     if entity.default is not None:
-        return abstract.wanted(entity.default, Scope(entity.module, CLOSED), type_)
+        return abstract.wanted(entity.default, Scope(entity.module, CONSTANT), type_)
     _reject_unmapped(entity, concrete, declared)
     return abstract.wrong(at)
 

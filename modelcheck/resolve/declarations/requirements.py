@@ -33,7 +33,7 @@ def validate_requirements(placed: Sequence[Placed], terms: Elaborator) -> None:
             continue
         with terms.collector.inside(module.instance):
             condition = terms.constant_condition(declared.condition, Scope(module, REQUIREMENT))
-            if not terms.closed:
+            if not terms.instantiated:
                 _message(declared, module, terms)
             elif not terms.collector.errors and dependence(condition) is None:
                 value = evaluate(condition, terms.collector, declared.condition.span)
@@ -50,7 +50,7 @@ def _message(declared: tree.Requires, module: Module, terms: Elaborator) -> str 
     text = text_of(terms.for_message(), message.text, scope, user)
     if read_in(text) is not None:
         text_of(terms.for_message(), message.text, scope.at(REQUIREMENT), user)
-    has_values = terms.closed and dependence(text) is None
+    has_values = terms.instantiated and dependence(text) is None
     return filled(text, Frame((), {})).strip() if has_values else None
 
 

@@ -60,14 +60,14 @@ def validate_order(
     binders     the parameters of an action
     sequential  the lines that may read nothing that was written above them; None for all lines
     """
-    if terms.makes_fresh_values and not terms.closed:
+    if terms.makes_fresh_values and not terms.instantiated:
         validate_fresh_calls(body, terms.collector)
     # A check adds nothing to what the file was accepted with, unless it removes a guard `a != b`.
-    if terms.closed and not terms.without:
+    if terms.instantiated and not terms.without:
         return
     accesses = _accesses_for(terms, tuple(module.variables))
     checker = _SequentialChecker(
-        accesses, module.instance, terms.collector, sequential, not terms.closed
+        accesses, module.instance, terms.collector, sequential, not terms.instantiated
     )
     checker.block(body, with_binders({}, binders), [])
 

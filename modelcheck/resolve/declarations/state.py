@@ -87,7 +87,7 @@ class StateBlock:
             isinstance(key, Union)
             and not any(isinstance(each, Set | Bag | Seq | Map) for each in types_in(key))
         )
-        if not indexable or (self.terms.closed and self.terms.types.is_endless(key)):
+        if not indexable or (self.terms.instantiated and self.terms.types.is_endless(key)):
             self.terms.error(
                 "each-key",
                 f"`each` cannot range over {describe(key)}",
@@ -263,7 +263,7 @@ class StateBlock:
 
     def _is_volatile(self, declared: tree.Variable) -> bool:
         """Return true if a variable is volatile in this check, or in any if none is chosen yet."""
-        if declared.rule is not None and not self.terms.closed:
+        if declared.rule is not None and not self.terms.instantiated:
             return True
         is_volatile = declared.modifier == "volatile"
         if not self.terms.leaves_out(declared, self.module):
@@ -346,7 +346,7 @@ class StateBlock:
     # --- validation that needs the settings --------------------------------------------
 
     def _validate_type(self, type_: Type, declared: tree.Variable, owner: Owner) -> None:
-        if not self.terms.closed:
+        if not self.terms.instantiated:
             return
         has_bounds = self.terms.types.capacities is not None
         if self.terms.for_proof and not has_bounds:
@@ -418,7 +418,7 @@ class StateBlock:
         Such an instance has no state at all, so a proof says nothing about it.
         """
         whole = variable.whole_type
-        if self.terms.closed and is_finite(whole) and cardinality(whole) == 0:
+        if self.terms.instantiated and is_finite(whole) and cardinality(whole) == 0:
             self.terms.error(
                 "initial-range",
                 f"`{variable.name}` cannot have an initial value: its type is empty",

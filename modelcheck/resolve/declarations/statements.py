@@ -86,7 +86,7 @@ class Statements:
     ) -> tuple[stmt.Statement, ...]:
         """Elaborate a whole body, and record in `written` what it writes and returns."""
         body, _ = evolve(self, written=written).sequence(statements, scope)
-        if not self.terms.closed:
+        if not self.terms.instantiated:
             warn_of_old_values(body, self.terms.collector)
         return body
 

@@ -70,7 +70,7 @@ def _other_values(
     values: Value | None = None
     if setting.values is not None:
         listed = e.wanted(setting.values, Scope(table, _VALUES), Set(type_))
-        if e.closed and not e.collector.errors and dependence(listed) is None:
+        if e.instantiated and not e.collector.errors and dependence(listed) is None:
             values = evaluate(listed, e.collector, setting.span)
     elif isinstance(type_, Bool) or (isinstance(type_, Union) and type_.is_enum):
         values = tuple(values_of(type_))
@@ -78,6 +78,6 @@ def _other_values(
         headline = f"cannot enumerate the values of the setting `{name.name}`"
         advice = f"list the values that are worth trying: `{name.name} in {{...}}`"
         e.collector.error("axis-values", headline, name.span, help=(advice,))
-    if isinstance(values, tuple) and e.closed and not e.collector.errors:
+    if isinstance(values, tuple) and e.instantiated and not e.collector.errors:
         own = evaluate(current, e.collector, name.span) if dependence(current) is None else None
         yield from (show(type_, each) for each in values if each != own)

@@ -120,7 +120,7 @@ def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple
 def _interval_type(e: ElaborationContext, low: Type, high: Type, span: Span, wide: bool) -> Type:
     if not isinstance(low, Range) or not isinstance(high, Range):
         return INT
-    if e.closed and not wide and high.high - low.low >= LARGEST_DOMAIN:
+    if e.instantiated and not wide and high.high - low.low >= LARGEST_DOMAIN:
         too_wide(e, span, f"range too large: up to {big(high.high - low.low + 1)} values")
         return NOTHING
     return Range(low.low, high.high)
@@ -139,7 +139,11 @@ def _subsets(
     values = number_of_values(element)
     if values is None or values <= LARGEST_SUBSET_BASE:
         return core.Subsets(whole, span=domain.span), Set(element)
-    if not e.closed and isinstance(of, core.Values) and not isinstance(of.term, core.Universe):
+    if (
+        not e.instantiated
+        and isinstance(of, core.Values)
+        and not isinstance(of.term, core.Universe)
+    ):
         # The capacity may be a parameter, or be inferred. Each check decides.
         return core.Subsets(whole, span=domain.span), Set(element)
     most = _most_elements(whole)

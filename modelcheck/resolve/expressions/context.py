@@ -4,7 +4,7 @@
 a function in a neighbouring module, and `modelcheck/resolve/expressions/terms.py` dispatches to
 them. One traversal resolves names, types and intervals. It runs once for the file with its
 parameters unset ("open"), to find the errors that do not depend on a check, and once for each check
-with everything set ("closed"), when types are finite and intervals exact.
+with everything set ("instantiated"), when types are finite and intervals exact.
 
 An expression with an error becomes a placeholder of type `Nothing`, which agrees with every type,
 so that one mistake gives one diagnostic.
@@ -54,7 +54,7 @@ from modelcheck.resolve.symbols.types import TypeTable, describe, fits
 from modelcheck.resolve.symbols.uses import Uses
 from modelcheck.source import Span
 
-CLOSED = ExpressionSite("a constant expression", state=False)
+CONSTANT = ExpressionSite("a constant expression", state=False)
 
 
 @define
@@ -70,16 +70,16 @@ class Reads:
 class ElaborationContext(ABC):
     """The shared state and helpers for type-checking the expressions of one file.
 
-    closed          whether the settings of a check or proof are applied
+    instantiated    whether the settings of a check or proof are applied
     sort            returns the type that a sort stands for
     parameter_term  returns the expression that a parameter stands for
     constant_value  evaluates a constant number; returns None if it has no value yet
-    general         whether a proof leaves some sorts or parameters open despite `closed`
+    general         whether a proof leaves some sorts or parameters open despite `instantiated`
     for_proof       whether the model is that of a proof, or of a finite instance of one
     """
 
     collector: Collector
-    closed: bool
+    instantiated: bool
     sort: Callable[[SortEntity], Type]
     parameter_term: Callable[[ParameterEntity, Span], core.Term]
     constant_value: Callable[[core.Term], int | None]
@@ -112,7 +112,12 @@ class ElaborationContext(ABC):
 
     def __attrs_post_init__(self) -> None:
         self.types = TypeTable(
-            self.collector, self.closed, self.constant, self.sort, self.general, self.bound_term
+            self.collector,
+            self.instantiated,
+            self.constant,
+            self.sort,
+            self.general,
+            self.bound_term,
         )
 
     def for_message(self) -> Self:
@@ -123,7 +128,7 @@ class ElaborationContext(ABC):
         """
         made = evolve(
             self,
-            collector=Collector() if self.closed else self.collector,
+            collector=Collector() if self.instantiated else self.collector,
             functions=dict(self._functions),
             watchers=[],
             removed={},
@@ -191,15 +196,15 @@ class ElaborationContext(ABC):
                 help=(f"use a numeric parameter as the bound, or set `{read}` in the proof",),
             )
             return None
-        return self.constant_value(elaborated) if self.closed else None
+        return self.constant_value(elaborated) if self.instantiated else None
 
     def bound_term(self, term: tree.Term, module: Module) -> core.Term:
         """Elaborate a bound of a range or collection type as a constant number expression."""
-        return self.number(term, Scope(module, CLOSED))
+        return self.number(term, Scope(module, CONSTANT))
 
     def settled(self, part: core.Term | core.Domain) -> bool:
         """Return true if all parameters of a constant expression or domain have values."""
-        return self.closed and not (self.general and dependence(part) is not None)
+        return self.instantiated and not (self.general and dependence(part) is not None)
 
     def wanted(self, term: tree.Term, scope: Scope, type_: Type) -> core.Term:
         """Elaborate an expression and coerce it to `type_`, reporting a type mismatch."""

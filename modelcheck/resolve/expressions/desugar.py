@@ -76,7 +76,7 @@ def seq_comprehension(
     """
     (binder,), inner = bind(e, (term.binder,), scope)
     head = e.term(term.head, inner)
-    places = _places(binder, e.closed)
+    places = _places(binder, e.instantiated)
     match binder.domain:
         case core.Values(core.Typed(type=Seq(Nothing()) | Set(Nothing())) as empty):
             # The accumulator of a fold has such a type at first. Evaluating it may still fail.
@@ -111,10 +111,10 @@ def seq_comprehension(
         return core.If(is_there, wrap(((binder.name, value),), body), nothing, type=one)
 
     whole = evolve(joined(places) if places else nothing, span=term.span)
-    return whole if e.closed else evolve(whole, type=Seq(head.type))
+    return whole if e.instantiated else evolve(whole, type=Seq(head.type))
 
 
-def _places(binder: core.Binder, closed: bool) -> list[tuple[core.Term, core.Term]] | None:
+def _places(binder: core.Binder, instantiated: bool) -> list[tuple[core.Term, core.Term]] | None:
     """Return (is present, value) for each position of a binder's domain; None if unsupported."""
     match binder.domain:
         case core.Interval(low, high):
@@ -124,7 +124,7 @@ def _places(binder: core.Binder, closed: bool) -> list[tuple[core.Term, core.Ter
             value = partial(core.At, of, type=binder.type)
         case _:
             return None
-    if not closed:
+    if not instantiated:
         numbers = range(1)
     elif isinstance(low.type, Range) and isinstance(high.type, Range):
         numbers = range(low.type.low, high.type.high + 1)

@@ -142,7 +142,7 @@ def _inferred(
     length  None if it is not known
     """
     type_ = first
-    if e.closed:
+    if e.instantiated:
         for rounds in range(MOST_ROUNDS + 1):
             poll()
             if rounds == length:
@@ -230,7 +230,7 @@ def reach(e: ElaborationContext, term: tree.Reach, scope: Scope) -> core.Term:
     count = None if element is None else number_of_values(element)
     if element is not None and count is None and e.for_proof:
         return unbounded_in_proof(e, "`reach`", term.span)
-    needs_bounds = e.closed and not e.types.interpreted
+    needs_bounds = e.instantiated and not e.types.interpreted
     if element is None or (needs_bounds and (count is None or count > MOST_REACHED)):
         return _too_many_to_reach(e, term, element, count)
     successors = successors_with(element)

@@ -178,7 +178,7 @@ def _not_constant(
 
 def _divisor(e: ElaborationContext, term: core.Term, span: Span) -> core.Term:
     value = intervals.constant(term.type)
-    if value is None and e.closed:
+    if value is None and e.instantiated:
         value = e.constant_value(term)
     if value is not None and value <= 0:
         return e.error(

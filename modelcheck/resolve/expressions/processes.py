@@ -205,7 +205,7 @@ def state_with_local(
     for point in possible:
         for place in process.visible[point][name]:
             e.uses.add(term.field.span, place)
-        if not (e.closed or e.is_for_message):
+        if not (e.instantiated or e.is_for_message):
             observed = _protocol_table(scope).observed.locals
             observed.setdefault((process.name, point, name), set()).add(term.subject.span)
         elif state.type.variants[point].position(name) is None:

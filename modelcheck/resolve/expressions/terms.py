@@ -223,7 +223,7 @@ class Elaborator(ElaborationContext):
         self, term: tree.If, condition: TypedCondition, scope: Scope
     ) -> tree.Term | None:
         """Return the branch that the settings choose, if the other one reads an absent module."""
-        if self.closed and scope.module.file is not None and scope.module.instances:
+        if self.instantiated and scope.module.file is not None and scope.module.instances:
             # A constant may be needed before it is known which modules the check has.
             for name in sorted(_names_in(term) & scope.module.instances.keys()):
                 scope.module.instances[name]()

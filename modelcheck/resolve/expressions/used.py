@@ -29,7 +29,7 @@ def is_used(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
         e.uses.add(argument, places[0])
     if module.is_in_protocol:
         e.asking_modules.add(module.instance)
-    if not (e.closed and module.is_in_protocol):
+    if not (e.instantiated and module.is_in_protocol):
         return core.Truth(True, span=term.span)
     wanted = {Declared(module.instance, each) for places in declared.values() for each in places}
     return core.Truth(not wanted.isdisjoint(module.observed.used), span=term.span)

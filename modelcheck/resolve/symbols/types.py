@@ -85,12 +85,13 @@ _COLLECTIONS: dict[type, type[Set | Bag | Seq]] = {
 class TypeTable:
     """Resolves type syntax to model types, and caches each declared type.
 
-    closed   whether the settings of a check or proof are applied, so that bounds have values
-    general  whether a proof leaves parameters open; a bound without a value stays an expression
+    instantiated  whether the settings of a check or proof are applied, so that bounds have values
+    general       whether a proof leaves parameters open; a bound without a value stays an
+                  expression
     """
 
     collector: Collector
-    closed: bool
+    instantiated: bool
     constant: ConstantBound
     sort: SortOf
     general: bool
@@ -216,7 +217,7 @@ class TypeTable:
             return Range(lowest, highest)
         if self.general:
             return self._between(self.bound_term(low, module), self.bound_term(high, module))
-        return NOTHING if self.closed else INT
+        return NOTHING if self.instantiated else INT
 
     def _between(self, low: Term, high: Term) -> Type:
         if isinstance(low.type, Nothing) or isinstance(high.type, Nothing):
@@ -254,7 +255,7 @@ class TypeTable:
                 help=("use a set of records, each with a key and its value",),
             )
             return NOTHING
-        if self.closed and self.is_endless(found):
+        if self.instantiated and self.is_endless(found):
             self.collector.error(
                 "not-finite",
                 "a map cannot have infinitely many keys",

@@ -1,4 +1,4 @@
-"""Which constructs of the language a model has, measured from trees and closed models alone."""
+"""Which constructs of the language a model has, measured from trees and instances alone."""
 
 from __future__ import annotations
 

@@ -26,11 +26,11 @@ class Loaded:
     trees: dict[str, tree.File]
 
     def check(self, name: str) -> Check:
-        """A check, closed. Raises SpecError."""
+        """A check, instantiated. Raises SpecError."""
         return instantiate(self.resolved, name)
 
     def checks(self) -> list[Check]:
-        """All checks, closed. Raises SpecError."""
+        """All checks, instantiated. Raises SpecError."""
         return [self.check(info.name) for info in self.resolved.checks]
 
 

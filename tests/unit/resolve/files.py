@@ -62,7 +62,7 @@ def problems(file: File, check: str) -> list[str]:
 
 
 def only_check(text: str, path: str | Path = "example.model") -> Check:
-    """The file's first check, closed."""
+    """The file's first check, instantiated."""
     file = opened(text, path)
     return file[next(iter(file))]
 
@@ -73,7 +73,7 @@ def model(text: str) -> Model:
 
 
 def variable_type(text: str, name: str) -> Type:
-    """The type of a variable, closed."""
+    """The type of a variable, instantiated."""
     return next(v.type for v in model(text).variables if v.name == name)
 
 

@@ -191,7 +191,7 @@ class Expansion(LocalTypes):
             self.member,
             self._is_removed,
             decisive_reads,
-            may_skip=not self.terms.closed,
+            may_skip=not self.terms.instantiated,
         )
 
     # --- the variable ---------------------------------------------------------------
@@ -222,7 +222,11 @@ class Expansion(LocalTypes):
         value = entity.first_state(read.index)
         if is_constant:
             self.module.initial.append(Initial(value))
-            if not self.terms.collector.errors and self.terms.closed and not self.terms.general:
+            if (
+                not self.terms.collector.errors
+                and self.terms.instantiated
+                and not self.terms.general
+            ):
                 evaluate(value, self.terms.collector, span)
         else:
             self.module.initial.append(Initial(choice=any_value(self._type)))
@@ -231,7 +235,7 @@ class Expansion(LocalTypes):
 
     def _ghost_locals(self) -> tuple[tuple[int, ...], ...]:
         """Return, for each control point, the fields that cannot affect the protocol."""
-        if not self.terms.closed:
+        if not self.terms.instantiated:
             return ()  # the decisive reads are known only after the file has been type-checked
         decisive = self._decisive_locals(self.module.observed.decisive_reads)
         ghosts = tuple(
@@ -248,7 +252,7 @@ class Expansion(LocalTypes):
 
     def _stored(self, point: ControlPoint) -> set[str]:
         """Return the locals that are stored at a control point."""
-        if not self.terms.closed:
+        if not self.terms.instantiated:
             # Which locals are read from outside is known only after the file has been type-checked.
             return set(self.entity.visible[point.number])
         if point.is_skipped:
@@ -427,7 +431,7 @@ class Expansion(LocalTypes):
 
     def _validate(self, step: ElaboratedStep) -> None:
         validate_order(step.body, step.binders, self.module, self.terms, None)
-        if self.terms.closed:
+        if self.terms.instantiated:
             return
         for part in walk(step.body):
             if not isinstance(part, stmt.Lose) or part.module:
