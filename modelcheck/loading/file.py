@@ -204,10 +204,10 @@ class File:
     def has_settings(self) -> bool:
         """True if the file has checks, and a module with a `setting` line that `matrix` can use."""
         from modelcheck.parse import tree
-        from modelcheck.resolve.declarations.parts import parts_of
+        from modelcheck.resolve.declarations.module_uses import module_uses
 
-        parts = (each for each in parts_of(self.resolved.module) if each.outer is None)
-        lines = (line for each in parts for line in each.template.declaration.presentation)
+        uses = (each for each in module_uses(self.resolved.module) if each.outer is None)
+        lines = (line for each in uses for line in each.template.declaration.presentation)
         return bool(self.checks) and any(isinstance(each, tree.SettingList) for each in lines)
 
     @deep_recursion()

@@ -14,7 +14,7 @@ from modelcheck.model import model as core
 from modelcheck.model.scenario import scenario_name
 from modelcheck.model.settings import LINES, WITH, Settings, is_rule
 from modelcheck.parse import tree
-from modelcheck.resolve.declarations.parts import Named, properties_of
+from modelcheck.resolve.declarations.module_uses import Named, properties_of
 from modelcheck.resolve.declarations.rules import rules_of, validate_rule_name, validate_rules
 from modelcheck.resolve.settings import settings_of
 from modelcheck.resolve.symbols.duplicates import is_new

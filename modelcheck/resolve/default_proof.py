@@ -28,7 +28,7 @@ from modelcheck.model.types import Int
 from modelcheck.parse import tree
 from modelcheck.resolve.absent_modules import Absent, absent_modules, applied_settings, is_absent
 from modelcheck.resolve.axes import set_apart
-from modelcheck.resolve.declarations.parts import parts_of
+from modelcheck.resolve.declarations.module_uses import module_uses
 from modelcheck.resolve.declarations.protocol import REFINES_IF
 from modelcheck.resolve.file import CheckInfo, ResolvedFile, proof_info
 from modelcheck.resolve.instance import sizes_and_budgets
@@ -387,10 +387,10 @@ def _constants(file: ResolvedFile) -> Iterator[str]:
         match each:
             case tree.Alias(type=tree.RangeType(tree.IntLiteral(low), tree.IntLiteral(high))):
                 yield f"{each.name.name} = {low}..{high}"
-    for part in parts_of(file.module):
-        for binding in (*part.use.bindings, *part.defaults):
+    for module_use in module_uses(file.module):
+        for binding in (*module_use.use.bindings, *module_use.defaults):
             if isinstance(binding.value, tree.IntLiteral) and binding.name.name.isupper():
-                yield f"{part.name.name}.{binding.name.name} = {binding.value.value}"
+                yield f"{module_use.name.name}.{binding.name.name} = {binding.value.value}"
 
 
 def _other_checks(file: ResolvedFile, proof: Proof) -> Iterator[str]:

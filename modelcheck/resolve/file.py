@@ -20,7 +20,7 @@ from modelcheck.model.types import Sort, Type
 from modelcheck.parse import tree
 from modelcheck.resolve.checks import CheckTable
 from modelcheck.resolve.declarations.instances import defer_instances
-from modelcheck.resolve.declarations.parts import declare_parts
+from modelcheck.resolve.declarations.module_uses import declare_module_uses
 from modelcheck.resolve.declarations.processes.lowering import lower_processes
 from modelcheck.resolve.declarations.proof_ghosts import validate_proof_ghosts
 from modelcheck.resolve.declarations.protocol import Protocol
@@ -286,7 +286,7 @@ def _validate_shape(file: tree.File, collector: Collector) -> None:
                 help=("merge the two into one",),
             )
     if file.protocol is not None and not any(
-        isinstance(d, tree.State | tree.Process) or _names_part(d) for d in file.declarations
+        isinstance(d, tree.State | tree.Process) or _names_module(d) for d in file.declarations
     ):
         collector.error(
             "no-state",
@@ -296,7 +296,7 @@ def _validate_shape(file: tree.File, collector: Collector) -> None:
         )
 
 
-def _names_part(declared: tree.AnyDeclaration) -> bool:
+def _names_module(declared: tree.AnyDeclaration) -> bool:
     return (
         isinstance(declared, tree.Use)
         and not (declared.alias or declared.template).name[0].isupper()
@@ -341,7 +341,7 @@ class _Loader:
         if source.real_path not in self.broken:
             declare_single_variants(module)
             lower_processes(module, self.collector)
-            declare_parts(module, self.collector)
+            declare_module_uses(module, self.collector)
         self.done[source.real_path] = module
         return module
 

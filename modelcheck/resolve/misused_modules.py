@@ -13,7 +13,7 @@ from attrs import evolve
 
 from modelcheck.diagnostics import Diagnostic, Label, Severity
 from modelcheck.parse import tree
-from modelcheck.resolve.declarations.parts import ModuleUse, parts_of
+from modelcheck.resolve.declarations.module_uses import ModuleUse, module_uses
 from modelcheck.resolve.symbols.names import Module, TypeEntity, VariantEntity
 from modelcheck.source import Span
 
@@ -29,10 +29,10 @@ def one_for_each_use(found: Sequence[Diagnostic], user: Module) -> list[Diagnost
     """
     if user.file is None or all(each.severity is not Severity.ERROR for each in found):
         return list(found)
-    tops = [part for part in parts_of(user) if part.outer is None]
+    tops = [module_use for module_use in module_uses(user) if module_use.outer is None]
     found = list(_one_for_each_missing_import(found, tops, user))
     errors = [each for each in found if each.severity is Severity.ERROR]
-    of_uses = [each for part in tops for each in _errors_of(part, tops, errors, user)]
+    of_uses = [each for module_use in tops for each in _errors_of(module_use, tops, errors, user)]
     of_uses += _unknown_modules(errors, user.file)
     if not of_uses:
         return found
@@ -49,7 +49,9 @@ def _one_for_each_missing_import(
     found: Sequence[Diagnostic], tops: Sequence[ModuleUse], user: Module
 ) -> Iterator[Diagnostic]:
     """Yield the diagnostics, with one error for each type of a library that is not imported."""
-    libraries = [part.template.module for part in tops if part.template.module is not user]
+    libraries = [
+        module_use.template.module for module_use in tops if module_use.template.module is not user
+    ]
     reported: set[str] = set()
     for error in found:
         is_unknown = error.id in ("unknown-constructor", "unknown-type")
@@ -73,16 +75,16 @@ def _unknown_modules(errors: Sequence[Diagnostic], file: tree.File) -> list[Diag
 
 
 def _errors_of(
-    part: ModuleUse, tops: Sequence[ModuleUse], errors: Sequence[Diagnostic], user: Module
+    module_use: ModuleUse, tops: Sequence[ModuleUse], errors: Sequence[Diagnostic], user: Module
 ) -> list[Diagnostic]:
     """Return the errors in the text of a `use`, or else the first one inside its module."""
-    if in_use := [each for each in errors if _is_in(each, part.use.span)]:
+    if in_use := [each for each in errors if _is_in(each, module_use.use.span)]:
         # A misspelt argument is also a missing one.
         is_misspelt = any(each.id == "unknown-argument" for each in in_use)
         return [each for each in in_use if not (is_misspelt and each.id == "missing-argument")]
-    inside = (each for each in errors if _user_of(each, tops, user) is part)
+    inside = (each for each in errors if _user_of(each, tops, user) is module_use)
     first = next(inside, None)
-    return [] if first is None else [_moved(first, part, user)]
+    return [] if first is None else [_moved(first, module_use, user)]
 
 
 def _user_of(error: Diagnostic, tops: Sequence[ModuleUse], user: Module) -> ModuleUse | None:
@@ -90,43 +92,43 @@ def _user_of(error: Diagnostic, tops: Sequence[ModuleUse], user: Module) -> Modu
     if error.primary is None or error.primary.span.source is user.source:
         return None
     candidates = [
-        part
-        for part in tops
-        if any(_is_in(error, each.template.declaration.span) for each in part.family())
+        module_use
+        for module_use in tops
+        if any(_is_in(error, each.template.declaration.span) for each in module_use.family())
     ]
     name = error.instance.partition(".")[0]
-    named = [part for part in candidates if part.name.name == name]
+    named = [module_use for module_use in candidates if module_use.name.name == name]
     return next(iter(named or candidates), None)
 
 
-def _moved(error: Diagnostic, part: ModuleUse, user: Module) -> Diagnostic:
+def _moved(error: Diagnostic, module_use: ModuleUse, user: Module) -> Diagnostic:
     """Move an error from inside a module to the user's line that causes it."""
     assert error.primary is not None
     inside = Label(error.primary.span, "in the module")
     # A clash between a name of the module and one of the user's is repaired at the user's name.
     if own := next((each for each in error.labels if each.span.source is user.source), None):
         return evolve(error, primary=Label(own.span), labels=(inside,))
-    argument = _argument_in(error.primary.span, part)
-    name = part.template.name
+    argument = _argument_in(error.primary.span, module_use)
+    name = module_use.template.name
     what = "these arguments" if argument is None else f"this `{argument.name.name}`"
     return evolve(
         error,
         headline=f"cannot use `{name}` with {what}: {error.headline}",
-        primary=Label(part.use.template.span if argument is None else argument.span),
+        primary=Label(module_use.use.template.span if argument is None else argument.span),
         labels=(inside,),
         help=(f"change {what}, or the types and settings that the module gets from here",),
     )
 
 
-def _argument_in(span: Span, part: ModuleUse) -> tree.Binding | None:
+def _argument_in(span: Span, module_use: ModuleUse) -> tree.Binding | None:
     """Return the argument for the one parameter that the module mentions at `span`, if any."""
-    nodes = (each for each in tree.nodes(part.members) if span.contains(each.span))
+    nodes = (each for each in tree.nodes(module_use.members) if span.contains(each.span))
     names = {
         each.name
         for each in nodes
         if isinstance(each, tree.Identifier | tree.NamedType | tree.Upper | tree.Name)
     }
-    arguments = [each for each in part.use.bindings if each.name.name in names]
+    arguments = [each for each in module_use.use.bindings if each.name.name in names]
     return arguments[0] if len(arguments) == 1 else None
 
 

@@ -10,7 +10,7 @@ from modelcheck.diagnostics import Collector, Label, did_you_mean
 from modelcheck.lazy_attrs import define
 from modelcheck.parse import tree
 from modelcheck.resolve.checks import CheckTable
-from modelcheck.resolve.declarations.parts import Named, properties_of
+from modelcheck.resolve.declarations.module_uses import Named, properties_of
 from modelcheck.resolve.symbols.duplicates import is_new
 from modelcheck.source import Span
 

@@ -10,7 +10,7 @@ from modelcheck.model.model import Growth, Model
 from modelcheck.model.settings import Settings
 from modelcheck.model.types import Sort
 from modelcheck.parse import tree
-from modelcheck.resolve.declarations.parts import ModuleUse, parts_of
+from modelcheck.resolve.declarations.module_uses import ModuleUse, module_uses
 from modelcheck.resolve.instantiate import Instantiation
 from modelcheck.resolve.symbols.names import LetEntity, Module, ParameterEntity, TypeEntity
 from modelcheck.resolve.upper_bounds import upper_bounds
@@ -45,7 +45,7 @@ def growth_of(
     }
     # Other checks do not apply, and the type of a parameter bounds no run.
     own = [e for e in module.declarations if not isinstance(e, tree.Check | tree.Parameter)]
-    bounds = upper_bounds([*own, *restrictions], list(parts_of(module)), derived)
+    bounds = upper_bounds([*own, *restrictions], list(module_uses(module)), derived)
     # As with a fault budget, 0 is usually meant to switch something off.
     bounds -= {name for name, each in numbers.items() if _is_zero(instantiation.values[each])}
     bounds |= size_names(module, ranges=False)
@@ -87,15 +87,23 @@ def size_names(module: Module, ranges: bool) -> set[str]:
     if ranges:
         waiting += (e.high for e in tree.nodes(module.file) if isinstance(e, tree.RangeType))
     passed = defaultdict[ModuleUse | None, list[tree.Node]](list, {None: waiting})
-    for part in reversed(parts_of(module)):  # inner modules pass arguments on to outer ones
+    for module_use in reversed(
+        module_uses(module)
+    ):  # inner modules pass arguments on to outer ones
         used_lets = (
-            e for e in part.members if isinstance(e, tree.Let) and e.name.name in names_in(waiting)
+            e
+            for e in module_use.members
+            if isinstance(e, tree.Let) and e.name.name in names_in(waiting)
         )
-        inner = names_in([*_bounds(part.template.declaration), *used_lets, *passed[part]])
-        for default in reversed(part.defaults):  # a default can name the parameters before it
+        inner = names_in(
+            [*_bounds(module_use.template.declaration), *used_lets, *passed[module_use]]
+        )
+        for default in reversed(module_use.defaults):  # a default can name the parameters before it
             if default.name.name in inner:
                 inner |= names_in([default.value])
-        passed[part.outer] += (each.value for each in part.use.bindings if each.name.name in inner)
+        passed[module_use.outer] += (
+            each.value for each in module_use.use.bindings if each.name.name in inner
+        )
     found = set[str]()
     while new := names_in(waiting) - found:
         found = found | new

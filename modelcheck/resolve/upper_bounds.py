@@ -15,11 +15,11 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from modelcheck.parse import tree
-from modelcheck.resolve.declarations.parts import ModuleUse
+from modelcheck.resolve.declarations.module_uses import ModuleUse
 
 
 def upper_bounds(
-    declarations: Sequence[tree.Node], parts: Sequence[ModuleUse], derived: Mapping[str, tree.Term]
+    declarations: Sequence[tree.Node], uses: Sequence[ModuleUse], derived: Mapping[str, tree.Term]
 ) -> set[str]:
     """Return the parameters that, when raised, widen a type or constraint or only weaken guards.
 
@@ -30,13 +30,15 @@ def upper_bounds(
     def analyse(roots: Callable[[Sequence[tree.Node]], Iterator[tree.Node]]) -> _Polarity:
         protocol = _Polarity(declarations, derived)
         protocol.visit_all(roots(declarations), up=True)
-        templates = {part: _Polarity(part.members, {}) for part in parts}
-        for part in reversed(parts):  # inner modules pass arguments on to outer ones
-            templates[part].visit_all(roots(part.members), up=True)
+        templates = {module_use: _Polarity(module_use.members, {}) for module_use in uses}
+        for module_use in reversed(uses):  # inner modules pass arguments on to outer ones
+            templates[module_use].visit_all(roots(module_use.members), up=True)
             # A default can name the parameters before it, so the last one is visited first.
-            templates[part].visit_arguments(reversed(part.defaults), templates[part])
-            user = templates[part.outer] if part.outer else protocol
-            user.visit_arguments(part.use.bindings, templates[part])
+            templates[module_use].visit_arguments(
+                reversed(module_use.defaults), templates[module_use]
+            )
+            user = templates[module_use.outer] if module_use.outer else protocol
+            user.visit_arguments(module_use.use.bindings, templates[module_use])
         return protocol
 
     guards = analyse(_guards)

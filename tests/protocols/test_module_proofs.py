@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.resolve.declarations.parts import parts_of
+from modelcheck.resolve.declarations.module_uses import module_uses
 from modelcheck.resolve.proof import open_proof
 from modelcheck.running.proofs import run_proofs
 from tests.markers import nightly_if
@@ -25,7 +25,7 @@ def test_every_module_and_every_lemma_has_a_proof() -> None:
     used = set()
     for path in FILES:
         file = modelcheck.load(path).resolved
-        used |= {part.template.name for part in parts_of(file.module)}
+        used |= {module_use.template.name for module_use in module_uses(file.module)}
         line, *_ = open_proof(file, "Lemmas").arguments
         assert list(line.names) == file.proof_table.template_lemmas, path.name
     assert used == {name for name, template in shipped().items() if template.members}

@@ -1,13 +1,13 @@
 """The driver of a distributed search, which starts locally and moves to a cluster when large.
 
-A *part* is the share of the states that one machine owns. The driver keeps the levels that it found
-itself. The parts receive the last of these as their level 1 and all earlier ones together as their
-level 0, and search the rest. The driver starts and ends each level and sums the parts' reports, so
-verdicts and counts equal those of a search on one machine.
+A *partition* is the share of the states that one machine owns. The driver keeps the levels that it
+found itself. The partitions receive the last of these as their level 1 and all earlier ones
+together as their level 0, and search the rest. The driver starts and ends each level and sums the
+partitions' reports, so verdicts and counts equal those of a search on one machine.
 
-When a machine is lost, all parts restart: they read the levels in the checkpoint and search the
-rest again. That takes no longer than recovering the lost part alone, and leaves no stale data, such
-as a cache of the states already sent to it. The set of machines may change at a restart.
+When a machine is lost, all partitions restart: they read the levels in the checkpoint and search
+the rest again. That takes no longer than recovering the lost partition alone, and leaves no stale
+data, such as a cache of the states already sent to it. The set of machines may change at a restart.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ from modelcheck.model.stopping import current_condition, stopping_when
 from modelcheck.native.budget import OutOfMemory, OutOfTime
 from modelcheck.native.cluster.exchange import Exchange, Lost, NoCluster
 from modelcheck.native.cluster.owners import ALL_BITS, by_all_bits, learned
-from modelcheck.native.cluster.part import ClusterPartition, Code, Report
+from modelcheck.native.cluster.partition import ClusterPartition, Code, Report
 from modelcheck.native.histories import histories_of
 from modelcheck.native.memory import SHARE, available_memory
 from modelcheck.native.passes.refinement import Seen
@@ -51,11 +51,11 @@ MOST_LOSSES = 10
 """The number of machine losses, with no level finished in between, that ends the search."""
 
 GRACE_SECONDS = 1.0
-"""How long a search that must end still waits for a part that does not respond."""
+"""How long a search that must end still waits for a partition that does not respond."""
 
 UNEVEN = 1.5
 UNEVEN_WHEN_FULL = 1.1
-"""A part that exceeds its share of the states by this factor triggers a repartition."""
+"""A partition that exceeds its share of the states by this factor triggers a repartition."""
 
 _LOST = Stop(StopReason.MACHINE_LOST)
 _MIN_STATES_FOR_BALANCE = 10_000
@@ -67,7 +67,7 @@ _log = logging.getLogger(__name__)
 
 
 class _Uneven(Exception):
-    """The parts are so unbalanced that the states must be repartitioned."""
+    """The partitions are so unbalanced that the states must be repartitioned."""
 
 
 class ClusterSearch(BreadthFirstSearch):
@@ -91,13 +91,13 @@ class ClusterSearch(BreadthFirstSearch):
         self.reason: Reason | None = None
         """See `Elsewhere`. `first` is 0 as long as all levels are on this machine."""
         self.records: list[LevelRecord] = []
-        """One record for each level that the parts have finished."""
+        """One record for each level that the partitions have finished."""
         self._handed: Counts | None = None
         self._outgrown = False  # the search no longer fitted into this machine's memory
-        self._ready = False  # the parts are running, and hold all finished levels
-        self._over = False  # the search has ended; the parts only serve traces and refinements
+        self._ready = False  # the partitions are running, and hold all finished levels
+        self._over = False  # the search has ended; the partitions only serve traces and refinements
         self._cut_short = False  # the search ended in the middle of a level
-        self._lost = False  # the parts' states are gone for good
+        self._lost = False  # the partitions' states are gone for good
         self._learns = True
         self._given_up_at = inf
         self._is_over: Callable[[], bool] = never
@@ -106,7 +106,7 @@ class ClusterSearch(BreadthFirstSearch):
         self._reports: Sequence[Report] = ()
         self._ends: list[int] = []
         self._before: Sequence[Report] = ()
-        """The parts' reports at the end of the last finished level."""
+        """The partitions' reports at the end of the last finished level."""
         self._set_up_at = self._starting = 0.0
         super().__init__(prepared.program, *how)
 
@@ -152,10 +152,10 @@ class ClusterSearch(BreadthFirstSearch):
         self.between_levels = True
         self.first_hit[:] = [NEVER if each == begun else each for each in self.first_hit]
 
-    # --- the parts ---
+    # --- the partitions ---
 
     def _surviving(self, work: Callable[[], T]) -> T:
-        """Return the result of `work`, restarting the parts after each loss. Raises Ended."""
+        """Return the result of `work`, restarting the partitions after each loss. Raises Ended."""
         losses = 0
         while True:
             try:
@@ -190,7 +190,7 @@ class ClusterSearch(BreadthFirstSearch):
         return f"all machines resume from depth {kept - 1}"
 
     def _set_up(self) -> None:
-        """Start new parts, and load all finished levels into them."""
+        """Start new partitions, and load all finished levels into them."""
         assert self._handed is not None
         folder = None if self.checkpoint is None else self.checkpoint.folder
         make = partial(ClusterPartition, self.code, self.limits.memory, folder)
@@ -217,10 +217,12 @@ class ClusterSearch(BreadthFirstSearch):
             self._end_full(min(range(len(self._sizes)), key=self._shares.__getitem__))
         for first, end in ((0, last), (last, last + 1)):
             packets = iter(self._packed(first, end))
-            parts = len(self._names)
-            while some := list(islice(packets, parts * _PACKETS_A_TURN)):
-                self._work("load", [(some[part::parts],) for part in range(parts)])
-            size = self._end_level_of_parts()
+            partitions = len(self._names)
+            while some := list(islice(packets, partitions * _PACKETS_A_TURN)):
+                self._work(
+                    "load", [(some[partition::partitions],) for partition in range(partitions)]
+                )
+            size = self._end_level_of_partitions()
             assert size == self.levels.within(end) - self.levels.within(first)
         counts = self._handed
         for record in self.records:
@@ -230,45 +232,45 @@ class ClusterSearch(BreadthFirstSearch):
 
     @property
     def _shares(self) -> list[float]:
-        """The fraction of the states that each part should own, in proportion to its memory."""
+        """The share of the states that each partition should own, in proportion to its memory."""
         memories = [max(1, memory) for _, memory in self._sizes]
         return [each / sum(memories) for each in memories]
 
     def _level(self, depth: int, before: Counts) -> LevelRecord:
-        """Have the parts search the level at `depth`, or read it from the checkpoint."""
+        """Have the partitions search the level at `depth`, or read it from the checkpoint."""
         if self._is_uneven(UNEVEN):
             raise _Uneven
         if (record := self._read(depth)) is not None:
             return record
         checkpoint = self.checkpoint
-        parts = len(self._names)
+        partitions = len(self._names)
         saves = checkpoint is not None and checkpoint.lacks(depth)
         self.between_levels = not self._ready
         counted = _sum(self._before)
-        self._work("expand", [()] * parts)
-        size = self._end_level_of_parts(depth if saves else None)
+        self._work("expand", [()] * partitions)
+        size = self._end_level_of_partitions(depth if saves else None)
         new = _sum(self._reports) - counted
         counts = before + evolve(new, depth=int(new.stored > 0))
         hits = [each for each in self._seen() if self.first_hit[each] in (NEVER, depth - 1)]
         saved = [each.saved for each in self._reports]
         extents = [each for each in saved if isinstance(each, Extent)]
         record = LevelRecord(depth, [size], new.stored, counts, hits, extents)
-        if checkpoint is not None and saves and len(extents) == parts:
+        if checkpoint is not None and saves and len(extents) == partitions:
             checkpoint.add(record)
         elif checkpoint is not None and saves:
             checkpoint.give_up(next(each for each in saved if isinstance(each, str)))
         return record
 
     def _read(self, depth: int) -> LevelRecord | None:
-        """Have the parts load a level from the checkpoint; return None if it must be searched.
+        """Have the partitions load a level from the checkpoint; return None if it must be searched.
 
         A record that holds several small levels is never loaded.
         """
         checkpoint = self.checkpoint
-        parts = len(self._names)
+        partitions = len(self._names)
         if checkpoint is None or not (record := checkpoint.at(depth)) or len(record.sizes) > 1:
             return None
-        shares = [(depth, record.extents[part::parts]) for part in range(parts)]
+        shares = [(depth, record.extents[partition::partitions]) for partition in range(partitions)]
         found = self.exchange.call("damage", shares, self._waiting)
         for name, share, why in zip(self._names, shares, found, strict=True):
             if why and damage(checkpoint.folder, *share):
@@ -277,12 +279,12 @@ class ClusterSearch(BreadthFirstSearch):
             if why:
                 raise NoCheckpoint(f"on {name}, but not here: {why}")
         self._work("read", shares)
-        size = self._end_level_of_parts()
+        size = self._end_level_of_partitions()
         assert size == record.sizes[0]
         return record
 
     def _work(self, method: str, arguments: Sequence[tuple[Any, ...]]) -> None:
-        """Call `method` on all parts, then run further turns until every part is done."""
+        """Call `method` on all partitions, then run further turns until every partition is done."""
         while True:
             if self._must_end():
                 raise Ended
@@ -292,8 +294,8 @@ class ClusterSearch(BreadthFirstSearch):
             method = "go_on"
             arguments = [()] * len(arguments)
 
-    def _end_level_of_parts(self, save: int | None = None) -> int:
-        """End the current level on all parts, and return its number of states."""
+    def _end_level_of_partitions(self, save: int | None = None) -> int:
+        """End the current level on all partitions, and return its number of states."""
         self._turn("end_level", [(save,)] * len(self._names))
         before = self._before
         self._before = self._reports
@@ -301,18 +303,18 @@ class ClusterSearch(BreadthFirstSearch):
 
     def _turn(self, method: str, arguments: Sequence[tuple[Any, ...]]) -> None:
         self._reports = self.exchange.turn(method, arguments, self._waiting)
-        for part, report in enumerate(self._reports):
+        for partition, report in enumerate(self._reports):
             if not report.full:
                 continue
             if self._is_uneven(UNEVEN_WHEN_FULL):
                 raise _Uneven
-            self._end_full(part)
+            self._end_full(partition)
         if self.beside() > self.budget:
             self._out_of_memory()
             raise Ended
 
-    def _end_full(self, part: int) -> None:
-        self.cut += (Stop(StopReason.MEMORY, self._sizes[part][1], self._names[part]),)
+    def _end_full(self, partition: int) -> None:
+        self.cut += (Stop(StopReason.MEMORY, self._sizes[partition][1], self._names[partition]),)
         raise Ended
 
     def _is_uneven(self, factor: float) -> bool:
@@ -333,10 +335,10 @@ class ClusterSearch(BreadthFirstSearch):
         return self.exchange.call(method, [arguments] * len(self._names), self._waiting)
 
     def _waiting(self) -> None:
-        """Give up waiting for the parts if the search must end.
+        """Give up waiting for the partitions if the search must end.
 
-        Parts that are set up get a grace period to finish their turn, because a trace needs their
-        states.
+        Partitions that are set up get a grace period to finish their turn, because a trace needs
+        their states.
         """
         if not self._is_to_end():
             return
@@ -348,14 +350,14 @@ class ClusterSearch(BreadthFirstSearch):
         return self._ending() is not None or self._is_over()
 
     def _give_up(self) -> NoReturn:
-        """Stop waiting for the parts, and discard the level that they were expanding."""
+        """Stop waiting for the partitions, and discard the level that they were expanding."""
         self._must_end()
         self._ready = False
         self.between_levels = True
         raise Ended
 
     def _answer(self, query: Any) -> Any:
-        """Answer a part's history query, so that all parts use the same history numbers."""
+        """Answer a partition's history query, so that all use the same history numbers."""
         assert self.model.history is not None
         return histories_of(self.model.history).follow(query)
 
@@ -368,7 +370,7 @@ class ClusterSearch(BreadthFirstSearch):
         return None if self._over and self._ready else super()._ending()
 
     def _so_far(self) -> Counts:
-        """Return the counts, including the states that the parts found in the unfinished level."""
+        """Return the counts, with the states that the partitions found in the unfinished level."""
         if self.between_levels:
             return self.exact
         return self.exact + _sum(self._reports) - _sum(self._before)
@@ -399,7 +401,10 @@ class ClusterSearch(BreadthFirstSearch):
         if not (reports := self._reports):
             return None
         memories = [max(1, memory) for _, memory in self._sizes]
-        fullest = max(range(len(reports)), key=lambda part: reports[part].bytes / memories[part])
+        fullest = max(
+            range(len(reports)),
+            key=lambda partition: reports[partition].bytes / memories[partition],
+        )
         seconds = len(reports) * (time.monotonic() - self._set_up_at)
         return Machines(
             len(reports),
@@ -457,7 +462,7 @@ class ClusterSearch(BreadthFirstSearch):
         On failure, return false and set `reason`.
         """
         store = self._store
-        if self.limits.memory is None:  # a part may have taken what was free
+        if self.limits.memory is None:  # a partition may have taken what was free
             allowed = store.bytes + int(SHARE * available_memory())
             self.budget = store.budget = min(self.budget, allowed)
         self.reason = NeedsOneMachine(self.budget)
@@ -479,12 +484,12 @@ class ClusterSearch(BreadthFirstSearch):
     # --- the `Elsewhere` protocol ---
 
     def mark(self, goal: Goal, after: Marked, least: bool, mappings: Sequence[str]) -> Marked:
-        """Have the parts mark the states of a level that lie on a shortest path to the goal.
+        """Have the partitions mark the states of a level that lie on a shortest path to the goal.
 
         Raises StatesLost, OutOfTime.
         """
         tests = ["" if each is None else each.refinement for each in (goal.state, goal.step)]
-        own = evolve(goal, steps=self._level_of_parts(goal.steps), state=None, step=None)
+        own = evolve(goal, steps=self._level_of_partitions(goal.steps), state=None, step=None)
         is_over = current_condition()
         try:
             return joined(self._afterwards(is_over, "mark", own, tests, after, least, mappings))
@@ -494,19 +499,19 @@ class ClusterSearch(BreadthFirstSearch):
             raise
 
     def refine(self, name: str, depth: int, steps: bool, is_over: Callable[[], bool]) -> list[Seen]:
-        """Have the parts check a refinement on the level at `depth`, and return their results.
+        """Have the partitions check a refinement on the level at `depth`, and return their results.
 
         Raises StatesLost, OutOfTime.
         """
         found = list[Seen]()
         piece = 0
         while not is_over():
-            parts = self._set_up_at
+            partitions = self._set_up_at
             seen = self._afterwards(
-                is_over, "refine", name, self._level_of_parts(depth), steps, piece
+                is_over, "refine", name, self._level_of_partitions(depth), steps, piece
             )
             found += filter(None, seen)
-            if self._set_up_at != parts:  # restarted parts divide the level differently
+            if self._set_up_at != partitions:  # restarted partitions divide the level differently
                 piece = 0
             elif any(seen):
                 piece += 1
@@ -514,11 +519,11 @@ class ClusterSearch(BreadthFirstSearch):
                 return found
         raise OutOfTime
 
-    def _level_of_parts(self, depth: int) -> int:
+    def _level_of_partitions(self, depth: int) -> int:
         return depth - self.first + 2
 
     def _afterwards(self, is_over: Callable[[], bool], method: str, *arguments: Any) -> list[Any]:
-        """Call a method on all parts after the search has ended. Raises StatesLost."""
+        """Call a method on all partitions after the search has ended. Raises StatesLost."""
 
         def work() -> list[Any]:
             if self._cut_short and self.between_levels:  # a partial level is not reproducible

@@ -1,9 +1,9 @@
-"""Partitions the states of a distributed search among the machines (the parts).
+"""Partitions the states of a distributed search among the machines (the partitions).
 
 Some bits of a state are hashed to one of 4,096 buckets, and each bucket has an owner. Hashing all
-bits balances the parts, but then nearly every step leads to another part. Hashing a few bits that
-steps rarely change keeps most successors local. These bits are learned from a sample of states, and
-may turn out to balance badly.
+bits balances the partitions, but then nearly every step leads to another partition. Hashing a few
+bits that steps rarely change keeps most successors local. These bits are learned from a sample of
+states, and may turn out to balance badly.
 """
 
 from __future__ import annotations
@@ -22,8 +22,8 @@ from modelcheck.native.threads import stoppable
 
 ALL_BITS = -1
 
-_GROUPS_A_PART = 8
-"""The minimum number of groups per part. States that agree in the hashed bits form a group."""
+_GROUPS_PER_PARTITION = 8
+"""The minimum number of groups per partition. States that agree in the hashed bits form a group."""
 _SAMPLE_A_GROUP = 32
 _LEAST_SAMPLE = 1 << 12
 _MOST_SAMPLE_BITS = 1 << 26
@@ -37,12 +37,12 @@ _NOBODY = -1
 class Owners:
     """The assignment of states to cluster machines: a hash mask, and the owner of each bucket.
 
-    mask   the bits of a state that determine its bucket
-    parts  for each bucket, the number of the part that owns it
+    mask        the bits of a state that determine its bucket
+    partitions  for each bucket, the number of the partition that owns it
     """
 
     mask: int
-    parts: Sequence[int]
+    partitions: Sequence[int]
 
     def outbox(self, own: int, store: Store, enough: int, capacity: int) -> Struct:
         """Allocate a thread's kernel `Outbox`, which buffers states owned by other machines.
@@ -52,7 +52,7 @@ class Owners:
         shape = store.shape
         box = struct("Outbox", own=own, enough=enough, capacity=capacity)
         box.point("mask", state_words(self.mask % (1 << 64 * shape.words), shape.words))
-        table = (ctypes.c_uint32 * C.BUCKETS)(*self.parts)
+        table = (ctypes.c_uint32 * C.BUCKETS)(*self.partitions)
         as_bytes(box.allocate("owners", C.BUCKETS // 2))[:] = bytes(table)
         box.allocate("states", capacity * shape.words)
         box.allocate("recent", shape.compressed * shape.recent * (shape.words + 1))
@@ -73,7 +73,7 @@ def learned(
 
     polls  true if a step may take long (see `stoppable`); the function may then raise OutOfTime
     """
-    groups = round(_GROUPS_A_PART / min(shares))
+    groups = round(_GROUPS_PER_PARTITION / min(shares))
     bits = store.shape.bits
     size = min(max(_LEAST_SAMPLE, _SAMPLE_A_GROUP * groups), _MOST_SAMPLE_BITS // max(1, bits))
     indices = _evenly(ranges, size)
@@ -88,7 +88,7 @@ def learned(
     words = store.shape.words
     chooses, *arrays = (state_words(code, words) for code in (mask, *states))
     seen = Counter(bucket(ctypes.addressof(each), ctypes.addressof(chooses)) for each in arrays)
-    unseen = len(states) / C.BUCKETS / 4  # with weight 0, they would all go to one part
+    unseen = len(states) / C.BUCKETS / 4  # with weight 0, they would all go to one partition
     return Owners(mask, _dealt([seen[each] + unseen for each in range(C.BUCKETS)], shares))
 
 
@@ -132,7 +132,7 @@ def _columns(codes: Sequence[int], bits: int) -> list[int]:
 def _chosen(ones: Sequence[int], changes: Sequence[int], states: int, groups: int) -> int:
     """Greedily choose a mask of bits that splits the sampled states into small groups.
 
-    Each bit chosen separates the most pairs of states per step that it sends to another part.
+    Each bit chosen separates the most pairs of states per step that it sends to another partition.
     `ones` and `changes` are the `_columns` of the states and of the steps.
     """
     mask = 0
@@ -157,11 +157,11 @@ def _chosen(ones: Sequence[int], changes: Sequence[int], states: int, groups: in
 
 
 def _dealt(weights: Sequence[float], shares: Sequence[float]) -> list[int]:
-    """Assign buckets to parts, heaviest first, each to the least loaded part for its share."""
-    parts = [0] * len(weights)
-    loads = [(0.0, part) for part in range(len(shares))]
+    """Assign buckets to partitions, heaviest first, each to the least loaded for its share."""
+    partitions = [0] * len(weights)
+    loads = [(0.0, partition) for partition in range(len(shares))]
     for bucket in sorted(range(len(weights)), key=lambda each: -weights[each]):
-        load, part = loads[0]
-        parts[bucket] = part
-        heapq.heapreplace(loads, (load + weights[bucket] / shares[part], part))
-    return parts
+        load, partition = loads[0]
+        partitions[bucket] = partition
+        heapq.heapreplace(loads, (load + weights[bucket] / shares[partition], partition))
+    return partitions

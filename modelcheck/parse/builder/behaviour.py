@@ -59,9 +59,9 @@ class BehaviourMaker(Maker):
         """Build the node for an `if` statement; `rest` is its `elif`s, then its `else` block."""
         return t.IfStatement(((condition, block), *rest[:-1]), rest[-1], span=span)
 
-    def part_effect(self, span: Span, *parts: Any) -> t.EffectCall:
+    def module_effect(self, span: Span, *parts: Any) -> t.EffectCall:
         """Build the node for a statement that calls a module's effect: `module.effect(x)`."""
-        call = self.part_call(span, *parts)
+        call = self.module_call(span, *parts)
         return t.EffectCall(call.function, call.arguments, span=span)
 
     def process(
@@ -81,7 +81,7 @@ class BehaviourMaker(Maker):
         """Build the node for the binder domain `map K to V`."""
         return t.InType(t.MapType(key, value, span=span), span=span)
 
-    def part_call(
+    def module_call(
         self, span: Span, part: t.Term, name: t.Identifier, arguments: tuple[t.Term, ...] | None
     ) -> t.Call:
         """Build the node for a call with a qualified name: `module.f(x)`."""

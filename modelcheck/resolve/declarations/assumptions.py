@@ -10,7 +10,7 @@ from modelcheck.model.model import Action
 from modelcheck.parse import tree
 from modelcheck.parse.rewrite import rewritten
 from modelcheck.resolve.declarations.disabled_faults import is_disabled
-from modelcheck.resolve.declarations.parts import parts_of
+from modelcheck.resolve.declarations.module_uses import module_uses
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.names import LetEntity, Module, Placed
@@ -28,7 +28,9 @@ def assumptions_in_force(
 
     actions  those of the protocol and its modules, with the budgets of the check
     """
-    templates = {part.name.name: part.template.name for part in parts_of(protocol)}
+    templates = {
+        module_use.name.name: module_use.template.name for module_use in module_uses(protocol)
+    }
     # The faults of a module that `use ... if` leaves out are declared, but have no action.
     faults: dict[str, Action | None] = {n: None for n, e in protocol.actions.items() if e.fault}
     faults |= {action.name: action for action in actions if action.fault}

@@ -8,7 +8,7 @@ from typing import TypeAlias
 from attrs import evolve
 
 from modelcheck.parse import tree
-from modelcheck.resolve.declarations.parts import ModuleUse, part_of
+from modelcheck.resolve.declarations.module_uses import ModuleUse, module_use_of
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.names import Module, ModuleInstance
 from modelcheck.resolve.symbols.scope import ExpressionSite, Scope
@@ -22,14 +22,14 @@ Changes: TypeAlias = tuple[tuple[str, tree.ValueBinding], ...]
 def defer_instances(protocol: Module, terms: Elaborator, changed: Changes = ()) -> None:
     """Prepare a protocol's symbol table to instantiate each of its modules on demand."""
 
-    def instantiate(part: ModuleUse) -> ModuleInstance | None:
-        if is_ruled_out(part.use, protocol, terms):
+    def instantiate(module_use: ModuleUse) -> ModuleInstance | None:
+        if is_ruled_out(module_use.use, protocol, terms):
             return None
-        return part.instantiate(protocol, terms)
+        return module_use.instantiate(protocol, terms)
 
     for declared in protocol.declarations:
-        if part := part_of(with_changes(declared, changed), protocol):
-            part.defer(protocol, partial(instantiate, part), terms.collector)
+        if module_use := module_use_of(with_changes(declared, changed), protocol):
+            module_use.defer(protocol, partial(instantiate, module_use), terms.collector)
 
 
 def with_changes(declared: tree.AnyDeclaration, changed: Changes) -> tree.AnyDeclaration:

@@ -36,9 +36,14 @@ from modelcheck.resolve.declarations.instances import Changes, is_ruled_out, wit
 from modelcheck.resolve.declarations.linearizable import Objects
 from modelcheck.resolve.declarations.lose import key_of, reaction_of
 from modelcheck.resolve.declarations.markers import Markers
+from modelcheck.resolve.declarations.module_uses import (
+    Named,
+    module_use_of,
+    module_uses,
+    standalone_use,
+)
 from modelcheck.resolve.declarations.operations import with_guards_first
 from modelcheck.resolve.declarations.ownership import Ownership
-from modelcheck.resolve.declarations.parts import Named, part_alone, part_of, parts_of
 from modelcheck.resolve.declarations.processes.decisive_reads import DecisiveReads
 from modelcheck.resolve.declarations.processes.expansion import (
     Expansion,
@@ -155,7 +160,10 @@ class Protocol:
 
     def _reads_result(self) -> bool:
         """Return true if a `step` property of the file or of a template mentions `result`."""
-        tables = (self.module, *(part.template.module for part in parts_of(self.module)))
+        tables = (
+            self.module,
+            *(module_use.template.module for module_use in module_uses(self.module)),
+        )
         entities = (entity for table in tables for entity in table.upper.values())
         templates = (each for each in entities if isinstance(each, TemplateEntity))
         # Looking at the text first leaves most deferred templates unparsed.
@@ -171,8 +179,8 @@ class Protocol:
         placed: list[Placed] = []
         instances: list[Module] = []
         for each in self.module.declarations:
-            if part := part_of(each, self.module):
-                if instance := self.module.instances[part.alias.name]():
+            if module_use := module_use_of(each, self.module):
+                if instance := self.module.instances[module_use.alias.name]():
                     instances.append(instance.table)
                     placed += instance.placed
             elif not (isinstance(each, tree.Use) and is_ruled_out(each, self.module, self.terms)):
@@ -370,16 +378,16 @@ class Protocol:
                 case EffectEntity():
                     self.alone += self.statements.effect_alone(entity)
                 case TemplateEntity() if entity.declaration.members:
-                    self._part_alone(entity)
+                    self._module_alone(entity)
                 case TemplateEntity():
                     self._properties().template_alone(entity)
                 case ObjectEntity():
                     self.objects.alone(entity)
 
-    def _part_alone(self, entity: TemplateEntity) -> None:
+    def _module_alone(self, entity: TemplateEntity) -> None:
         """Type-check a module template as if it were a whole protocol."""
         user = Module(self.module.source, is_in_protocol=False)
-        instance = part_alone(entity).instantiate(user, self.terms, alone=True)
+        instance = standalone_use(entity).instantiate(user, self.terms, alone=True)
         protocol = Protocol(instance.table, self.terms, self.collector)
         protocol.elaborate_placed(instance.placed)
         protocol.unused()

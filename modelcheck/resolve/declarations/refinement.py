@@ -26,7 +26,7 @@ from modelcheck.parse import tree
 from modelcheck.resolve.declarations.abstract_fields import Sizes, field_sizes
 from modelcheck.resolve.declarations.axioms import validate_axioms
 from modelcheck.resolve.declarations.instances import defer_instances
-from modelcheck.resolve.declarations.parts import ModuleUse, part_alone
+from modelcheck.resolve.declarations.module_uses import ModuleUse, standalone_use
 from modelcheck.resolve.declarations.properties import validate_values
 from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.expressions.constructors import universe
@@ -104,7 +104,9 @@ def _validate_liveness(abstract: Protocol, declared: tree.Refines) -> None:
 def _target(concrete: Protocol, name: tree.Identifier) -> Module | TemplateEntity | None:
     """Find the protocol or the module that `refines` names; None after an error."""
     entity = concrete.module.find_upper(name.name)
-    if isinstance(entity, TemplateEntity) and any(e.groups for e in part_alone(entity).family()):
+    if isinstance(entity, TemplateEntity) and any(
+        e.groups for e in standalone_use(entity).family()
+    ):
         return entity
     if not isinstance(entity, ProtocolEntity):
         headline = f"unknown protocol `{name.name}`"
@@ -186,7 +188,7 @@ def _abstract_module(
     concrete: Protocol, declared: tree.Refines, template: TemplateEntity, elaborator: Elaborator
 ) -> Protocol:
     """Elaborate one instance of a module, named after its group, as a protocol of its own."""
-    groups = (each.name.name for each in part_alone(template).groups if each.kind != "each")
+    groups = (each.name.name for each in standalone_use(template).groups if each.kind != "each")
     alias = evolve(declared.protocol, name=next(groups, template.name.lower()))
     use = tree.Use(declared.protocol, tuple(_arguments(declared)), alias, span=declared.span)
     elaborator.types.uses = concrete.terms.uses

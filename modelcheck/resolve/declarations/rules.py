@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from modelcheck.diagnostics import Collector, Label, hint
 from modelcheck.model.settings import LINES
 from modelcheck.parse import tree
-from modelcheck.resolve.declarations.parts import parts_of
+from modelcheck.resolve.declarations.module_uses import module_uses
 from modelcheck.resolve.symbols.names import (
     EffectEntity,
     LetEntity,
@@ -30,8 +30,8 @@ def rules_of(module: Module) -> list[str]:
     """
     own = (e for e in module.declarations if not (isinstance(e, tree.Template) and e.members))
     names = list(rules_in(tuple(own)))
-    for part in parts_of(module):
-        names += map(part.outside, rules_in(part.template.declaration))
+    for module_use in module_uses(module):
+        names += map(module_use.outside, rules_in(module_use.template.declaration))
     return list(dict.fromkeys([*(each.name for each in names), *module.facts.rules.values()]))
 
 

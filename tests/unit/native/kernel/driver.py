@@ -133,7 +133,7 @@ def main() -> None:
             "tier_up.is_cached": lambda _: False,
             "search.packets.PACKET_WORDS": 200,
             "search.marks._CHUNK_WORDS": 200,
-            "cluster.part.OUTBOX_WORDS": 400,
+            "cluster.partition.OUTBOX_WORDS": 400,
             "passes.passes._FEW": 64,
             "passes.passes.CHUNK": 100,
         }.items():

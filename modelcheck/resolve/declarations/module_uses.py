@@ -92,7 +92,7 @@ class ModuleUse:
 
     def inner(self, declared: tree.AnyDeclaration) -> ModuleUse | None:
         """Return the instance that a member of the template creates, if it uses a module."""
-        return part_of(declared, self.template.module, self)
+        return module_use_of(declared, self.template.module, self)
 
     def family(self) -> list[ModuleUse]:
         """Return this instance and all those inside it, outer ones first.
@@ -105,8 +105,8 @@ class ModuleUse:
         yield self
         if not self.is_recursive:
             for each in self.members:
-                if part := self.inner(each):
-                    yield from part._descend()
+                if module_use := self.inner(each):
+                    yield from module_use._descend()
 
     def outside(self, name: tree.Identifier) -> tree.Identifier:
         """Qualify a name declared in the module with the instance name, as in `votes.send`."""
@@ -181,9 +181,9 @@ class ModuleUse:
         declare_single_variants(made)
         placed = [(each, made) for each in self.declarations()]
         private = made.lower.keys() - offered
-        for part in filter(None, map(self.inner, self.members)):
-            part.declare(made, terms.collector)
-            part.defer(made, partial(part.instantiate, made, terms), terms.collector)
+        for module_use in filter(None, map(self.inner, self.members)):
+            module_use.declare(made, terms.collector)
+            module_use.defer(made, partial(module_use.instantiate, made, terms), terms.collector)
         for instantiate in made.instances.values():
             if inner := instantiate():
                 placed += inner.placed
@@ -261,7 +261,7 @@ class ModuleUse:
             collector.raise_if_errors()
 
 
-def part_of(
+def module_use_of(
     declared: tree.AnyDeclaration, module: Module, outer: ModuleUse | None = None
 ) -> ModuleUse | None:
     """Return the module instance that a `use` declaration creates; None for anything else."""
@@ -272,23 +272,23 @@ def part_of(
     return None
 
 
-def part_alone(template: TemplateEntity) -> ModuleUse:
+def standalone_use(template: TemplateEntity) -> ModuleUse:
     """Return an instance of a module without arguments, for checking its template."""
     return ModuleUse(tree.Use(template.declaration.name, (), None, span=template.span), template)
 
 
-def parts_of(module: Module) -> list[ModuleUse]:
+def module_uses(module: Module) -> list[ModuleUse]:
     """Return the module instances of a file, including the nested ones; outer ones come first."""
-    parts = (part_of(each, module) for each in module.declarations)
-    return [each for part in parts if part for each in part.family()]
+    uses = (module_use_of(each, module) for each in module.declarations)
+    return [each for module_use in uses if module_use for each in module_use.family()]
 
 
 def properties_of(declared: tree.AnyDeclaration, module: Module) -> Iterator[tuple[str, Named]]:
     """Yield the properties that a declaration adds to a protocol, each with its qualified name."""
     if isinstance(declared, Named):
         yield declared.name.name, declared
-    elif part := part_of(declared, module):
-        for each in part.family():
+    elif module_use := module_use_of(declared, module):
+        for each in module_use.family():
             for member in each.declarations():
                 yield from properties_of(member, each.template.module)
     elif isinstance(declared, tree.Use):
@@ -297,26 +297,30 @@ def properties_of(declared: tree.AnyDeclaration, module: Module) -> Iterator[tup
             yield from ((f"{prefix}.{e.name.name}", e) for e in template.declaration.properties)
 
 
-def declare_parts(module: Module, collector: Collector) -> None:
+def declare_module_uses(module: Module, collector: Collector) -> None:
     """Add a file's module instances and their actions to its symbol table.
 
     Imports must have been resolved. Raises SpecError if a module of the file uses itself.
     """
     for entity in (each for each in module.upper.values() if isinstance(each, TemplateEntity)):
         if entity.module is module and isinstance(entity.written, tree.Template):
-            _validate_nesting(part_alone(entity), collector)
+            _validate_nesting(standalone_use(entity), collector)
     _validate_conditional_names(module, collector)
     # A step of a process can have a qualified name too, such as `worker.commit`.
     steps = dict(module.actions)
-    for part in parts_of(module):
-        if part.outer is None:
-            part.declare(module, collector)
-        for action in part.declarations():
+    for module_use in module_uses(module):
+        if module_use.outer is None:
+            module_use.declare(module, collector)
+        for action in module_use.declarations():
             if isinstance(action, tree.Action):
                 name = action.name.name
                 if name in steps:
                     twice(
-                        "duplicate-action", name, steps[name].name.span, part.alias.span, collector
+                        "duplicate-action",
+                        name,
+                        steps[name].name.span,
+                        module_use.alias.span,
+                        collector,
                     )
                 module.actions[name] = action
 
@@ -332,9 +336,9 @@ def _validate_conditional_names(module: Module, collector: Collector) -> None:
             twice("duplicate-name", name.name, name.span, earlier.span, collector)
 
 
-def _validate_nesting(part: ModuleUse, collector: Collector) -> None:
+def _validate_nesting(module_use: ModuleUse, collector: Collector) -> None:
     """Raise SpecError if instantiating a module would never end, or create too many instances."""
-    family = part.family()
+    family = module_use.family()
     if recursive := next((each for each in family if each.is_recursive), None):
         collector.error(
             "recursive-module",
@@ -347,8 +351,8 @@ def _validate_nesting(part: ModuleUse, collector: Collector) -> None:
     if len(family) > MOST_INSTANCES:
         collector.error(
             "too-deep",
-            f"`{part.template.name}` consists of more than {MOST_INSTANCES} module instances",
-            part.template.span,
+            f"`{module_use.template.name}` consists of more than {MOST_INSTANCES} module instances",
+            module_use.template.span,
             notes=("the count includes the modules that its modules use",),
             help=("replace repeated uses of a module by one that has an `each` group",),
         )

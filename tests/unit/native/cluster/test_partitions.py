@@ -1,4 +1,4 @@
-"""A search in parts says what one process does. The parts take turns in this process."""
+"""A search in partitions says what one process does. The partitions take turns in this process."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from modelcheck.diagnostics import SpecError
 from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
-from modelcheck.native.cluster import driver, owners, part
+from modelcheck.native.cluster import driver, owners, partition
 from modelcheck.native.cluster.exchange import Lost, NoCluster, Tick, WorkerContext
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.search import breadth_first, marks, packets
@@ -44,7 +44,7 @@ from .same import KINDS, ROOT, check_of, said
 
 
 class Apart(InProcess):
-    """As between processes: each part compiles its own code, and asks for histories."""
+    """As between processes: each partition compiles its own code, and asks for histories."""
 
     asked = 0
 
@@ -60,7 +60,7 @@ class Apart(InProcess):
 
 
 class Losing(InProcess):
-    """Loses a part in some calls, when others have worked. It comes back with 2, 3 or 4 parts."""
+    """Loses a partition in some calls, when others have worked. It comes back with 2 to 4."""
 
     def __init__(self, *fatal: int) -> None:
         super().__init__(3)
@@ -88,8 +88,8 @@ def two_phase(name: str) -> Check:
     return loader.load(ROOT / "benchmarks/search/models/twophase.model")[name]
 
 
-def compare(check: Check, parts: InProcess, hand_over: int = 1, **how: Any) -> Outcome:
-    outcome = plain_search(check, cluster=parts, hand_over=hand_over, **how)
+def compare(check: Check, partitions: InProcess, hand_over: int = 1, **how: Any) -> Outcome:
+    outcome = plain_search(check, cluster=partitions, hand_over=hand_over, **how)
     assert said(outcome) == said(plain_search(check, **how))
     return outcome
 
@@ -160,9 +160,9 @@ def test_parts_with_code_and_threads_of_their_own(
     kind: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(marks, "_CHUNK_WORDS", 16)
-    parts = Apart(2, threads=2)
-    assert machines(compare(check_of(kind), parts, 5)).sent > 0
-    assert bool(parts.asked) == (kind == "histories")
+    partitions = Apart(2, threads=2)
+    assert machines(compare(check_of(kind), partitions, 5)).sent > 0
+    assert bool(partitions.asked) == (kind == "histories")
 
 
 @pytest.mark.slow
@@ -172,7 +172,7 @@ def test_parts_with_code_and_threads_of_their_own(
 def test_where_nothing_has_room(
     call: str, tuning: Tuning, symmetry: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(part, "OUTBOX_WORDS", 1 if "twophase" in call else 20)
+    monkeypatch.setattr(partition, "OUTBOX_WORDS", 1 if "twophase" in call else 20)
     monkeypatch.setattr(packets, "PACKET_WORDS", 5)
     check = loader.load(ROOT / f"benchmarks/search/models/{call.split()[0]}.model")[call.split()[1]]
     how = SearchOptions(symmetry=symmetry)
@@ -199,8 +199,8 @@ check all
 
 @pytest.mark.slow
 def test_a_state_with_more_successors_than_an_outbox_holds(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(part, "OUTBOX_WORDS", 100)
-    monkeypatch.setattr(part, "TURN_SECONDS", 0)
+    monkeypatch.setattr(partition, "OUTBOX_WORDS", 100)
+    monkeypatch.setattr(partition, "TURN_SECONDS", 0)
     assert compare(loader.load_source(Source("star.model", STAR))["all"], InProcess(3)).as_expected
 
 
@@ -214,17 +214,19 @@ def test_limits_mean_what_they_do_on_one_machine() -> None:
 
 
 def test_a_small_search_never_meets_the_cluster() -> None:
-    parts = Losing()
-    assert plain_search(check_of("one word"), cluster=parts).as_expected and not parts.calls
+    partitions = Losing()
+    assert (
+        plain_search(check_of("one word"), cluster=partitions).as_expected and not partitions.calls
+    )
 
 
-# --- refinement, which the parts judge themselves ---
+# --- refinement, which the partitions judge themselves ---
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seeded", nightly_after(2, SEEDED.values()), ids=SEEDED)
 def test_a_wrong_mapping_is_found_in_parts(seeded: Seeded, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(part, "PIECE_STATES", 7)
+    monkeypatch.setattr(partition, "PIECE_STATES", 7)
     text = seeded.path.read_text("utf-8").replace(seeded.right, seeded.wrong)
     check = loader.load_source(Source(str(seeded.path), text))[seeded.check]
     kept = tuple(each for each in check.model.properties if each.name == seeded.abstract)
@@ -282,8 +284,10 @@ def test_a_part_that_hangs_in_a_refinement_leaves_it_undecided(
 
     monkeypatch.setattr(driver, "GRACE_SECONDS", 0.05)
     check = loader.load_source(Source("chooser.model", CHOOSER.replace("MAPPED", "1")))["small"]
-    parts = Hanging()
-    outcome = plain_search(check, cluster=parts, hand_over=1, progress=lambda _: bool(parts.fatal))
+    partitions = Hanging()
+    outcome = plain_search(
+        check, cluster=partitions, hand_over=1, progress=lambda _: bool(partitions.fatal)
+    )
     assert outcome.as_expected is None and "interruption" in reason_text(
         outcome["Consensus"].reason
     )
@@ -296,24 +300,30 @@ def test_a_part_that_hangs_in_a_refinement_leaves_it_undecided(
 @pytest.mark.parametrize("saves", [False, True])
 @pytest.mark.parametrize("kind", nightly_after(1, ["violated", "liveness", "histories"]))
 def test_a_loss_in_any_call_changes_nothing(kind: str, saves: bool, tmp_path: Path) -> None:
-    """Also while the parts get ready after another, mark a trace, or hand their states back."""
+    """Also while partitions get ready after another, mark a trace, or hand their states back."""
     check, whole, random = check_of(kind), Losing(), Random(kind)
     straight = said(plain_search(check, cluster=whole, hand_over=3))
     firsts = {whole.calls.index(method) for method in whole.calls} | {len(whole.calls) - 1}
     for call in sorted(firsts)[:: -1 if kind == "violated" else -3]:
-        parts = Losing(call, call + random.randint(1, 30))
+        partitions = Losing(call, call + random.randint(1, 30))
         folder = tmp_path / str(random.random()) if saves else None
-        assert said(plain_search(check, cluster=parts, hand_over=3, checkpoint=folder)) == straight
-        assert parts.calls.count("describe") > 1
+        assert (
+            said(plain_search(check, cluster=partitions, hand_over=3, checkpoint=folder))
+            == straight
+        )
+        assert partitions.calls.count("describe") > 1
 
 
 @pytest.mark.slow
 def test_after_a_loss_only_what_the_checkpoint_lacks_is_searched(tmp_path: Path) -> None:
-    whole, parts = Losing(), Losing(20)
-    for exchange in (whole, parts):
+    whole, partitions = Losing(), Losing(20)
+    for exchange in (whole, partitions):
         folder = tmp_path / str(exchange.fatal)
         plain_search(check_of("one word"), cluster=exchange, hand_over=3, checkpoint=folder)
-    assert parts.calls.count("expand") <= whole.calls.count("expand") + 1 and "read" in parts.calls
+    assert (
+        partitions.calls.count("expand") <= whole.calls.count("expand") + 1
+        and "read" in partitions.calls
+    )
 
 
 def test_losses_without_end_leave_the_check_unfinished() -> None:
@@ -336,17 +346,17 @@ def test_a_part_that_hangs_does_not_outlast_the_end(
             return super().call(name, arguments, tick)
 
     def is_enough(_: object) -> bool:
-        within = parts.calls.count("expand") > 5 and method == "cut_level"
-        return bool(parts.fatal) or (within and parts.calls[-1] == "go_on")
+        within = partitions.calls.count("expand") > 5 and method == "cut_level"
+        return bool(partitions.fatal) or (within and partitions.calls[-1] == "go_on")
 
     monkeypatch.setattr(driver, "GRACE_SECONDS", 0.05)
-    monkeypatch.setattr(part, "OUTBOX_WORDS", 10)
+    monkeypatch.setattr(partition, "OUTBOX_WORDS", 10)
     monkeypatch.setattr("modelcheck.results.progress._BETWEEN_REPORTS_SECONDS", -1)
-    parts = Hanging()
+    partitions = Hanging()
     outcome = plain_search(
-        two_phase("n6"), symmetry=False, cluster=parts, hand_over=1, progress=is_enough
+        two_phase("n6"), symmetry=False, cluster=partitions, hand_over=1, progress=is_enough
     )
-    assert parts.fatal and (outcome.verdict, stop_texts(outcome.limits)) == (
+    assert partitions.fatal and (outcome.verdict, stop_texts(outcome.limits)) == (
         "undecided",
         ("an interruption",),
     )
@@ -388,15 +398,15 @@ def test_a_violation_stays_when_its_states_are_lost_for_good(end: str) -> None:
             return super().call(method, arguments, tick)
 
     def is_enough(_: object) -> bool:
-        return end == "interruption" and bool(parts.fatal)
+        return end == "interruption" and bool(partitions.fatal)
 
-    check, parts = evolve(check_of("violated"), expectations=(ExpectHolds(),)), Failing()
+    check, partitions = evolve(check_of("violated"), expectations=(ExpectHolds(),)), Failing()
     with patch("modelcheck.results.progress._BETWEEN_REPORTS_SECONDS", -1):
         outcome = plain_search(
-            check, keep_going=True, cluster=parts, hand_over=1, progress=is_enough
+            check, keep_going=True, cluster=partitions, hand_over=1, progress=is_enough
         )
     assert (outcome.verdict, outcome.as_expected, outcome.complete) == ("violated", False, False)
-    assert outcome["Consistent"].steps == 11 and parts.calls.count("expand") == 12
+    assert outcome["Consistent"].steps == 11 and partitions.calls.count("expand") == 12
     assert "Consistent, after step 11" in violation.report(
         outcome, outcome["Consistent"], width=100
     )
@@ -411,26 +421,32 @@ def test_one_machine_and_clusters_go_on_from_each_other(
 ) -> None:
     monkeypatch.setattr(breadth_first, "_LARGE_LEVEL", 40)
     check = check_of(kind)
-    for depth, parts in ((3, None), (5, Apart(3)), (6, None), (7, InProcess(2))):
-        plain_search(check, Limits(depth=depth), cluster=parts, hand_over=1, checkpoint=tmp_path)
-    straight, parts = said(plain_search(check)), Losing()
-    assert said(plain_search(check, cluster=parts, hand_over=1, checkpoint=tmp_path)) == straight
-    assert "read" in parts.calls
+    for depth, partitions in ((3, None), (5, Apart(3)), (6, None), (7, InProcess(2))):
+        plain_search(
+            check, Limits(depth=depth), cluster=partitions, hand_over=1, checkpoint=tmp_path
+        )
+    straight, partitions = said(plain_search(check)), Losing()
+    assert (
+        said(plain_search(check, cluster=partitions, hand_over=1, checkpoint=tmp_path)) == straight
+    )
+    assert "read" in partitions.calls
     path = max(tmp_path.glob("*/states-*"), key=lambda each: each.stat().st_size)
     path.write_bytes(path.read_bytes()[:-1])
-    assert said(plain_search(check, cluster=parts, hand_over=1, checkpoint=tmp_path)) == straight
+    assert (
+        said(plain_search(check, cluster=partitions, hand_over=1, checkpoint=tmp_path)) == straight
+    )
     assert said(plain_search(check, checkpoint=tmp_path)) == straight
 
 
 def test_a_part_that_cannot_write_is_a_warning(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
-    check, save = check_of("one word"), part.ClusterPartition._save
+    check, save = check_of("one word"), partition.ClusterPartition._save
 
-    def full(own: part.ClusterPartition, depth: int) -> Any:
+    def full(own: partition.ClusterPartition, depth: int) -> Any:
         return "no space" if (own.place.number, depth) == (1, 6) else save(own, depth)
 
-    monkeypatch.setattr(part.ClusterPartition, "_save", full)
+    monkeypatch.setattr(partition.ClusterPartition, "_save", full)
     assert plain_search(check, cluster=Losing(40), hand_over=3, checkpoint=tmp_path).as_expected
     assert "no space; the search continues, and the checkpoint stays at 6 levels" in caplog.text
     assert plain_search(check, checkpoint=tmp_path).as_expected
@@ -461,8 +477,8 @@ def test_what_outgrows_this_machine_is_handed_over() -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("memory", [1, 9])
 def test_a_full_part_ends_the_search_with_what_was_found(memory: int) -> None:
-    check, parts = two_phase("n9"), InProcess(2, memory=memory << 20)
-    outcome = plain_search(check, symmetry=False, cluster=parts, hand_over=1000)
+    check, partitions = two_phase("n9"), InProcess(2, memory=memory << 20)
+    outcome = plain_search(check, symmetry=False, cluster=partitions, hand_over=1000)
     assert outcome.verdict == "undecided" and outcome.as_expected is None
     assert stop_texts(outcome.limits)[0].startswith(f"memory: {memory}M on part ")
     assert 1000 < outcome.stats.distinct < 10**6
@@ -472,7 +488,7 @@ def test_a_full_part_ends_the_search_with_what_was_found(memory: int) -> None:
 def test_an_end_within_a_level_keeps_a_violation_of_that_level(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(part, "OUTBOX_WORDS", 1000)
+    monkeypatch.setattr(partition, "OUTBOX_WORDS", 1000)
     monkeypatch.setattr("modelcheck.results.progress._BETWEEN_REPORTS_SECONDS", -1)
     # A busy machine would otherwise decide whether the trace is finished in time.
     monkeypatch.setattr("modelcheck.native.cluster.driver.GRACE_SECONDS", 300.0)
@@ -546,6 +562,6 @@ def test_a_larger_machine_gets_more_states() -> None:
 
             return super().start(sized, answer, tick)
 
-    made = list[part.ClusterPartition]()
+    made = list[partition.ClusterPartition]()
     plain_search(two_phase("n6"), symmetry=False, cluster=Unequal(2), hand_over=1)
     assert 2.8 < made[1].levels.states / made[0].levels.states < 3.2

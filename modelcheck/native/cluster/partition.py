@@ -1,8 +1,8 @@
-"""The worker of a distributed search: one machine's part of the states, and its operations.
+"""The worker of a distributed search: one machine's partition of the states, and its operations.
 
-Work proceeds in turns. In a turn, a part inserts the states that the others have sent, and then
-works until it is done, its outboxes are full, or half a second has passed. It returns a report, and
-packets for each other part. The transport is left to `native/cluster/exchange.py`.
+Work proceeds in turns. In a turn, a partition inserts the states that the others have sent, and
+then works until it is done, its outboxes are full, or half a second has passed. It returns a
+report, and packets for each other partition. The transport is left to `native/cluster/exchange.py`.
 """
 
 from __future__ import annotations
@@ -52,12 +52,12 @@ from modelcheck.results.progress import NOTHING, Reports
 TURN_SECONDS = 0.5
 OUTBOX_WORDS = 1 << 19
 _OUTBOX_SHARE = 1 / 64
-"""The largest fraction of a part's memory that its outboxes initially take."""
+"""The largest fraction of a partition's memory that its outboxes initially take."""
 PIECE_STATES = 1 << 18
 """The number of states per thread that one call of `refine` checks."""
 
 Mail: TypeAlias = Sequence[Sequence[bytes]]
-"""Packets of states, indexed by the part that sent them or that is to receive them."""
+"""Packets of states, indexed by the partition that sent them or that is to receive them."""
 
 
 class Code:
@@ -105,14 +105,14 @@ class Code:
 class Report:
     """The status and counters that a cluster worker returns to the driver after a turn.
 
-    done      true if the part has finished the work that it was given
+    done      true if the partition has finished the work that it was given
     full      true if its memory has run out
-    counts    the counts of this part alone
+    counts    the counts of this partition alone
     inserted  its stored states, those outside the constraint included
     hits      the events that it has seen
     frontier  its states in the level being expanded; `expanded` of them are done
     bytes     the memory that it has allocated
-    sent      the bytes that it has sent to all other parts
+    sent      the bytes that it has sent to all other partitions
     busy      the seconds that it has worked
     saved     for a level that has just ended: where it was written, or why writing failed
     """
@@ -230,13 +230,13 @@ class ClusterPartition(Searcher):
     def _send(self) -> Mail:
         mail: list[list[bytes]] = [[] for _ in range(self.place.workers)]
         for packets in self.pool.map(self._empty, [box for box in self._outboxes if box.count]):
-            for part, packet in packets:
-                mail[part].append(packet)
+            for partition, packet in packets:
+                mail[partition].append(packet)
                 self._sent += len(packet)
         return mail
 
     def _empty(self, box: Struct) -> list[tuple[int, bytes]]:
-        """Drain an outbox into packets, each paired with the number of the receiving part."""
+        """Drain an outbox into packets, each paired with the number of the receiving partition."""
         packer = own_packer(self.program.shape.words)
         ends = allocate(self.place.workers)
         states = allocate(box.count * packer.words)
@@ -244,8 +244,8 @@ class ClusterPartition(Searcher):
         stride = 8 * packer.words
         self._kernel("sort_by_owner", box.address, start, ctypes.addressof(ends), len(ends))
         return [
-            (part, packer.pack(start + at * stride, min(packer.most, end - at)))
-            for part, (first, end) in enumerate(pairwise([0, *ends]))
+            (partition, packer.pack(start + at * stride, min(packer.most, end - at)))
+            for partition, (first, end) in enumerate(pairwise([0, *ends]))
             for at in range(first, end, packer.most)
         ]
 
@@ -286,12 +286,12 @@ class ClusterPartition(Searcher):
         super()._grow()
 
     def _tick(self) -> None:
-        poll()  # a part in the driver's own process cannot be killed
+        poll()  # a partition in the driver's own process cannot be killed
         super()._tick()
         if time.monotonic() > self._turn_ends:
             self._store.c.pause = 1
 
-    # --- other calls. A part counts its levels from 0: see `driver` ---
+    # --- other calls. A partition counts its levels from 0: see `driver` ---
 
     def damage(self, depth: int, extents: Sequence[Extent]) -> str | None:
         """Return a message if the given checkpoint extents are missing or corrupt, else None."""
