@@ -207,7 +207,7 @@ class Hunt:
             return
         depth = self._options.limits.depth
         model = self._check.model
-        settings = SimulationOptions(
+        options = SimulationOptions(
             runs=self._hunting.runs or ENDLESS,
             steps=run_length(self._so_far.depth, depth),
             threads=max(1, int(self._options.threads * min(1, self._hunting.share))),
@@ -219,7 +219,7 @@ class Hunt:
         compiling = Budget()
         with compiling.applied():
             self._spent = lambda: time.thread_time() + compiling.subprocess_seconds
-            sampler = Sampler(check, settings, self._deadline)
+            sampler = Sampler(check, options, self._deadline)
             self._spent = lambda: (
                 time.thread_time() + compiling.subprocess_seconds + sampler.processor_seconds
             )

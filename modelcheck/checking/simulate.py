@@ -39,17 +39,17 @@ _LEAPS = {"capacity": 2, "range": 4}
 
 
 def simulate(
-    check: Check, settings: SimulationOptions, deadline: Deadline, progress: Progress | None = None
+    check: Check, options: SimulationOptions, deadline: Deadline, progress: Progress | None = None
 ) -> SimulationResult:
     """Check a model on random runs. Raises SpecError, Unsupported, OutOfMemory.
 
     An interruption ends the simulation, and the result then covers the runs made so far.
     """
     try:
-        sampler = Sampler(check, settings, deadline, progress)
+        sampler = Sampler(check, options, deadline, progress)
     except OutOfTime:
         outcome = broken_off(check, NOTHING, deadline.reason)
-        return SimulationResult(outcome, settings.seed, settings.wanted, settings.steps)
+        return SimulationResult(outcome, options.seed, options.wanted, options.steps)
     while not sampler.is_finished:
         sampler.advance()
     stop_optimising(keep=not sampler.simulation.interrupted)
@@ -68,13 +68,13 @@ class Sampler:
     def __init__(
         self,
         check: Check,
-        settings: SimulationOptions,
+        options: SimulationOptions,
         deadline: Deadline,
         progress: Progress | None = None,
     ) -> None:
         self.simulation: Simulation
         self._check = check
-        self._settings = settings
+        self._options = options
         self._deadline = deadline
         self._progress = progress
         self.processor_seconds = 0.0
@@ -132,11 +132,11 @@ class Sampler:
     def _start(self, sizes: dict[Inferred, int]) -> None:
         """Compile the model with these sizes, and begin a new simulation of it."""
         check = self._check
-        grace = 0.0 if self._settings.seconds is None else LEAST_SECONDS
+        grace = 0.0 if self._options.seconds is None else LEAST_SECONDS
         with stopping_when(self._deadline.is_over, grace):
             model = check.resized(sizes) if sizes and check.resized else check.model
             check = evolve(check, model=evolve(model, inferred=()))
-            choices = liveness_choices if self._settings.liveness else None
+            choices = liveness_choices if self._options.liveness else None
             walks = compile_walks(check.model, choices, partial(matters, check))
         stop_optimising(keep=False)  # the code for smaller sizes
         self._sizes = sizes
@@ -145,7 +145,7 @@ class Sampler:
 
     def _begin(self, check: Check, walks: Walks) -> None:
         self.simulation = Simulation(
-            check, walks, self._sizes, self._largest, self._settings, self._deadline, self._progress
+            check, walks, self._sizes, self._largest, self._options, self._deadline, self._progress
         )
 
 

@@ -51,7 +51,7 @@ class NotARun(Exception):
 def check(
     check: Check,
     most: int,
-    settings: ProofOptions | None = None,
+    options: ProofOptions | None = None,
     progress: Callable[[int, int], None] | None = None,
 ) -> Outcome:
     """Run bounded model checking to depth `most`, and return an outcome that is never complete.
@@ -61,9 +61,9 @@ def check(
 
     progress  called with the current depth and the maximum depth
     """
-    settings = settings or ProofOptions()
+    options = options or ProofOptions()
     try:
-        result = bounded.search(check, most, settings, progress, settings.deadline.remaining())
+        result = bounded.search(check, most, options, progress, options.deadline.remaining())
     except Unsupported as unsupported:
         return outcome(check, Bounded(-1, {}, {}), NoFormula(unsupported.what))
     return outcome(check, result)

@@ -35,13 +35,13 @@ def live_instance(task: Task) -> dict[str, int] | None:
         return _by_solver(task)
     if task.certificate is not None:
         briefly = task.within(_SECONDS)
-        with suppress(OutOfTime), briefly.settings.stopping():
+        with suppress(OutOfTime), briefly.options.stopping():
             _by_solver(briefly)
     return sizes
 
 
 def _by_interpreter(task: Task) -> dict[str, int] | None:
-    with suppress(OutOfTime), task.settings.stopping():
+    with suppress(OutOfTime), task.options.stopping():
         for sizes, instance in scopes(task.proof, task.instances, SMALL):
             if _can_step(Semantics(instance.model)):
                 return sizes
@@ -63,7 +63,7 @@ def _by_solver(task: Task) -> dict[str, int] | None:
     for sizes, smallest in scopes(task.proof, task.instances):
         larger = LARGER_CAPACITIES if smallest.capacities else ()
         for instance in chain([smallest], (with_capacities(smallest, each) for each in larger)):
-            if task.settings.deadline.has_expired:
+            if task.options.deadline.has_expired:
                 return None
             system = System(instance.model)
             state = system.state("s")
@@ -73,7 +73,7 @@ def _by_solver(task: Task) -> dict[str, int] | None:
             except Unsupported:
                 continue
             query = build_query(NonVacuity(), "", 0, (system.typed(state), initial, steps))
-            if ask(query, task.settings).status == "sat":
+            if ask(query, task.options).status == "sat":
                 if task.certificate is not None:
                     task.certificate.add(query, "sat")
                 return sizes

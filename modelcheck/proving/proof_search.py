@@ -42,20 +42,20 @@ _FEW = Limits(states=200, seconds=0.3)
 
 
 def search_instance(
-    instance: Proof, names: Sequence[str], settings: ProofOptions, limits: Limits | None = LIMITS
+    instance: Proof, names: Sequence[str], options: ProofOptions, limits: Limits | None = LIMITS
 ) -> Outcome | None:
     """Search a finite instance for violations of the named properties; None if that cannot begin.
 
     names  may include that of `NO_RUNTIME_ERRORS`
     """
     model = model_to_search(instance, {})
-    return search_model(model, names, settings, limits, symmetry=not instance.sampled)
+    return search_model(model, names, options, limits, symmetry=not instance.sampled)
 
 
 def search_model(
     model: Model,
     names: Sequence[str],
-    settings: ProofOptions,
+    options: ProofOptions,
     limits: Limits | None,
     progress: Progress | None = None,
     *,
@@ -69,12 +69,12 @@ def search_model(
     symmetry  False where terms name members of sorts, as no file can
     """
     check = _check(model, names)
-    shared = SearchOptions(threads=settings.threads, symmetry=symmetry, stop_at_failure=False)
+    shared = SearchOptions(threads=options.threads, symmetry=symmetry, stop_at_failure=False)
     outcome = None
     for engine, most in (("reference", _FEW), ("native", limits)):
-        if most is None or settings.deadline.has_expired:
+        if most is None or options.deadline.has_expired:
             break
-        most = evolve(most, seconds=settings.deadline.remaining(most.seconds))
+        most = evolve(most, seconds=options.deadline.remaining(most.seconds))
         try:
             outcome = search(check, evolve(shared, limits=most, engine=engine), progress)
         except SpecError:

@@ -54,7 +54,7 @@ def prove(
     proof: Proof,
     instances: Instances,
     check_models: CheckModels,
-    settings: ProofOptions,
+    options: ProofOptions,
     on_progress: Callable[[str], None] | None = None,
     early: Callable[[ProofResult], None] | None = None,
     checks: Sequence[CheckScope] = (),
@@ -70,14 +70,14 @@ def prove(
     Raises Interrupted at Ctrl-C, Disagreement if the solver and a search contradict each other,
     and OSError where a certificate is wanted and cannot be written.
     """
-    settings = evolve(settings, memory=settings.memory or Memory())
+    options = evolve(options, memory=options.memory or Memory())
     certificate = None
-    if settings.certificate is not None:
-        certificate = Certificate(settings.certificate / proof.name, proof.name)
-    task = Task(proof, instances, settings, on_progress or (lambda _: None), certificate)
+    if options.certificate is not None:
+        certificate = Certificate(options.certificate / proof.name, proof.name)
+    task = Task(proof, instances, options, on_progress or (lambda _: None), certificate)
     run = _Run(task, check_models, Violations(task, checks))
     try:
-        with settings.stopping():
+        with options.stopping():
             run.carry_out(early)
     except FalseGoal:
         run.check_agreement()
@@ -91,7 +91,7 @@ def prove(
     finally:
         if certificate is not None:
             certificate.close()
-    return run.result(TIME_UP if settings.deadline.has_expired else None)
+    return run.result(TIME_UP if options.deadline.has_expired else None)
 
 
 @define(eq=False)
@@ -124,21 +124,21 @@ class _Run:
     def carry_out(self, early: Callable[[ProofResult], None] | None) -> None:
         """Prove each line and the absence of runtime errors, then self-check or explain."""
         proof = self.task.proof
-        settings = self.task.settings
-        if settings.suggest:
+        options = self.task.options
+        if options.suggest:
             self.violations.search_expected()
         self.alive = live_instance(self.task)
         for number, argument in enumerate(proof.arguments):
-            self.task.settings.check_time()
+            self.task.options.check_time()
             self._prove_line(number, argument)
-        self.task.settings.check_time()
+        self.task.options.check_time()
         self._prove_no_runtime_errors(len(proof.arguments))
         self._persist()
-        self.task.settings.check_time()
+        self.task.options.check_time()
         self.check_agreement()
         if self.result().verdict is not ProofVerdict.PROVED:
             self._explain(early)
-        elif settings.self_check:
+        elif options.self_check:
             assert self.alive is not None
             brought = [name for each in self.module_lines or () for name in each.argument.names]
             self_check(self.task, self.alive, self.check_models, brought)
@@ -171,7 +171,7 @@ class _Run:
             # Where no step can have a runtime error, nothing is asked, and so nothing is assumed.
             is_trivial = number == len(proof.arguments) and not each.queries
             yield _conditional(each) if assumes_too_much and not is_trivial else each
-            if self.task.settings.suggest and table is not None and not table.is_proved:
+            if self.task.options.suggest and table is not None and not table.is_proved:
                 assumes_too_much = True
 
     def _with_runs(self, number: int, each: GoalResult) -> GoalResult:
@@ -200,7 +200,7 @@ class _Run:
             self._prove_by_pdr(number, argument)
             return
         table = self._fill_table(number, argument)
-        if table.is_proved or self.task.settings.suggest:
+        if table.is_proved or self.task.options.suggest:
             self.known = _with(self.known, argument.claims)
         if argument.rankings and self._assumptions_are_proved() and table.is_proved:
             lemmas = evolve(table.result(), verdict=ProofVerdict.PROVED)
@@ -213,7 +213,7 @@ class _Run:
         table = Table(self.task, argument, induction, self.violations, list(proved))
         self.tables[number] = table
         table.fill()
-        if not self.task.settings.suggest:  # later lines may assume this one only if it is proved
+        if not self.task.options.suggest:  # later lines may assume this one only if it is proved
             for effort in (SolverEffort.MORE, SolverEffort.REST, SolverEffort.ALL):
                 if effort is SolverEffort.MORE or not table.fails:
                     table.go_on(effort)
@@ -221,7 +221,7 @@ class _Run:
 
     def _persist(self) -> None:
         """Examine the open queries, and then give them more time while the proof may succeed."""
-        if self.task.settings.suggest:
+        if self.task.options.suggest:
             for effort in (SolverEffort.MORE, SolverEffort.REST, SolverEffort.ALL):
                 for table in self.tables.values():
                     fails = bool(self.violations.found) or any(
@@ -233,7 +233,7 @@ class _Run:
     def _assumptions_are_proved(self) -> bool:
         """Settle the tables so far. If one fails, no long work on later lines may delay it."""
         self._persist()
-        return not self.task.settings.suggest or all(e.is_proved for e in self.tables.values())
+        return not self.task.options.suggest or all(e.is_proved for e in self.tables.values())
 
     def _prove_by_pdr(self, number: int, argument: Argument) -> None:
         if not self._assumptions_are_proved():
@@ -271,7 +271,7 @@ class _Run:
         if self.module_lines is not None:
             return False
         self.module_lines = []
-        briefly = evolve(self.task, settings=evolve(self.task.settings, effort=SolverEffort.LITTLE))
+        briefly = evolve(self.task, options=evolve(self.task.options, effort=SolverEffort.LITTLE))
         for line in self.task.proof.module_lemmas:
             if all(each in self.known for each in line.goals):
                 continue
@@ -284,7 +284,7 @@ class _Run:
     def _prove_no_runtime_errors(self, number: int) -> None:
         proof = self.task.proof
         argument = self.task.proof.runtime_errors
-        self.sizes = assumed_sizes(proof, self.task.settings)
+        self.sizes = assumed_sizes(proof, self.task.options)
         initial = engine.prove_initial_values(self.task, self.sizes)
         if not initial.is_proved:
             self.results[number] = initial
@@ -313,7 +313,7 @@ class _Run:
     def _explain(self, early: Callable[[ProofResult], None] | None) -> None:
         """Report the tables, and then refine them."""
         tables = [each for each in self.tables.values() if each.open_queries]
-        if self.task.settings.suggest and tables:
+        if self.task.options.suggest and tables:
             self.violations.search_briefly()
             if early is not None:
                 early(self.result())
@@ -322,7 +322,7 @@ class _Run:
         if not tables and all(_is_settled(each) for each in self.result().lines):
             return
         self._search_small_instances()
-        is_mended = self.task.settings.suggest and not self.violations.found and self._suggest()
+        is_mended = self.task.options.suggest and not self.violations.found and self._suggest()
         if not (is_mended and len(tables) == 1):
             self._search_larger_instances(filter(None, map(Table.suspected_sizes, tables)))
 
@@ -337,13 +337,13 @@ class _Run:
         if (first := self._first_broken()) is not None:
             small.insert(0, (dict(first[1].sizes), first[1].proof))
         self.violations.search_instances(sorted(small, key=lambda each: sum(each[0].values())))
-        if self.task.settings.suggest:
+        if self.task.options.suggest:
             self.violations.search_checks()
         self.check_agreement()
 
     def _search_larger_instances(self, also: Iterable[Mapping[str, int]]) -> None:
         first = self._first_broken()
-        if self.violations.found or (first is not None and not self.task.settings.suggest):
+        if self.violations.found or (first is not None and not self.task.options.suggest):
             return
         if first is not None:
             also = [*also, {name: size + 1 for name, size in first[1].sizes}]
@@ -355,7 +355,7 @@ class _Run:
         """Look for a lemma for the first line that is not inductive; true if it completes it."""
         if (first := self._first_broken()) is None:
             return False
-        self.task.settings.check_time()
+        self.task.options.check_time()
         number, example = first
         table = self.tables[number]
         found, is_cut_off = suggest_lemma(self.task, table.argument, table.induction.known, example)

@@ -108,7 +108,7 @@ def _confirmed(
     semantics = Semantics(model)
     checker = RankChecker(semantics, ranking, prover.reliable)
     state = example.state
-    deadline = prover.task.settings.deadline
+    deadline = prover.task.options.deadline
     breach = checker.breach(condition, state)
     lines = (line for each in example.assumed for line in each.parts)
     assert all(semantics.evaluate(line, state) for line in lines), "a lemma holds for the solver"
@@ -159,9 +159,9 @@ def _violated(
 ) -> Counterexample | None:
     """Search the instances for a liveness violation, up to the first that is too large."""
     for sizes, instance in among:
-        if task.settings.deadline.has_expired or not is_searchable(instance, name):
+        if task.options.deadline.has_expired or not is_searchable(instance, name):
             break
-        outcome = search_instance(instance, [name], task.settings)
+        outcome = search_instance(instance, [name], task.options)
         if outcome is None:
             break
         if (result := first_finding(outcome, [name])) is not None:

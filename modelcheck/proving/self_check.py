@@ -45,17 +45,17 @@ def self_check(
     module_lemmas  the names of those that were proved although no line names them
 
     Cost: one short query, and searches of the smallest instance and of the one of size 2. Returns
-    early at the deadline of the settings.
+    early at the deadline of the options.
 
     If `--watch` has done this before and only lemmas were edited since, the searches would show
     nothing new about the goals. The lemmas then get one search that needs no compilation.
     """
     proof = task.proof
-    settings = task.settings
+    options = task.options
     task.on_progress("checking the proof against small instances")
-    if engine.refutes_initial_state(proof, alive, settings):
+    if engine.refutes_initial_state(proof, alive, options):
         raise Disagreement(f"the solver rejects the initial states of {_named(proof, alive)}")
-    memory = settings.memory or Memory()
+    memory = options.memory or Memory()
     subject = _subject(proof) if memory.is_kept else None
     smallest = list(_smallest(proof, task.instances))
     is_repeated = subject in memory.done
@@ -63,15 +63,15 @@ def self_check(
         claims = [*_claim_names(instance), *module_lemmas]
         if is_repeated:
             lemmas = [name for name in claims if is_lemma(instance.model.property(name))]
-            found = _finding(search_instance(instance, lemmas, settings, None), lemmas)
+            found = _finding(search_instance(instance, lemmas, options, None), lemmas)
         else:
-            found = _violations(instance, check_models(sizes), claims, settings)
+            found = _violations(instance, check_models(sizes), claims, options)
         for result in found:
             what = f"`{result.name}` {result.verdict.value}"
             if result.failure is not None:
                 what = f"a step has the runtime error `{result.kind}`"
             raise Disagreement(f"the solver proves it, but {what} in {_named(proof, sizes)}")
-    if subject is not None and not settings.deadline.is_over():
+    if subject is not None and not options.deadline.is_over():
         memory.done.add(subject)
 
 
@@ -83,7 +83,7 @@ def _subject(proof: Proof) -> str:
 
 
 def _violations(
-    instance: Proof, checked: Model | None, claims: Sequence[str], settings: ProofOptions
+    instance: Proof, checked: Model | None, claims: Sequence[str], options: ProofOptions
 ) -> Iterator[PropertyResult]:
     """Yield what contradicts the proof in the model of a check, and then in the proof's own."""
     is_covered = False
@@ -92,7 +92,7 @@ def _violations(
         names = [name for name in claims if name in declared]
         if checked.history is None:  # a proof assumes that the history has no runtime errors
             names.insert(0, NO_RUNTIME_ERRORS.name)
-        outcome = search_model(checked, names, settings, BUDGET)
+        outcome = search_model(checked, names, options, BUDGET)
         yield from _finding(outcome, names)
         is_covered = (
             outcome is not None
@@ -102,7 +102,7 @@ def _violations(
     if not is_covered:
         searchable = [name for name in claims if is_searchable(instance, name)]
         names = [NO_RUNTIME_ERRORS.name, *searchable]
-        yield from _finding(search_instance(instance, names, settings, BUDGET), names)
+        yield from _finding(search_instance(instance, names, options, BUDGET), names)
 
 
 def _finding(outcome: Outcome | None, names: Sequence[str]) -> Iterator[PropertyResult]:
@@ -141,5 +141,5 @@ def _claim_names(instance: Proof) -> list[str]:
 
 
 def _named(proof: Proof, sizes: Mapping[str, int]) -> str:
-    settings = ", ".join(f"{name} = {value}" for name, value in proof.shown(sizes))
-    return f"the instance {settings}" if settings else "the only instance"
+    values = ", ".join(f"{name} = {value}" for name, value in proof.shown(sizes))
+    return f"the instance {values}" if values else "the only instance"

@@ -126,7 +126,7 @@ class Table:
             self._unsupported = unsupported.reason
             self.open_queries.clear()  # later rounds would meet the same construct
         else:
-            self.task.settings.check_time()
+            self.task.options.check_time()
             self._asking = None
 
     def go_on(self, effort: SolverEffort, proof_fails: bool = False) -> None:
@@ -175,7 +175,7 @@ class Table:
     def _finish(self) -> None:
         """Give the queries without an answer all strategies and their whole time limit."""
         for query in self._unproved(self._unanswered(), SolverEffort.ALL):
-            if self._find_example(query, self.task.settings.seconds):
+            if self._find_example(query, self.task.options.seconds):
                 return
             self._derive(query.name, SolverEffort.ALL)
 
@@ -184,13 +184,13 @@ class Table:
 
         That seldom succeeds, so a failure is not repeated after an edit of those lines.
         """
-        memory = self.task.settings.memory or Memory()
+        memory = self.task.options.memory or Memory()
         premises = tuple(each.name for each in self.induction.known)
         for query in self.induction.consequence_queries(self.induction.invariants):
             attempt = premises, memory.addresses(query.assertions[-1:])
             if attempt not in memory.done:
-                self._keep_consequence(query, answer := ask_cheaply(query, self.task.settings))
-                if answer.status != "unsat" and not self.task.settings.deadline.is_over():
+                self._keep_consequence(query, answer := ask_cheaply(query, self.task.options))
+                if answer.status != "unsat" and not self.task.options.deadline.is_over():
                     memory.done.add(attempt)
 
     # --- the solver ---
@@ -207,7 +207,7 @@ class Table:
                     self._keep(query, answer)
                 else:
                     self.open_queries[query] = answer
-                self.task.settings.check_time()
+                self.task.options.check_time()
                 counts = f"{len(self.proved)} queries proved, {len(self.open_queries)} open"
                 self.task.on_progress(f"{counts}, at {query.about}")
                 if query in self.open_queries:
@@ -217,10 +217,10 @@ class Table:
         return not list(self._unproved([query], SolverEffort.MORE))
 
     def _with(self, effort: SolverEffort) -> ProofOptions:
-        """The settings for one effort. The work of the first strategies is bounded without time."""
+        """The options for one effort. The work of the first strategies is bounded without time."""
         is_timed = effort in (SolverEffort.MORE, SolverEffort.REST)
-        settings = self.task.settings.each_within(_QUICK) if is_timed else self.task.settings
-        return evolve(settings, effort=effort)
+        options = self.task.options.each_within(_QUICK) if is_timed else self.task.options
+        return evolve(options, effort=effort)
 
     def _keep(self, query: Query, answer: Answer) -> None:
         self.open_queries.pop(query, None)
@@ -240,24 +240,24 @@ class Table:
         if (name, effort) in self._tried or any(e in self.broken or self._is_false(e) for e in own):
             return
         self._tried.add((name, effort))
-        settings = self._with(effort)
+        options = self._with(effort)
         if (
             effort is SolverEffort.REST
         ):  # the first strategies may not have been tried on these queries
-            settings = evolve(settings, effort=SolverEffort.ALL)
+            options = evolve(options, effort=SolverEffort.ALL)
         invariants = [each for each in self.induction.invariants if each.name == name]
         lines = {each.line for each in own}
         queries = (e for e in self.induction.consequence_queries(invariants) if e.line in lines)
-        for query, answer in ask_all(queries, settings):
+        for query, answer in ask_all(queries, options):
             self._keep_consequence(query, answer)
         if any(each in self.open_queries for each in own):
-            self._derive_from_lemmas(name, settings)
+            self._derive_from_lemmas(name, options)
 
-    def _derive_from_lemmas(self, name: str, settings: ProofOptions) -> None:
+    def _derive_from_lemmas(self, name: str, options: ProofOptions) -> None:
         """Try to derive all lines of an invariant from the other goals and lemmas of this table."""
         answered = []
         queries = self.induction.derivation_queries(name, self._derived)
-        with closing(ask_all(queries, settings)) as answers:
+        with closing(ask_all(queries, options)) as answers:
             for query, answer in answers:
                 if answer.status != "unsat":
                     return
@@ -272,14 +272,14 @@ class Table:
         """Look quickly for a counterexample in the smallest instances; true if there is one."""
         self.task.on_progress(f"looking for a counterexample to {query.name} ({query.about})")
         try:
-            return self._record(query, self._listed.small(query, self.task.settings))
+            return self._record(query, self._listed.small(query, self.task.options))
         except Disagreement:  # a listed set may be too short for a value that a line computes
             return False
 
     def _find_example(self, query: Query, seconds: float | None) -> bool:
         """Look for a counterexample in any instance that can be begun within the time."""
         self.task.on_progress(f"looking for a counterexample to {query.name} ({query.about})")
-        return self._record(query, self._exact.find(query, self.task.settings, seconds))
+        return self._record(query, self._exact.find(query, self.task.options, seconds))
 
     def _record(self, query: Query, example: Example | None) -> bool:
         """Confirm and keep a counterexample; false if there is none. Raises Disagreement."""
@@ -296,7 +296,7 @@ class Table:
     def suspected_sizes(self) -> dict[str, int] | None:
         """Return the sizes of a counterexample of the solver that no instance has confirmed."""
         query = next(filter(self._is_refuted, self._undecided()), None)
-        return None if query is None else solvers_sizes(self.task.proof, query, self.task.settings)
+        return None if query is None else solvers_sizes(self.task.proof, query, self.task.options)
 
     def _is_refuted(self, query: Query) -> bool:
         """Return true if the solver has a counterexample for any size, which may be spurious."""
@@ -308,7 +308,7 @@ class Table:
     def _undecided(self) -> Iterator[Query]:
         """Yield the open queries that have no counterexample by the time that it is their turn."""
         for query in list(self.open_queries):
-            self.task.settings.check_time()
+            self.task.options.check_time()
             if query in self.open_queries and not (query in self.broken or self._is_false(query)):
                 yield query
 

@@ -5,7 +5,7 @@ further lemma would mend. Each search tests all goals, all lines of all lemmas a
 runtime errors at once, because compiling the model costs more than a small search.
 
 A check contributes nothing but its sizes and fault budgets. What is searched is an instance of the
-proof itself, with its settings, axioms and limits, and budgets are only ever lowered. So every run
+proof itself, with its options, axioms and limits, and budgets are only ever lowered. So every run
 that the search finds is a run that the proof claims to cover.
 """
 
@@ -55,7 +55,7 @@ class FalseGoal(Exception):
 class Violations:
     """The violations that are known in one proof, and the searches for more.
 
-    No finished search is repeated. If the settings say `suggest`, every method raises FalseGoal as
+    No finished search is repeated. If the options say `suggest`, every method raises FalseGoal as
     soon as a goal is violated.
 
     checks    the sizes and budgets of the file's checks, the most promising first
@@ -78,7 +78,7 @@ class Violations:
         """Record runs from initial states. For each line, the first one is kept."""
         for each in runs:
             self.found.setdefault((each.name, each.line), each)
-        if self.task.settings.suggest and self._false.intersection(self.task.proof.goal_names):
+        if self.task.options.suggest and self._false.intersection(self.task.proof.goal_names):
             raise FalseGoal
 
     def reach(self, step: Counterexample) -> Reach:
@@ -107,7 +107,7 @@ class Violations:
         self._has_tested = True
         if example is not None:
             self._search(dict(example.sizes), {}, None, instance=example.proof)
-        checks = self.checks if self.task.settings.suggest else ()
+        checks = self.checks if self.task.options.suggest else ()
         if check := next((each for each in checks if self.task.instances(each.sizes)), None):
             self._search(check.sizes, check.budgets, _FIRST)
         else:
@@ -127,7 +127,7 @@ class Violations:
         too_large: list[_Sizes] = []
         ending = {*self.task.proof.goal_names, NO_RUNTIME_ERRORS.name}
         for sizes, instance in among:
-            if self.task.settings.deadline.has_expired or self._false & ending:
+            if self.task.options.deadline.has_expired or self._false & ending:
                 return
             is_checked = any(_covers(dict(check), sizes) for check in self.task.proof.checked)
             if is_checked or not any(_covers(sizes, other) for other in too_large):
@@ -156,7 +156,7 @@ class Violations:
         limits  those of the native engine; None for the reference engine alone
         only    the goals to test; everything if empty
         """
-        if self.task.settings.deadline.has_expired:
+        if self.task.options.deadline.has_expired:
             return None
         # An axiom may exclude the sizes.
         if instance is None and (whole := self.task.instances(sizes)):
@@ -178,9 +178,7 @@ class Violations:
         tested, lines = self._by_line(model, only)
         names = [*lines] if only else [*lines, NO_RUNTIME_ERRORS.name]
         symmetry = not instance.sampled
-        outcome = search_model(
-            tested, names, self.task.settings, limits, advance, symmetry=symmetry
-        )
+        outcome = search_model(tested, names, self.task.options, limits, advance, symmetry=symmetry)
         if outcome is not None and outcome.stats.distinct and not only:
             pairs = zip(model.actions, instance.model.actions, strict=True)
             has_all_faults = all(one.at_most == other.at_most for one, other in pairs)

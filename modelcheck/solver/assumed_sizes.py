@@ -17,22 +17,22 @@ from modelcheck.solver.instances import size_formula
 from modelcheck.solver.queries import ProofOptions, ask_briefly, build_query
 
 
-def assumed_sizes(proof: Proof, settings: ProofOptions) -> tuple[SizeCondition, ...]:
+def assumed_sizes(proof: Proof, options: ProofOptions) -> tuple[SizeCondition, ...]:
     """Return the conditions that types and initial values put on the sizes, beyond the axioms.
 
     A condition is left out only if the solver shows that it follows from the axioms and the others.
     Cost: one short query for each condition.
     """
-    found = (*proof.size_conditions, *_for_initial_values(proof, settings))
+    found = (*proof.size_conditions, *_for_initial_values(proof, options))
     kept = list({str(each): each for each in found}.values())
     for condition in kept[::-1]:
         others = [each for each in kept if each is not condition]
-        if _follows(condition, others, proof, settings):
+        if _follows(condition, others, proof, options):
             kept = others
     return tuple(kept)
 
 
-def _for_initial_values(proof: Proof, settings: ProofOptions) -> Iterator[SizeCondition]:
+def _for_initial_values(proof: Proof, options: ProofOptions) -> Iterator[SizeCondition]:
     """Yield `N >= 1` for each parameter without which an initial value may not fit its type.
 
     `x: 0..MAX = 1` does not fit for MAX = 0. Nobody means that instance, so it is excluded. An
@@ -44,13 +44,13 @@ def _for_initial_values(proof: Proof, settings: ProofOptions) -> Iterator[SizeCo
             for condition in needed[:]:
                 others = [each for each in needed if each is not condition]
                 query = misfit.query([*proof.size_conditions, *others])
-                if ask_briefly(query, settings).status == "unsat":
+                if ask_briefly(query, options).status == "unsat":
                     needed = others
             yield from needed
 
 
 def _follows(
-    condition: SizeCondition, others: Iterable[SizeCondition], proof: Proof, settings: ProofOptions
+    condition: SizeCondition, others: Iterable[SizeCondition], proof: Proof, options: ProofOptions
 ) -> bool:
     # The types of the state and of the parameters are not assumed: they imply the condition.
     system = System(proof.model, strict=False)
@@ -65,4 +65,4 @@ def _follows(
             assertions.append(size_formula(other))
     assertions += [at_most(1, size_of_sort(name)) for name in proof.sorts]
     query = build_query(BaseCase(), NO_RUNTIME_ERRORS.name, 0, [*assertions, *system.space.facts()])
-    return ask_briefly(query, settings).status == "unsat"
+    return ask_briefly(query, options).status == "unsat"

@@ -91,24 +91,24 @@ class Bounded:
 def search(
     check: Check,
     most: int,
-    settings: ProofOptions,
+    options: ProofOptions,
     progress: Callable[[int, int], None] | None = None,
     seconds: float | None = None,
 ) -> Bounded:
     """Run bounded model checking on all runs of up to `most` steps. Raises Unsupported.
 
     progress  called with the number of steps completed and `most`
-    seconds   the time limit of the whole search; `settings` has the limit for one query
+    seconds   the time limit of the whole search; `options` has the limit for one query
     """
     began = time.monotonic()
     deadline = Deadline(seconds)
     late = () if seconds is None else (Stop(StopReason.SECONDS, round(seconds, 1)),)
     try:
-        with settings.within(seconds).stopping():
+        with options.within(seconds).stopping():
             formulas = Formulas.of(check.model)
     except OutOfTime:
         return Bounded(-1, {}, {}, late, time.monotonic() - began)
-    unrolling = _Unrolling(formulas, settings, deadline)
+    unrolling = _Unrolling(formulas, options, deadline)
     for steps in range(most + 1):
         if not unrolling.open or not unrolling.round(steps):
             break
@@ -265,7 +265,7 @@ class _Unrolling:
     """
 
     formulas: Formulas
-    settings: ProofOptions
+    options: ProofOptions
     deadline: Deadline
     open: set[str] = Factory(lambda self: set(checked_names(self.formulas.model)), takes_self=True)
     met: dict[str, Witness] = Factory(dict)
@@ -276,7 +276,7 @@ class _Unrolling:
     _names: _Names = Factory(lambda self: _Names(self.formulas), takes_self=True)
 
     def __attrs_post_init__(self) -> None:
-        self._solver.set("random_seed", self.settings.seed)
+        self._solver.set("random_seed", self.options.seed)
 
     def round(self, steps: int) -> bool:
         """Check the runs of exactly `steps` steps. Return false if the time ran out."""
@@ -335,7 +335,7 @@ class _Unrolling:
         if self.deadline.has_expired:
             self.late = True
             return None, TIME_UP
-        set_timeout(self._solver, self.deadline.remaining(self.settings.seconds))
+        set_timeout(self._solver, self.deadline.remaining(self.options.seconds))
         switch = fresh(z3.BoolSort(), "asked")
         self._solver.add(z3.Implies(switch, z3.Or(list(conditions))))
         status = interruptible.check(self._solver, switch)

@@ -173,21 +173,21 @@ class Examples:
     """The instances with more than `_MOST_SCALARS` that have had a counterexample."""
     _tried: set[tuple[Query, int]] = field(factory=set, init=False)
 
-    def small(self, query: Query, settings: ProofOptions) -> Example | None:
+    def small(self, query: Query, options: ProofOptions) -> Example | None:
         """Find a counterexample in the instances up to the size `SMALL`, or None."""
         proof = self.induction.proof
         candidates = _sized(proof, self.instances, _wanted(proof, SMALL))
-        return self._first(query, candidates, settings, settings)
+        return self._first(query, candidates, options, options)
 
     def find(
-        self, query: Query, settings: ProofOptions, seconds: float | None = None
+        self, query: Query, options: ProofOptions, seconds: float | None = None
     ) -> Example | None:
         """Find a counterexample in any instance that is worth trying, or None.
 
         seconds  after this time, no further instance is tried
         """
         proof = self.induction.proof
-        trying = settings.within(seconds)
+        trying = options.within(seconds)
 
         def wanted() -> Iterator[Mapping[str, int]]:
             yield from _wanted(proof, SMALL)
@@ -205,38 +205,38 @@ class Examples:
                 for sizes, instance in truncated[:LARGEST]:
                     yield sizes, with_capacities(instance, least)
 
-        return self._first(query, candidates(), settings, trying)
+        return self._first(query, candidates(), options, trying)
 
     def _first(
         self,
         query: Query,
         candidates: Iterable[tuple[dict[str, int], Proof]],
-        settings: ProofOptions,
+        options: ProofOptions,
         trying: ProofOptions,
     ) -> Example | None:
         for sizes, instance in chain(tuple(self._large), candidates):
             if trying.deadline.has_expired:
                 break
-            if (found := self._in_instance(sizes, instance, query, settings)) is not None:
-                found = found if self._large else self._smaller(found, query, settings)
+            if (found := self._in_instance(sizes, instance, query, options)) is not None:
+                found = found if self._large else self._smaller(found, query, options)
                 ready = searchable(found.proof, found.states[0])
                 assert ready is not None
                 return evolve(found, proof=ready)
         return None
 
-    def _smaller(self, found: Example, query: Query, settings: ProofOptions) -> Example:
+    def _smaller(self, found: Example, query: Query, options: ProofOptions) -> Example:
         """Shrink a counterexample by lowering each of its sizes in turn."""
         for name, size in found.sizes:
             for fewer in range(1, min(size, _ALONE + 1)):  # empty for a Boolean parameter
                 sizes = {**dict(found.sizes), name: fewer}
-                instance = None if settings.deadline.has_expired else self.instances(sizes)
-                if instance and (again := self._in_instance(sizes, instance, query, settings)):
+                instance = None if options.deadline.has_expired else self.instances(sizes)
+                if instance and (again := self._in_instance(sizes, instance, query, options)):
                     found = again
                     break
         return found
 
     def _in_instance(
-        self, sizes: Mapping[str, int], instance: Proof, query: Query, settings: ProofOptions
+        self, sizes: Mapping[str, int], instance: Proof, query: Query, options: ProofOptions
     ) -> Example | None:
         if id(instance) not in self._finite:
             self._finite[id(instance)] = _finite_induction(self.induction, instance, self.slots)
@@ -246,10 +246,10 @@ class Examples:
         induction = self._finite.pop(id(instance))  # it is not kept if its encoding is cut off
         with suppress(Unsupported, OutOfTime):
             # Building the query gets as much time as answering it.
-            with settings.within(settings.seconds).stopping():
+            with options.within(options.seconds).stopping():
                 situation = induction.situation_of(query.about, query.name, query.line)
             self._finite[id(instance)] = induction
-            solution = situation and smallest(situation.query, situation.states, settings)
+            solution = situation and smallest(situation.query, situation.states, options)
             if situation is not None and solution is not None:
                 is_large = len(list(leaves(situation.states[0]))) > _MOST_SCALARS
                 if is_large and not any(each is instance for _, each in self._large):
@@ -258,11 +258,11 @@ class Examples:
         return None
 
 
-def solvers_sizes(proof: Proof, query: Query, settings: ProofOptions) -> dict[str, int] | None:
+def solvers_sizes(proof: Proof, query: Query, options: ProofOptions) -> dict[str, int] | None:
     """Return small sizes at which the solver can satisfy a query about any size, or None."""
     if not sizable(proof):
         return None
-    return nearest_sizes(proof, query.assertions, _wanted(proof, 1)[0], settings)
+    return nearest_sizes(proof, query.assertions, _wanted(proof, 1)[0], options)
 
 
 def _finite_induction(general: Induction, instance: Proof, slots: int | None) -> Induction:
@@ -300,14 +300,14 @@ def _decoded(
 
 
 def smallest(
-    query: Query, states: Sequence[Sequence[Sym]], settings: ProofOptions
+    query: Query, states: Sequence[Sequence[Sym]], options: ProofOptions
 ) -> z3.ModelRef | None:
     """Find a solver model of the query with few elements and small numbers, or None.
 
     To minimise the sum of all scalars of a state takes the solver many seconds. So those that are
     in no unsat core are simply set to zero, and only the sum of the others is minimised.
     """
-    solver = Incremental(settings)
+    solver = Incremental(options)
     solver.add(*query.assertions)
     if solver.check() != z3.sat:
         return None

@@ -50,7 +50,7 @@ def try_induction(
     answered = []
     try:
         for query in task.induction(argument, known).queries():
-            answer = solve(query, task.settings)
+            answer = solve(query, task.options)
             if answer.status != "unsat":
                 for limits in retries(query):
                     if (answer := ask(query, limits)).status == "unsat":
@@ -68,7 +68,7 @@ def prove_initial_values(task: Task, sizes: Sequence[SizeCondition]) -> GoalResu
     queries = (each.query(sizes) for each in initial_values.misfits(task.proof))
     result = GoalResult(task.proof.runtime_errors, ProofVerdict.UNKNOWN, ())
     try:
-        for query, answer in ask_all(queries, task.settings):
+        for query, answer in ask_all(queries, task.options):
             if answer.status != "unsat":
                 return _misfit(task, result, query, answer)
             result = evolve(result, queries=(*result.queries, task.proved(query, answer)))
@@ -80,7 +80,7 @@ def prove_initial_values(task: Task, sizes: Sequence[SizeCondition]) -> GoalResu
 def _misfit(task: Task, so_far: GoalResult, query: Query, answer: Answer) -> GoalResult:
     """The result for an initial value that was not proved to fit."""
     assert isinstance(query.about, InitialValue)
-    sizes = solvers_sizes(task.proof, query, task.settings)
+    sizes = solvers_sizes(task.proof, query, task.options)
     if sizes is None or task.instances(sizes) is not None:  # the resolver must confirm it
         result = open_result(query, answer, is_refuted=False)
         reason = f"runtime errors in {query.about} are not ruled out: {result.reason}"
@@ -103,7 +103,7 @@ def open_result(query: Query, answer: Answer, *, is_refuted: bool) -> QueryResul
     return QueryResult(query.about, query.name, query.line, "unknown", answer.seconds, reason)
 
 
-def refutes_initial_state(proof: Proof, sizes: Mapping[str, int], settings: ProofOptions) -> bool:
+def refutes_initial_state(proof: Proof, sizes: Mapping[str, int], options: ProofOptions) -> bool:
     """Return true if the encoding for any size rules out an initial state at these sizes.
 
     If that instance has one, the encoding is unsound: it would prove every base case. Finding a
@@ -117,4 +117,4 @@ def refutes_initial_state(proof: Proof, sizes: Mapping[str, int], settings: Proo
         return False
     assertions += [equal(value_of(each), sizes[each.name]) for each in proof.numbers]
     query = build_query(BaseCase(), "", 0, [*assertions, *system.space.facts()])
-    return ask_briefly(query, settings).status == "unsat"
+    return ask_briefly(query, options).status == "unsat"

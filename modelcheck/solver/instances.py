@@ -66,14 +66,14 @@ def sizes_for_axioms(proof: Proof, wanted: Mapping[str, int]) -> Mapping[str, in
 
 
 def nearest_sizes(
-    proof: Proof, assertions: Sequence[Expr], wanted: Mapping[str, int], settings: ProofOptions
+    proof: Proof, assertions: Sequence[Expr], wanted: Mapping[str, int], options: ProofOptions
 ) -> dict[str, int] | None:
     """Find sizes and values near `wanted` that satisfy the assertions; None if none is found.
 
     First each sort is made as small as it can be, from its wanted size on; then the numbers are
     brought near their wanted values.
     """
-    solver = Incremental(settings, _WORK)
+    solver = Incremental(options, _WORK)
     numbers = {each.name: value_of(each) for each in proof.numbers}
     inside = (typed(each.type, numbers[each.name]) for each in proof.numbers)
     solver.add(*assertions, *inside)

@@ -214,9 +214,9 @@ class _Strategy(NamedTuple):
     simple: bool = False
     long: bool = False
 
-    def seconds(self, settings: ProofOptions) -> float | None:
+    def seconds(self, options: ProofOptions) -> float | None:
         """Return the time limit of an attempt, apart from the deadline; None for no limit."""
-        share = None if settings.seconds is None else self.share * settings.seconds
+        share = None if options.seconds is None else self.share * options.seconds
         return min((each for each in (share, self.at_most) if each is not None), default=None)
 
 
@@ -302,26 +302,26 @@ class Incremental:
     """
 
     def __init__(
-        self, settings: ProofOptions, options: Mapping[str, Any] = {}, *, simple: bool = False
+        self, options: ProofOptions, z3_options: Mapping[str, Any] = {}, *, simple: bool = False
     ) -> None:
         self._context = _shared(z3.Context())
         make = z3.SimpleSolver if simple else z3.Solver
         self._solver = make(ctx=self._context)
-        self.configure({"random_seed": settings.seed, **options})
+        self.configure({"random_seed": options.seed, **z3_options})
         self._copies: dict[int, Any] = {}
         self._originals: dict[int, Any] = {}
         """Assumptions by the address of their copies, and the other way round in `_copies`."""
-        self._settings = settings
+        self._options = options
         self._timeout: float | None = None
 
-    def configure(self, options: Mapping[str, Any]) -> None:
+    def configure(self, z3_options: Mapping[str, Any]) -> None:
         """Set options of Z3, by their names."""
-        for name, value in options.items():
+        for name, value in z3_options.items():
             self._solver.set(name, value)
 
     def limit(self, seconds: float | None, deadline: Deadline) -> None:
         """Set the time limit in seconds for each later `check`, and their common deadline."""
-        self._settings = evolve(self._settings, seconds=seconds, deadline=deadline)
+        self._options = evolve(self._options, seconds=seconds, deadline=deadline)
 
     def add(self, *assertions: Expr) -> None:
         """Add formulas to the solver's assertions."""
@@ -340,9 +340,9 @@ class Incremental:
 
         Raises KeyboardInterrupt.
         """
-        if self._settings.deadline.has_expired:
+        if self._options.deadline.has_expired:
             return z3.unknown
-        seconds = self._settings.deadline.remaining(self._settings.seconds)
+        seconds = self._options.deadline.remaining(self._options.seconds)
         if seconds != self._timeout:  # setting it costs more than an easy query
             set_timeout(self._solver, seconds)
             self._timeout = seconds
@@ -351,7 +351,7 @@ class Incremental:
                 copy = self._copies[each.ast.value] = each.translate(self._context)
                 self._originals[copy.ast.value] = each
         copies = (self._copies[each.ast.value] for each in assumptions)
-        return interruptible.check(self._solver, *copies, cancelled=self._settings.deadline.is_over)
+        return interruptible.check(self._solver, *copies, cancelled=self._options.deadline.is_over)
 
     def core(self) -> list[Any]:
         """Return the unsat core of the last `check`: assumptions that contradict the assertions."""
@@ -373,10 +373,10 @@ class _CoreFinder:
     _ready: tuple[Incremental, dict[int, tuple[Any, Any]]] | None = None
     """The solver, and by the address of each assertion that it has read, its switch and itself."""
 
-    def core(self, assertions: Sequence[Any], settings: ProofOptions) -> list[int] | None:
+    def core(self, assertions: Sequence[Any], options: ProofOptions) -> list[int] | None:
         """Return the indices of contradictory assertions, with the last; None if none are found."""
         if self._ready is None:
-            self._ready = Incremental(settings, self.strategy.options, simple=True), {}
+            self._ready = Incremental(options, self.strategy.options, simple=True), {}
         # A limit can stop the solver anywhere, so it is used again only after "unsat".
         (solver, known) = self._ready
         self._ready = None
@@ -387,7 +387,7 @@ class _CoreFinder:
                 known[each.ast.value] = switch, each
                 solver.add(z3.Implies(switch, each))
         switches = [known[each.ast.value][0] for each in hypotheses]
-        solver.limit(self.strategy.seconds(settings), settings.deadline)
+        solver.limit(self.strategy.seconds(options), options.deadline)
         solver.push()
         solver.add(last)
         if solver.check(*switches) != z3.unsat:
@@ -398,42 +398,42 @@ class _CoreFinder:
         return [*(i for i, each in enumerate(switches) if each.ast.value in used), len(switches)]
 
 
-def ask(query: Query, settings: ProofOptions, dropped: Event | None = None) -> Answer:
+def ask(query: Query, options: ProofOptions, dropped: Event | None = None) -> Answer:
     """Solve a query, trying several solver strategies in turn.
 
     The answer is "unknown" when the time is up, or soon after `dropped` is set.
     """
     is_shortcut = isinstance(query.about, Consequence)
-    allowed = (each for group in settings.effort.value for each in _STRATEGIES[group])
+    allowed = (each for group in options.effort.value for each in _STRATEGIES[group])
     strategies = [each for each in allowed if not (each.long and is_shortcut)]
-    return _ask(query, settings, strategies, dropped)
+    return _ask(query, options, strategies, dropped)
 
 
-def ask_briefly(query: Query, settings: ProofOptions) -> Answer:
+def ask_briefly(query: Query, options: ProofOptions) -> Answer:
     """Try to solve a query in one short attempt, bounded by Z3's resource limit."""
-    return _ask(query, settings, _STRATEGIES["quick"][:1], None)
+    return _ask(query, options, _STRATEGIES["quick"][:1], None)
 
 
-def ask_cheaply(query: Query, settings: ProofOptions) -> Answer:
+def ask_cheaply(query: Query, options: ProofOptions) -> Answer:
     """Try to solve a query in two short attempts, and in a third if it counts elements."""
-    return _ask(query, settings, [e for e in _STRATEGIES["quick"] if not e.filters][:3], None)
+    return _ask(query, options, [e for e in _STRATEGIES["quick"] if not e.filters][:3], None)
 
 
-def _first_answer(query: Query, settings: ProofOptions) -> Answer | None:
+def _first_answer(query: Query, options: ProofOptions) -> Answer | None:
     """Prove a query from memory, or with the solver for its subject; None if neither can."""
-    memory = settings.memory
+    memory = options.memory
     started = time.monotonic()
-    if memory is None or settings.deadline.has_expired:
+    if memory is None or options.deadline.has_expired:
         return None
     addresses = memory.addresses(query.assertions)
     if not memory.refutes(addresses):
-        key = addresses, settings.seed
+        key = addresses, options.seed
         if key in memory.done or (chosen := _chosen(_SHARED, _kinds(query))) is None:
             return None
-        solver = memory.latest("solver", (query.about, settings.seed), lambda: _CoreFinder(_SHARED))
-        core = solver.core([query.assertions[i] for i in chosen], settings)
+        solver = memory.latest("solver", (query.about, options.seed), lambda: _CoreFinder(_SHARED))
+        core = solver.core([query.assertions[i] for i in chosen], options)
         if core is None:
-            if not settings.deadline.is_over():
+            if not options.deadline.is_over():
                 memory.done.add(key)
             return None
         memory.add_core([addresses[chosen[i]] for i in core])
@@ -441,18 +441,18 @@ def _first_answer(query: Query, settings: ProofOptions) -> Answer | None:
 
 
 def _ask(
-    query: Query, settings: ProofOptions, strategies: Sequence[_Strategy], dropped: Event | None
+    query: Query, options: ProofOptions, strategies: Sequence[_Strategy], dropped: Event | None
 ) -> Answer:
     def is_over() -> bool:
-        return settings.deadline.is_over() or (dropped is not None and dropped.is_set())
+        return options.deadline.is_over() or (dropped is not None and dropped.is_set())
 
     started = time.monotonic()
-    if not isinstance(query, _Copy) and (answer := _first_answer(query, settings)):
+    if not isinstance(query, _Copy) and (answer := _first_answer(query, options)):
         return answer
     reason = "no solver strategy was tried"
     too_weak: list[_Strategy] = []
     kinds = _kinds(query)
-    memory = settings.memory or Memory()
+    memory = options.memory or Memory()
     addresses = memory.addresses((query.original if isinstance(query, _Copy) else query).assertions)
     for strategy in strategies:
         if is_over():
@@ -465,12 +465,12 @@ def _ask(
         if (chosen := _chosen(strategy, kinds)) is None:
             continue
         assertions = [query.assertions[i] for i in chosen]
-        key = addresses, settings.seed, repr(strategy)
-        outcome = memory.attempts.get(key) or _attempt(strategy, assertions, settings, is_over)
+        key = addresses, options.seed, repr(strategy)
+        outcome = memory.attempts.get(key) or _attempt(strategy, assertions, options, is_over)
         if outcome.status == z3.unsat:
             core = None
             if memory.is_kept and not strategy.order:
-                core = _CoreFinder(strategy).core(assertions, settings)
+                core = _CoreFinder(strategy).core(assertions, options)
             memory.add_core([addresses[chosen[i]] for i in core or range(len(chosen))])
             return Answer("unsat", time.monotonic() - started)
         if outcome.is_repeatable:
@@ -504,16 +504,16 @@ class _Outcome(NamedTuple):
 def _attempt(
     strategy: _Strategy,
     assertions: Sequence[Any],
-    settings: ProofOptions,
+    options: ProofOptions,
     is_over: Callable[[], bool],
 ) -> _Outcome:
     copies = _copied(assertions)
     rewritten = ordered(copies) if strategy.order else None
     solver = (z3.SimpleSolver if strategy.simple else z3.Solver)(ctx=copies[0].ctx)
-    seconds = settings.deadline.remaining(strategy.seconds(settings))
+    seconds = options.deadline.remaining(strategy.seconds(options))
     started = time.monotonic()
     set_timeout(solver, seconds)
-    solver.set("random_seed", settings.seed + strategy.options.get("random_seed", 0))
+    solver.set("random_seed", options.seed + strategy.options.get("random_seed", 0))
     for name, value in strategy.options.items():
         if name != "random_seed":
             solver.set(name, value)
@@ -580,31 +580,31 @@ def words(reason: str) -> str:
 
 
 def ask_all(
-    queries: Iterable[Query], settings: ProofOptions
+    queries: Iterable[Query], options: ProofOptions
 ) -> Generator[tuple[Query, Answer], None, None]:
     """Solve queries in parallel, and yield each with its answer in the original order.
 
     Only a few queries are started ahead; closing the generator cancels them. The caller may create
     Z3 terms meanwhile, because the other threads work on copies.
     """
-    if settings.threads <= 1:
-        yield from ((each, ask(each, settings)) for each in queries)
+    if options.threads <= 1:
+        yield from ((each, ask(each, options)) for each in queries)
         return
     dropped = Event()
     ahead: deque[tuple[Query, Future[Answer]]] = deque()
-    with ThreadPoolExecutor(settings.threads) as pool:
+    with ThreadPoolExecutor(options.threads) as pool:
         try:
             for each in queries:
                 future: Future[Answer] = Future()
-                if first := _first_answer(each, settings):
+                if first := _first_answer(each, options):
                     future.set_result(first)
                 else:
                     copy = _Copy(
                         each.about, each.name, each.line, (*_copied(each.assertions),), each
                     )
-                    future = pool.submit(deep_recursion()(ask), copy, settings, dropped)
+                    future = pool.submit(deep_recursion()(ask), copy, options, dropped)
                 ahead.append((each, future))
-                while ahead and (ahead[0][1].done() or len(ahead) > 4 * settings.threads):
+                while ahead and (ahead[0][1].done() or len(ahead) > 4 * options.threads):
                     query, answer = ahead.popleft()
                     yield query, answer.result()
             yield from ((query, answer.result()) for query, answer in ahead)

@@ -73,7 +73,7 @@ class StepEncoding:
         self._kept = list(map(stored, self.before, self.before, self.after))
         self._steps: dict[str, list[tuple[Transition, Expr]]] = {}
 
-    def steps_of(self, action: Action, settings: ProofOptions) -> list[tuple[Transition, Expr]]:
+    def steps_of(self, action: Action, options: ProofOptions) -> list[tuple[Transition, Expr]]:
         """Return the action's steps, each with the formula that it leads from `before` to `after`.
 
         Raises Unsupported and OutOfTime.
@@ -81,7 +81,7 @@ class StepEncoding:
         if action.name not in self._steps:
             steps = []
             for step in self.system.steps_of(action, self.before):
-                settings.check_time()
+                options.check_time()
                 values = zip(self._kept, self.before, step.after, self.after, strict=True)
                 leads = (
                     keeps if new is old else stored(new, old, to) for keeps, old, new, to in values
@@ -108,21 +108,21 @@ class Steps:
         encoding: StepEncoding,
         goals: Sequence[Goal],
         known: Sequence[Invariant],
-        settings: ProofOptions,
+        options: ProofOptions,
         only: str | None = None,
     ) -> None:
-        self._settings = settings
+        self._options = options
         given = (each for each in goals if isinstance(each, Invariant))
         errors = NO_RUNTIME_ERRORS in goals
         system = self._system = encoding.system
         before, after = self._before, self._after = encoding.before, encoding.after
-        options = _FINITE if encoding.is_nonlinear else _FINITE | _LINEAR
-        self._solver = Incremental(settings, options, simple=True)
+        z3_options = _FINITE if encoding.is_nonlinear else _FINITE | _LINEAR
+        self._solver = Incremental(options, z3_options, simple=True)
         self._switches: dict[tuple[int, bool], tuple[Goal, Any]] = {}
         self._formulas = encoding.formulas
         self._renaming = _renaming(before, after)
         actions = (each for each in proof.model.actions if only in (None, each.name))
-        self._steps = [step for each in actions for step in encoding.steps_of(each, settings)]
+        self._steps = [step for each in actions for step in encoding.steps_of(each, options)]
         self._first = z3.Bool("first")
         self._solver.add(system.typed(before), system.typed(after))
         assumed: list[Invariant | Axiom] = [*known, *given, *proof.axioms]
@@ -178,7 +178,7 @@ class Steps:
         """Return the literal that assumes a goal before the step, or if `broken` its violation."""
         if (id(each), broken) not in self._switches:
             # Making a formula may take longer than solving it.
-            self._settings.check_time()
+            self._options.check_time()
             switch = z3.Bool(f"switch{len(self._switches)}")
             self._solver.add(implied(switch, self._claim(each, broken)))
             self._switches[id(each), broken] = each, switch

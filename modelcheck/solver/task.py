@@ -25,17 +25,17 @@ class Task:
 
     proof: Proof
     instances: Instances
-    settings: ProofOptions
+    options: ProofOptions
     on_progress: Callable[[str], None] = lambda _: None
     certificate: Certificate | None = None
 
     def within(self, seconds: float | None) -> Task:
         """Return a copy whose deadline is at most `seconds` from now."""
-        return evolve(self, settings=self.settings.within(seconds))
+        return evolve(self, options=self.options.within(seconds))
 
     def induction(self, argument: Argument, known: tuple[Invariant, ...]) -> Induction:
         """Return the induction for an argument. It assumes the `known` lemmas, and omits them."""
-        return Induction(self.proof, argument.without(known), known, memory=self.settings.memory)
+        return Induction(self.proof, argument.without(known), known, memory=self.options.memory)
 
     def proved(self, query: Query, answer: Answer) -> QueryResult:
         """Add an unsatisfiable query to the certificate, and return its result. Raises OSError."""

@@ -140,13 +140,13 @@ class Simulation:
         walks: Walks,
         sizes: Mapping[Inferred, int],
         largest: frozenset[Inferred],
-        settings: SimulationOptions,
+        options: SimulationOptions,
         deadline: Deadline,
         progress: Progress | None = None,
     ) -> None:
         self.check = check
         self.walks = walks
-        self.settings = settings
+        self.options = options
         self.deadline = deadline
         self.events = walks.program.events
         self.replayer = cache(lambda: Replayer(check.model))
@@ -162,7 +162,7 @@ class Simulation:
         self._largest = largest
         self._progress = progress
         self._overflow: tuple[Occurrence, frozenset[Inferred]] | None = None
-        self._last = ENDLESS if settings.wanted is None else settings.wanted
+        self._last = ENDLESS if options.wanted is None else options.wanted
         self._next = 0
         self._busy: list[Walker] = []
         self._finished: dict[int, Tally] = {}
@@ -171,7 +171,7 @@ class Simulation:
         self._counted_runs = 0
         self._starts: array[int] | None = None
         self._cancellation = Cancellation()
-        self._time = deadline.at_least(min(LEAST_SECONDS, settings.seconds or 0.0))
+        self._time = deadline.at_least(min(LEAST_SECONDS, options.seconds or 0.0))
 
     @property
     def is_finished(self) -> bool:
@@ -202,7 +202,7 @@ class Simulation:
         """
         if self.is_finished:
             return
-        pool, threads = start_threads(self.settings.threads, "walk")
+        pool, threads = start_threads(self.options.threads, "walk")
         with pool:
             try:
                 while len(self._busy) < threads and self._has_series():
@@ -281,8 +281,8 @@ class Simulation:
         return 1 + left / max(self.seconds, _TICK_SECONDS)
 
     def _walker(self) -> Walker:
-        settings = self.settings
-        return Walker(self.walks, settings.seed, settings.steps, dict(settings.weights))
+        options = self.options
+        return Walker(self.walks, options.seed, options.steps, dict(options.weights))
 
     def _has_series(self) -> bool:
         """Return true if a series is left that no walker has begun, and that may still count."""
@@ -368,7 +368,7 @@ class Simulation:
 
     def _decided(self) -> Occurrence | None:
         """Return the earliest occurrence that decides everything, or None."""
-        if self.settings.keep_going:
+        if self.options.keep_going:
             return None
         known: set[str] = set()
         for event, met in sorted(self.met.items(), key=lambda item: item[1].place):

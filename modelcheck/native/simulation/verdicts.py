@@ -110,12 +110,12 @@ class Verdicts:
             unmet_expectations=unmet,
             warnings=self._warnings(),
         )
-        settings = simulation.settings
+        options = simulation.options
         return SimulationResult(
             outcome,
-            settings.seed,
-            settings.wanted,
-            settings.steps,
+            options.seed,
+            options.wanted,
+            options.steps,
             runs=tally.runs,
             steps=tally.steps,
             longest=tally.longest,
@@ -123,7 +123,7 @@ class Verdicts:
             restarts=tally.restarts,
             outgrown=tally.outgrown,
             taken=tuple(zip(actions, tally.taken, strict=True)),
-            weights=settings.weights,
+            weights=options.weights,
             empty=simulation.empty,
             interrupted=simulation.interrupted,
         )
@@ -241,8 +241,8 @@ class Verdicts:
     # --- traces ---
 
     def _origin(self, met: Occurrence, steps: int) -> Origin:
-        settings = self._simulation.settings
-        return Origin(met.run, steps, settings.seed, settings.steps, self._model)
+        options = self._simulation.options
+        return Origin(met.run, steps, options.seed, options.steps, self._model)
 
     def _path(self, event: int, met: Occurrence, *, shortened: bool) -> PackedPath:
         """Return the path to an event. Raises OutOfTime."""

@@ -64,14 +64,14 @@ def prove_by_pdr(
     known  invariants that earlier arguments have proved
     """
     proof = task.proof
-    settings = task.settings
+    options = task.options
     before = takewhile(lambda each: each != argument, proof.arguments)
     name = _unused("Found", proof, sum(each.method == "pdr" for each in before))
     unknown = GoalResult(argument, ProofVerdict.UNKNOWN, ())
-    allowed = settings.within(settings.pdr_seconds)
+    allowed = options.within(options.pdr_seconds)
     seconds = allowed.deadline.remaining() or 0.0
     limited = allowed.within(seconds - min(_SALVAGE_SHARE * seconds, _SALVAGE_SECONDS))
-    search = LemmaSearch(evolve(task, settings=limited), argument, known)
+    search = LemmaSearch(evolve(task, options=limited), argument, known)
     try:
         with limited.stopping():
             result = search.prove(name)
@@ -106,12 +106,12 @@ def suggest_lemma(
     def suggestion(lines: Sequence[Term], proves: bool) -> Suggestion:
         return Suggestion(declaration(Invariant(name, tuple(lines)), task.proof), proves)
 
-    settings = evolve(task.settings, effort=SolverEffort.LITTLE)
-    task = evolve(task, settings=settings, certificate=None)
+    options = evolve(task.options, effort=SolverEffort.LITTLE)
+    task = evolve(task, options=options, certificate=None)
     whole = LemmaSearch(task, argument, known)
     is_cut_off = False
     try:
-        with WorkLimit(settings.deadline.is_over, SUGGESTION_WORK).applied():
+        with WorkLimit(options.deadline.is_over, SUGGESTION_WORK).applied():
             result = whole.prove(name)
         if result is not None and result.lemma is not None:
             # A rank is checked only later.
@@ -124,7 +124,7 @@ def suggest_lemma(
     def search(*lemmas: Invariant) -> LemmaSearch:
         return LemmaSearch(task, Argument((), lemmas, "induction"), known, whole)
 
-    limit = WorkLimit(settings.deadline.is_over, SUGGESTION_WORK // 3)
+    limit = WorkLimit(options.deadline.is_over, SUGGESTION_WORK // 3)
     with suppress(Violated, OutOfTime, Unsupported), limit.applied():
         for line in search().against(example):
             if (result := search(Invariant("#first", (line,))).prove(name)) is not None:

@@ -94,7 +94,7 @@ class AnySize:
         if lemmas:
             whole = evolve(whole, lemmas=(*whole.lemmas, lemma))
         induction = self.task.induction(whole, self._known)
-        settings = self.task.settings
+        options = self.task.options
         failures: list[Failure] = []
 
         def retries(query: Query) -> Iterator[ProofOptions]:
@@ -109,15 +109,15 @@ class AnySize:
 
             if is_shown_in(islice(self._larger(solved), _NEAREST_INSTANCES)):
                 return
-            yield settings.within(_BRIEF_SECONDS)
+            yield options.within(_BRIEF_SECONDS)
             if is_shown_in(self._larger(solved)) or refute():
                 return
             failures.append(Failure(query, goal, self._with_example(induction, query)))
             if failures[-1].instance in (None, *solved):
-                left = settings.deadline.remaining()
+                left = options.deadline.remaining()
                 # The solver's strategies divide the time of a query, so that is limited too.
                 share = None if left is None else _HARD_QUERY_SHARE * left
-                yield settings if share is None else settings.each_within(share).within(share)
+                yield options if share is None else options.each_within(share).within(share)
 
         result = try_induction(self.task, whole, self._known, retries=retries)
         if result is not None:
@@ -159,8 +159,8 @@ class AnySize:
     def _probe(self, instance: FiniteInstance, action: str) -> Solver | None:
         """Encode one action; None if that fails, or takes long beyond the usual sizes."""
         is_usual = max(instance.sizes.values(), default=0) <= LARGEST
-        encoding = self.task.settings.within(None if is_usual else _QUICK_SECONDS)
-        asking = self.task.settings.each_within(_PROBE_SECONDS)
+        encoding = self.task.options.within(None if is_usual else _QUICK_SECONDS)
+        asking = self.task.options.each_within(_PROBE_SECONDS)
         with suppress(Unsupported, OutOfTime), encoding.stopping():
             return Solver(instance, self._argument.claims, self._known, asking, action)
         return None
@@ -174,7 +174,7 @@ class AnySize:
             found = tuple(each for each in lemmas if each.name not in declared)
             return with_lemmas(self._samples.instances(sizes), sizes, found)
 
-        found = Examples(induction, instance).find(query, self.task.settings.within(_QUICK_SECONDS))
+        found = Examples(induction, instance).find(query, self.task.options.within(_QUICK_SECONDS))
         return None if found is None else self._samples.instance(dict(found.sizes))
 
 

@@ -146,7 +146,7 @@ class FiniteInstance:
             self._meets[threshold, count] = bool(condition(Frame((), {COUNT: count})))
         return self._meets[threshold, count]
 
-    def reachable(self, claims: Collection[str], settings: ProofOptions) -> list[State]:
+    def reachable(self, claims: Collection[str], options: ProofOptions) -> list[State]:
         """Return a deterministic sample of some thousands of reachable states, or all if few.
 
         claims  the names of properties. Raises Violated if one of them is seen to fail
@@ -161,11 +161,11 @@ class FiniteInstance:
         declared = evolve(proof, model=evolve(proof.model, properties=wanted, history=None))
         generous = _with_more_faults(declared)
         try:
-            return self._reachable(generous, settings)
+            return self._reachable(generous, options)
         except Violated:
             if generous is declared:
                 raise
-        self._reachable(declared, settings)
+        self._reachable(declared, options)
         raise Violated(self.sizes, beyond_budgets=True)
 
     @property
@@ -178,16 +178,16 @@ class FiniteInstance:
         bounds = _SEARCHED_BOUNDS if self._is_searched else _BOUNDS
         return searchable(with_capacities(self.proof, bounds))
 
-    def _reachable(self, proof: Proof, settings: ProofOptions) -> list[State]:
+    def _reachable(self, proof: Proof, options: ProofOptions) -> list[State]:
         model = proof.model
         states: list[State] = []
         with suppress(Unsupported, NotCompiled, OrderMatters):
             if self._is_searched:
-                states, complete = _searched(model, self.sizes, not proof.sampled, settings)
+                states, complete = _searched(model, self.sizes, not proof.sampled, options)
                 if complete or self.sizes:  # larger instances have the long runs
                     return states
-            if not settings.deadline.has_expired:
-                states += _walked(model, self.sizes, settings)
+            if not options.deadline.has_expired:
+                states += _walked(model, self.sizes, options)
         return states
 
     @cached_property
@@ -209,7 +209,7 @@ class FiniteInstance:
         steps = islice(self._semantics.steps_of(action, state), _MOST_SUCCESSORS)
         return [each.after for each in steps if each.after is not None]
 
-    def violations(self, lemmas: Sequence[Invariant], settings: ProofOptions) -> list[State]:
+    def violations(self, lemmas: Sequence[Invariant], options: ProofOptions) -> list[State]:
         """Return reachable states that violate some of the lemmas, if random runs meet any.
 
         The lemmas are compiled, so this looks at a hundred times as many states as a sample has.
@@ -257,24 +257,24 @@ def _with_more_faults(proof: Proof) -> Proof:
 
 
 def _searched(
-    model: Model, sizes: Mapping[str, int], symmetry: bool, settings: ProofOptions
+    model: Model, sizes: Mapping[str, int], symmetry: bool, options: ProofOptions
 ) -> tuple[list[State], bool]:
     """Return states near the initial ones, after symmetry reduction, and if the search finished."""
     share = min(1.0, _USUAL_NODES / max(1, size_of(model)))
     most = int(share * _MOST_SEARCHED)
-    limits = Limits(states=most, seconds=settings.deadline.remaining())
-    options = SearchOptions(limits=limits, symmetry=symmetry, keep_going=True)
-    with closing(NativeRun(Check("lemmas", model, ()), options)) as run:
+    limits = Limits(states=most, seconds=options.deadline.remaining())
+    search_options = SearchOptions(limits=limits, symmetry=symmetry, keep_going=True)
+    with closing(NativeRun(Check("lemmas", model, ()), search_options)) as run:
         if any(run.is_seen(each.name) for each in model.properties):
             raise Violated(sizes)
         levels = range(len(run.explored.levels))
         every = (code for depth in levels for code in run.codes(depth))  # a level has no limit
-        codes = list(_in_time(islice(every, 3 * most), settings))
-        some = _in_time(_some(codes, int(share * 2 * _MOST_STATES)), settings)
+        codes = list(_in_time(islice(every, 3 * most), options))
+        some = _in_time(_some(codes, int(share * 2 * _MOST_STATES)), options)
         return list(map(run.unpack, some)), run.explored.complete
 
 
-def _walked(model: Model, sizes: Mapping[str, int], settings: ProofOptions) -> list[State]:
+def _walked(model: Model, sizes: Mapping[str, int], options: ProofOptions) -> list[State]:
     """Return a sample of the states that random runs visit."""
     walks = compile_walks(model)
     if walks.tables is None:
@@ -282,7 +282,7 @@ def _walked(model: Model, sizes: Mapping[str, int], settings: ProofOptions) -> l
     walker = Walker(walks, 0, _RUN_STEPS)
     last_new = steps = 0
     seen: dict[bytes, None] = {}
-    for run in _in_time(range(_RUNS), settings):
+    for run in _in_time(range(_RUNS), options):
         states = walker.states_of(run)
         before = len(seen)
         if any(walker.hits[: len(model.properties)]):
@@ -294,11 +294,11 @@ def _walked(model: Model, sizes: Mapping[str, int], settings: ProofOptions) -> l
         if not states or run > 2 * last_new + 30 or steps > _MOST_STEPS:
             break
     codes = [int.from_bytes(each, "little") for each in seen]
-    return list(map(walks.program.layout.unpack, _in_time(_some(codes, _MOST_STATES), settings)))
+    return list(map(walks.program.layout.unpack, _in_time(_some(codes, _MOST_STATES), options)))
 
 
-def _in_time(numbers: Iterable[int], settings: ProofOptions) -> Iterator[int]:
-    return takewhile(lambda _: not settings.deadline.has_expired, numbers)
+def _in_time(numbers: Iterable[int], options: ProofOptions) -> Iterator[int]:
+    return takewhile(lambda _: not options.deadline.has_expired, numbers)
 
 
 def _some(codes: list[int], most: int) -> list[int]:

@@ -36,25 +36,25 @@ _QUERY_SECONDS = 1.0
 """Seconds after which a candidate counts as not proved."""
 
 
-def partial_proof(search: LemmaSearch, name: str, settings: ProofOptions) -> PartialProof | None:
+def partial_proof(search: LemmaSearch, name: str, options: ProofOptions) -> PartialProof | None:
     """Return what a search that has ended without a proof has achieved; None if nothing.
 
     name  for the lemma that is proved
 
-    What does not finish by the deadline of the settings is left out.
+    What does not finish by the deadline of the options is left out.
     """
     stuck = search.stuck
     if stuck is None:
         return None
     open_lemma = None
     proved: list[Clause] = []
-    with suppress(OutOfTime, Unsupported), settings.stopping():
+    with suppress(OutOfTime, Unsupported), options.stopping():
         # The open lemma comes first, because it takes no time. The lemmas may change it.
         open_lemma = _open(search)
-        proved = _for_any_size(search, _inductive(search, settings), settings)
+        proved = _for_any_size(search, _inductive(search, options), options)
         if isinstance(stuck, Cti) and _excludes(search, proved, stuck):
             open_lemma = None
-            search.stuck = _another_cti(search, proved, stuck, settings)
+            search.stuck = _another_cti(search, proved, stuck, options)
             open_lemma = _open(search)
     if not proved:
         return PartialProof(None, None, open_lemma)
@@ -65,12 +65,12 @@ def partial_proof(search: LemmaSearch, name: str, settings: ProofOptions) -> Par
 # --- proved lemmas ---------------------------------------------------------------------
 
 
-def _inductive(search: LemmaSearch, settings: ProofOptions) -> list[Clause]:
+def _inductive(search: LemmaSearch, options: ProofOptions) -> list[Clause]:
     """Run Houdini in the first instance, without assuming the goals, and keep what is relevant."""
     relevant = _relevant(search)
     cheap = search.candidates[:_MOST_CANDIDATES]
     pool = list(dict.fromkeys((*relevant[:_MOST_CANDIDATES], *cheap)))
-    solver = Solver(search.solvers[0].instance, (), search.known, settings)
+    solver = Solver(search.solvers[0].instance, (), search.known, options)
     needs: dict[Clause, list[Clause]] = {}
     while (clause := next((each for each in pool if each not in needs), None)) is not None:
         core = solver.core(search.lemma_of[clause], [search.lemma_of[each] for each in pool])
@@ -96,7 +96,7 @@ def _relevant(search: LemmaSearch) -> list[Clause]:
 
 
 def _for_any_size(
-    search: LemmaSearch, clauses: list[Clause], settings: ProofOptions
+    search: LemmaSearch, clauses: list[Clause], options: ProofOptions
 ) -> list[Clause]:
     """Remove candidates until the solver proves every query of the induction for the rest."""
     while clauses:
@@ -105,8 +105,8 @@ def _for_any_size(
         failed: set[str] = set()
         induction = search.task.induction(Argument((), lemmas, "induction"), search.known)
         for query in induction.queries():
-            settings.check_time()
-            limited = settings.within(_QUERY_SECONDS)
+            options.check_time()
+            limited = options.within(_QUERY_SECONDS)
             if query.name not in failed and ask(query, limited).status != "unsat":
                 failed.add(query.name)
         if not failed:
@@ -125,12 +125,12 @@ def _excludes(search: LemmaSearch, clauses: Iterable[Clause], cti: Cti) -> bool:
 
 
 def _another_cti(
-    search: LemmaSearch, proved: Sequence[Clause], old: Cti, settings: ProofOptions
+    search: LemmaSearch, proved: Sequence[Clause], old: Cti, options: ProofOptions
 ) -> Cti | None:
     """Find a counterexample that the proved lemmas allow: to the same claim, or else to a goal."""
     lemmas = [search.lemma_of[each] for each in proved]
     for instance in dict.fromkeys((old.instance, *(each.instance for each in search.solvers))):
-        solver = Solver(instance, search.goals, search.known, settings)
+        solver = Solver(instance, search.goals, search.known, options)
         for goal in (old.goal, *search.goals):
             own = [goal] if isinstance(goal, Invariant) else []
             if solver.core(goal, [*lemmas, *own]) is None:

@@ -52,12 +52,12 @@ class Samples:
             self._made[key] = None if proof is None else FiniteInstance(sizes, proof)
         return self._made[key]
 
-    def add(self, sizes: Sizes, claims: Collection[str], settings: ProofOptions) -> bool:
+    def add(self, sizes: Sizes, claims: Collection[str], options: ProofOptions) -> bool:
         """Sample an instance. Return false if that is done or impossible. Raises Violated."""
         instance = self.instance(sizes)
         if instance is None or instance in self._states:
             return False
-        self._states[instance] = instance.reachable(claims, settings)
+        self._states[instance] = instance.reachable(claims, options)
         return True
 
     def states(self, sizes: Sizes) -> list[State]:

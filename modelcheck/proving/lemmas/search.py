@@ -88,7 +88,7 @@ Claim: TypeAlias = int | Clause
 class LemmaSearch:
     """The search for lemmas that make the goals of one proof argument inductive.
 
-    Raises OutOfTime at the deadline of the settings, and if the solver gives no answer.
+    Raises OutOfTime at the deadline of the options, and if the solver gives no answer.
 
     known        invariants that were proved before
     earlier      a search in the same proof, whose atoms and reachable states are used again
@@ -162,7 +162,7 @@ class LemmaSearch:
             if isinstance(outcome, GoalResult):
                 return outcome
             self.stuck = outcome.goal, outcome.query
-            self.task.settings.check_time()
+            self.task.options.check_time()
             spend(_ATTEMPT_WORK * self._query_work)
             if self._solve_in(outcome.instance) or not set(self.candidates).issuperset(chosen):
                 continue
@@ -209,9 +209,9 @@ class LemmaSearch:
         return Separator(self.samples.vocabulary, self.samples.all())
 
     def _add_sample(self, sizes: Sizes) -> bool:
-        self.task.settings.check_time()
+        self.task.options.check_time()
         self.task.on_progress("looking for lemmas: running small instances")
-        is_new = self.samples.add(sizes, [each.name for each in self.goals], self.task.settings)
+        is_new = self.samples.add(sizes, [each.name for each in self.goals], self.task.options)
         spend(_RUN_WORK * self._query_work * is_new)
         return is_new
 
@@ -235,7 +235,7 @@ class LemmaSearch:
         lemmas = [self._lemma(each) for each in untested]
         before = len(self.candidates)
         for instance in filter(None, map(self.samples.instance, self.samples.sizes.tested(sizes))):
-            for state in instance.violations(lemmas, self.task.settings):
+            for state in instance.violations(lemmas, self.task.options):
                 rows = self.rows(instance, state)
                 self._separator.assumed.append(rows)
                 self._keep(rows.allows)
@@ -258,7 +258,7 @@ class LemmaSearch:
         if instance is None or any(instance is each.instance for each in self.solvers):
             return False
         try:
-            self.solvers.append(Solver(instance, self.goals, self.known, self.task.settings))
+            self.solvers.append(Solver(instance, self.goals, self.known, self.task.options))
         except Unsupported as unsupported:
             self._unsupported = unsupported
             return False
@@ -333,7 +333,7 @@ class LemmaSearch:
 
         If they do not, return the solver that has such a step.
         """
-        self.task.settings.check_time()
+        self.task.options.check_time()
         spend(self._query_work * len(self.solvers))
         goal = self._lemma(claim) if isinstance(claim, Clause) else self.goals[claim]
         lemmas = [self._lemma(each) for each in assumed]

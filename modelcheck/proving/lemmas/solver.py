@@ -41,12 +41,12 @@ class Solver:
         instance: FiniteInstance,
         goals: Sequence[Goal],
         known: tuple[Invariant, ...],
-        settings: ProofOptions,
+        options: ProofOptions,
         only: str | None = None,
     ) -> None:
         self.instance = instance
         assumed = instance.instantiated(tuple(goals)), instance.instantiated(known)
-        self._steps = Steps(instance.proof, instance.encoding, *assumed, settings, only)
+        self._steps = Steps(instance.proof, instance.encoding, *assumed, options, only)
         self._goal: Goal = NO_RUNTIME_ERRORS
         """What the solver was last asked about."""
         self._cores = defaultdict[int, list[list[int]]](list)

@@ -120,9 +120,9 @@ class Prover:
             return True
         self.task.on_progress(f"{self.ranking.name}: {query.about}")
         # Some queries are expected to fail, which a small instance shows sooner than the solver.
-        answer = ask(query, evolve(self.task.settings, effort=SolverEffort.BOUNDED))
+        answer = ask(query, evolve(self.task.options, effort=SolverEffort.BOUNDED))
         if answer.status == "unknown" and not quickly and self.example(condition) is None:
-            answer = ask(query, self.task.settings)
+            answer = ask(query, self.task.options)
         self.answers[condition] = query, answer
         return answer.status == "unsat"
 
@@ -175,7 +175,7 @@ class Prover:
     def example(self, condition: RankObligation) -> Example | None:
         """Find a counterexample to the condition in the smallest finite instance, or None."""
         key = condition, self.reliable, self._is_refuted(condition)
-        if key not in self._examples and not self.task.settings.deadline.has_expired:
+        if key not in self._examples and not self.task.options.deadline.has_expired:
             found = (self._in(condition, *each) for each in self._candidates(condition))
             self._examples[key] = next(filter(None, found), None)
         return self._examples.get(key)
@@ -189,7 +189,7 @@ class Prover:
         yield from small
         if not self._is_refuted(condition):
             return
-        own = solvers_sizes(self.task.proof, self.answers[condition][0], self.task.settings)
+        own = solvers_sizes(self.task.proof, self.answers[condition][0], self.task.options)
         if own is not None and (instance := self.task.instances(own)) is not None:
             small.insert(0, (own, instance))
             yield own, instance
@@ -207,7 +207,7 @@ class Prover:
                 self._conditions[key] = self._conditions_in(proof)
             there = self._conditions[key]
             query = there.query(condition, self.reliable)
-            solution = query and smallest(query, [there.state], self.task.settings)
+            solution = query and smallest(query, [there.state], self.task.options)
             if solution is None:
                 return None
             state = Decoder(solution).state(there.proof.model, there.state)

@@ -33,8 +33,8 @@ _SHARED = queries._SHARED._replace(options={**queries._SHARED.options, "rlimit":
 
 def whole_pipeline(file: File, drawn: Drawn) -> ProofResult:
     """As `modelcheck prove` does it, with counterexamples and searches, for a few seconds."""
-    settings = ProofOptions(0.5, suggest=False, self_check=False, pdr_seconds=1.0)
-    return _prove(file, drawn, settings.within(3.0))
+    options = ProofOptions(0.5, suggest=False, self_check=False, pdr_seconds=1.0)
+    return _prove(file, drawn, options.within(3.0))
 
 
 def verdicts_only(file: File, drawn: Drawn) -> ProofResult:
@@ -58,9 +58,9 @@ def _nothing_found(_task: object, argument: Argument, *_: object) -> tuple[GoalR
     return GoalResult(argument, ProofVerdict.UNKNOWN, (), reason="no lemmas were looked for"), None
 
 
-def _prove(file: File, drawn: Drawn, settings: ProofOptions) -> ProofResult:
+def _prove(file: File, drawn: Drawn, options: ProofOptions) -> ProofResult:
     without = Settings(rules=dict.fromkeys(drawn.without, False))
-    (proved,) = run_proofs(file, None, settings, settings=without)
+    (proved,) = run_proofs(file, None, options, settings=without)
     return proved
 
 

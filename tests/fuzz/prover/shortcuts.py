@@ -70,13 +70,13 @@ def compare_skipping(file: File, name: str) -> Result:
     result = Result()
     sizes = dict.fromkeys(sizable(open_proof(file.resolved, name)), 2)
     proof = elaborate_proof(file.resolved.proof_table, name, sizes)
-    settings = ProofOptions(None, memory=Memory())
-    asked = queries_of(proof, True, settings.memory)
+    options = ProofOptions(None, memory=Memory())
+    asked = queries_of(proof, True, options.memory)
     with patch.object(Encoder, "may_change", lambda *_: True):
         everything = queries_of(proof, True, None)
     for pair, query in everything.items():
         is_skipped = pair not in asked
-        if is_skipped or queries._first_answer(asked[pair], settings):
+        if is_skipped or queries._first_answer(asked[pair], options):
             how = "skipped" if is_skipped else "proved by the shared solver"
             answer = _plain_answer(query)
             result.counts[f"pairs {how}, and {answer} without shortcuts"] += 1
@@ -124,7 +124,7 @@ def compare_edits(text: str, seed: int, count: int) -> Result:
     """After each of so many random edits, a kept memory claims nothing that a new proof denies."""
     result = Result()
     memory = Memory(is_kept=True)
-    settings = ProofOptions(None, memory=memory)
+    options = ProofOptions(None, memory=memory)
     for version, proof in _versions(text, Random(seed), count):
         result.counts["versions"] += 1
         kept, fresh = queries_of(proof, False, memory), queries_of(proof, False, None)
@@ -136,7 +136,7 @@ def compare_edits(text: str, seed: int, count: int) -> Result:
                 result.findings.append(f"{pair} is encoded differently from scratch")
             if not memory.refutes(addresses):
                 result.counts["queries asked after an edit, or first"] += 1
-                queries._first_answer(kept[pair], settings)
+                queries._first_answer(kept[pair], options)
                 continue
             answer = _plain_answer(fresh[pair])
             result.counts[f"queries answered from memory, and {answer} from scratch"] += 1

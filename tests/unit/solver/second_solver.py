@@ -66,9 +66,9 @@ def certified(
 ) -> list[dict[str, Any]]:
     """Prove, write the certificate, and return its index."""
     # A busy machine must not decide the test, so the limits in seconds are generous.
-    settings = ProofOptions(certificate=directory, seconds=120.0)
+    options = ProofOptions(certificate=directory, seconds=120.0)
     with patch.object(non_vacuity, "_SECONDS", non_vacuity._SECONDS if is_large else 60.0):
-        (proved,) = run_proofs(load_once(path), name, settings, settings=replaced)
+        (proved,) = run_proofs(load_once(path), name, options, settings=replaced)
     assert proved.verdict is ProofVerdict.PROVED
     found = entries(directory / name)
     asked = {

@@ -74,8 +74,8 @@ proof AnySize
 """
 
 
-def verdict(text: str, settings: ProofOptions) -> ProofVerdict:
-    (result,) = run_proofs(opened(text), None, settings)
+def verdict(text: str, options: ProofOptions) -> ProofVerdict:
+    (result,) = run_proofs(opened(text), None, options)
     return result.verdict
 
 
@@ -85,8 +85,8 @@ def variant(name: str, is_true: bool) -> str:
 
 @pytest.mark.parametrize("name", CASES)
 def test_the_true_variant_is_proved(name: str) -> None:
-    settings = ProofOptions(suggest=False, self_check=False)
-    assert verdict(variant(name, True), settings) is ProofVerdict.PROVED
+    options = ProofOptions(suggest=False, self_check=False)
+    assert verdict(variant(name, True), options) is ProofVerdict.PROVED
 
 
 @pytest.mark.nightly

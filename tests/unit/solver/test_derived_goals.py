@@ -78,10 +78,10 @@ def test_a_line_gets_only_a_cheap_attempt_to_follow_from_earlier_lines(
     ask = queries._ask
     limited: dict[str, bool] = {}
 
-    def recording(query: Query, settings: ProofOptions, strategies: Any, dropped: Any) -> Answer:
+    def recording(query: Query, options: ProofOptions, strategies: Any, dropped: Any) -> Answer:
         if query.about == Consequence():
             limited[query.name] = all("rlimit" in each.options for each in strategies)
-        return ask(query, settings, strategies, dropped)
+        return ask(query, options, strategies, dropped)
 
     monkeypatch.setattr(queries, "_ask", recording)
     text = FILE.format(goal="v.x <= max(N, 0)", first="v.x > -2", using="First")

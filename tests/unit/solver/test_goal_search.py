@@ -73,9 +73,9 @@ def no_suggestions(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.proving.prove.suggest_lemma", lambda *_: (None, False))
 
 
-def prove(text: str, replaced: SettingsLike = None, **settings: Any) -> ProofResult:
+def prove(text: str, replaced: SettingsLike = None, **options: Any) -> ProofResult:
     file = loader.load_source(Source("tank.model", text))
-    (result,) = run_proofs(file, None, ProofOptions(**settings), settings=replaced)
+    (result,) = run_proofs(file, None, ProofOptions(**options), settings=replaced)
     return result
 
 

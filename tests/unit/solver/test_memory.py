@@ -55,19 +55,19 @@ def induction(text: str, memory: Memory | None = None) -> Induction:
 @pytest.fixture(name="after")
 def watching(monkeypatch: pytest.MonkeyPatch) -> Round:
     """Proves `FILE`. The function proves an edit, and gives the asked and the unproved queries."""
-    settings = ProofOptions(memory=Memory(is_kept=True))
+    options = ProofOptions(memory=Memory(is_kept=True))
     calls: list[None] = []
     check = queries.interruptible.check  # type: ignore[attr-defined]
 
-    def counted(*arguments: Any, **options: Any) -> Any:
+    def counted(*arguments: Any, **keywords: Any) -> Any:
         calls.append(None)
-        return check(*arguments, **options)
+        return check(*arguments, **keywords)
 
     def prove(text: str) -> tuple[set[tuple[str, str, int]], set[tuple[str, str, int]]]:
         asked, unproved = set(), set()
-        for query in induction(text, settings.memory).queries():
+        for query in induction(text, options.memory).queries():
             calls.clear()
-            if ask_cheaply(query, settings).status != "unsat":
+            if ask_cheaply(query, options).status != "unsat":
                 unproved.add((str(query.about), query.name, query.line))
             if calls:
                 asked.add((str(query.about), query.name, query.line))
@@ -160,8 +160,8 @@ def test_threads_give_the_same_answers() -> None:
     text = FILE.replace("v.a >= 0", "v.a >= -1")
 
     def answers(threads: int) -> list[str]:
-        settings = ProofOptions(threads=threads, memory=Memory(is_kept=True))
-        asked = induction(text, settings.memory).queries()
-        return [answer.status for _, answer in ask_all(asked, settings)]
+        options = ProofOptions(threads=threads, memory=Memory(is_kept=True))
+        asked = induction(text, options.memory).queries()
+        return [answer.status for _, answer in ask_all(asked, options)]
 
     assert answers(1) == answers(3) == ["unsat"] * 4 + ["sat", "unsat"]

@@ -41,12 +41,12 @@ class Solver:
         proof: Proof,
         instances: Instances,
         _models: object,
-        settings: ProofOptions,
+        options: ProofOptions,
         *callbacks: Any,
     ) -> ProofResult:
         assert instances({"Node": 1, "MAX": 1}) is not None
         self.general.append((proof.name, proof.general))
-        self.asked.append((proof.name, settings))
+        self.asked.append((proof.name, options))
         return self.answers
 
 
@@ -91,10 +91,10 @@ def test_the_report_is_printed_with_the_command_that_repeats_it(solver: Solver) 
 
 def test_options_reach_the_solver(solver: Solver, tmp_path: Path) -> None:
     assert code("tokens.model", "-j", "3", "--query-seconds", "2.5", "--certificate", "out") == 0
-    ((name, settings),) = solver.asked
+    ((name, options),) = solver.asked
     assert name == "Fencing"
-    assert (settings.threads, settings.seconds, settings.seed) == (3, 2.5, 0)
-    assert settings.certificate == Path("out")
+    assert (options.threads, options.seconds, options.seed) == (3, 2.5, 0)
+    assert options.certificate == Path("out")
 
 
 def test_what_is_set_on_the_command_line_is_no_longer_open(solver: Solver) -> None:

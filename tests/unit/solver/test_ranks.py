@@ -413,9 +413,9 @@ def test_a_condition_that_is_not_decided_quickly_gets_the_full_time(
 ) -> None:
     patient = ProofOptions(seconds=1000.0, suggest=False, self_check=False)
 
-    def slow(query: Query, settings: ProofOptions) -> Answer:
-        has_time = settings.effort is SolverEffort.ALL
-        return ask(query, settings) if has_time else Answer("unknown", 0.0, "timeout")
+    def slow(query: Query, options: ProofOptions) -> Answer:
+        has_time = options.effort is SolverEffort.ALL
+        return ask(query, options) if has_time else Answer("unknown", 0.0, "timeout")
 
     monkeypatch.setattr("modelcheck.solver.rank.prover.ask", slow)
     (result,) = run_proofs(load(box(DOWN)), None, patient)

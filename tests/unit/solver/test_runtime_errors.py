@@ -288,7 +288,7 @@ def test_the_speed_of_the_machine_does_not_choose_the_instance_that_is_shown(
     check = queries.Incremental.check
 
     def slow(solver: queries.Incremental, *assumptions: object) -> object:
-        seconds = solver._settings.seconds
+        seconds = solver._options.seconds
         return z3.unknown if seconds is not None and seconds <= 2 else check(solver, *assumptions)
 
     monkeypatch.setattr(queries.Incremental, "check", slow)

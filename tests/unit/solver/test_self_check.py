@@ -74,14 +74,14 @@ def test_an_edit_is_checked_although_an_earlier_round_has_passed(
     monkeypatch: pytest.MonkeyPatch, kind: str
 ) -> None:
     monkeypatch.setattr(induction, "broken", lambda *_: False)
-    settings = ProofOptions(suggest=False, memory=Memory(is_kept=True))
+    options = ProofOptions(suggest=False, memory=Memory(is_kept=True))
     true, false = (
         opened(FILE.format(guard="<", goal=each.replace("invariant", kind), method="induction"))
         for each in (TRUE, FALSE_FOR_TWO)
     )
-    assert run_proofs(true, None, settings)
+    assert run_proofs(true, None, options)
     with pytest.raises(Disagreement, match="`Goal` fails"):
-        run_proofs(false, None, settings)
+        run_proofs(false, None, options)
 
 
 def test_a_runtime_error_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -192,8 +192,8 @@ def variant(name: str, is_true: bool) -> str:
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
 def test_the_true_variant_is_proved(name: str) -> None:
-    settings = ProofOptions(suggest=False, self_check=False)
-    (result,) = run_proofs(opened(variant(name, True)), None, settings)
+    options = ProofOptions(suggest=False, self_check=False)
+    (result,) = run_proofs(opened(variant(name, True)), None, options)
     assert result.verdict is ProofVerdict.PROVED
 
 

@@ -41,8 +41,8 @@ def test_a_weight_changes_how_often_an_action_is_taken() -> None:
     check = texts.check_of(texts.WIDE_ACTION)
 
     def resets(weight: float) -> int:
-        settings = SimulationOptions(200, steps=50, keep_going=True, weights=(("reset", weight),))
-        return dict(simulate(check, settings).taken)["reset"]
+        options = SimulationOptions(200, steps=50, keep_going=True, weights=(("reset", weight),))
+        return dict(simulate(check, options).taken)["reset"]
 
     assert 0 == resets(0) < resets(0.01) < resets(1) < resets(100)
     with pytest.raises(ValueError, match="weight of reset"):
@@ -163,10 +163,10 @@ def test_pauses_and_threads_do_not_change_the_result(threads: int) -> None:
 def test_no_violation_is_reported_unless_the_reference_engine_confirms_it(
     text: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    check, settings = texts.check_of(text), SimulationOptions(20)
-    assert simulate(check, settings).outcome.verdict == "violated"
+    check, options = texts.check_of(text), SimulationOptions(20)
+    assert simulate(check, options).outcome.verdict == "violated"
     monkeypatch.setattr(confirm, "replay", Mock(side_effect=OutOfTime))
-    assert simulate(check, settings).outcome.verdict == "undecided"
+    assert simulate(check, options).outcome.verdict == "undecided"
     monkeypatch.setattr(confirm, "replay", Mock(return_value="a step is not enabled"))
     with pytest.raises(confirm.NotConfirmed):
-        simulate(check, settings)
+        simulate(check, options)

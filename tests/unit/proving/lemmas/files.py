@@ -324,9 +324,9 @@ def small(text: str, run: bool = True) -> tuple[Proof, FiniteInstance, list[Stat
 
 
 @cache
-def line(text: str, settings: ProofOptions = PATIENT) -> GoalResult:
+def line(text: str, options: ProofOptions = PATIENT) -> GoalResult:
     """The result of the last line of a file's only proof."""
-    (proved,) = run_proofs(file_with(text), options=settings)
+    (proved,) = run_proofs(file_with(text), options=options)
     return proved.goal_results[-1]
 
 
