@@ -168,7 +168,7 @@ class _Runs:
         assert self._check.resized is not None
         self.sizes |= needed
         self._end = _STEPS_OF_A_COMPILATION
-        # Collections often have no end, so they get more room only if a search has needed it.
+        # Collections often have no end, so they get more capacity only if a search has needed it.
         are_long = any(e.kind == "capacity" and n > AMPLE[e.kind] for e, n in needed.items())
         for each, size in needed.items():
             ample = MODERATE if are_long and each.kind == "capacity" else AMPLE

@@ -95,8 +95,8 @@ def blocked_goal(model: Model, result: PropertyResult) -> Goal | None:
     claim = model.property(result.name)
     if isinstance(claim, AlwaysPossible):
         return predicate(claim.parts, {})
-    if isinstance(claim, Liveness) and (owed := violated_obligation(claim, result)):
-        return predicate([owed.goal], bound_names(owed, result))
+    if isinstance(claim, Liveness) and (obligation := violated_obligation(claim, result)):
+        return predicate([obligation.goal], bound_names(obligation, result))
     return None
 
 

@@ -44,11 +44,11 @@ def message_of(model: Model, result: PropertyResult) -> str | None:
     if trace is None:
         return None
     if isinstance(prop, Liveness):
-        owed = violated_obligation(prop, result)
+        obligation = violated_obligation(prop, result)
         names = {name: value for name, _, value in result.binding}
-        if owed is None or any(each.name not in names for each in owed.binders):
+        if obligation is None or any(each.name not in names for each in obligation.binders):
             return None
-        messages = (each for each in prop.messages if prop.obligations[each.line] is owed)
+        messages = (each for each in prop.messages if prop.obligations[each.line] is obligation)
         return message_in(messages, Frame(trace.states[-1], names))
     if not isinstance(prop, StepProperty):
         return message_in(prop.messages, Frame(trace.states[-1], {}))

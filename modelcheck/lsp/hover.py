@@ -46,9 +46,9 @@ def _heading(declared: Declared, type_: types.Type | None) -> str:
         case tree.File():
             return f"protocol {name}"
         case tree.Let(type=None):
-            return f"{_head(node)}{typed}"
+            return f"{_signature(node)}{typed}"
         case tree.Let():
-            return _head(node)
+            return _signature(node)
         case tree.Union():
             return node.span.text
     return one_line(node.span).text.partition("#")[0].rstrip()
@@ -58,7 +58,7 @@ def _is_label(declared: Declared) -> bool:
     return declared.kind == "rule" and not isinstance(declared.node, tree.Assumption)
 
 
-def _head(let: tree.Let) -> str:
+def _signature(let: tree.Let) -> str:
     return let.span.source.text[let.span.start : let.value.span.start].rpartition("=")[0].rstrip()
 
 

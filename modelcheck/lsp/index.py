@@ -50,7 +50,7 @@ _KINDS: Final[dict[type, str]] = {
     tree.Proof: "proof",
     tree.Assumption: "rule",  # it shares its name with the rule that it may stand for
     **dict.fromkeys([tree.Binder, tree.LocalLet, tree.LetTerm, tree.Fold, tree.OnLose], BOUND),
-    **dict.fromkeys([*tree.HeadParameter.__args__], "argument"),
+    **dict.fromkeys([*tree.FormalParameter.__args__], "argument"),
     **dict.fromkeys([*tree.Property.__args__, *tree.Claim.__args__, tree.Axiom], "property"),
 }
 """The kind of symbol that is declared by each node class with a single `name` field."""

@@ -19,7 +19,7 @@ An action is *reliable at level j* if, while the goal is pending and these parts
 Level j is *due* where an instance of a reliable action helps at level j. The rule asks that
 
 (3) a pending goal stays so until it is reached, and the rank has a value, not below 0;
-(4) if part j + 1 is the first that a step changes, it falls, or a level up to j is due;
+(4) if part j + 1 is the first that a step changes, it decreases, or a level up to j is due;
 (5) some level is due wherever the goal is pending and false.
 
 NOTE(sound): take a fair run with the goal pending forever, from its last bounded fault on; so (1)
@@ -28,9 +28,9 @@ leave it open: it is finite in each instance, and all other queries then allow t
 time. Suppose that the first j parts come to rest. Then level j is due only finitely often. For by
 (1) an instance would stay enabled; by (2) one would be enabled again and again, since (2) is used
 only where a run has finitely many instances of the action. It would be taken, and end the rest. So
-by (4) part j + 1 at last only falls, and comes to rest too: numbers by (3), and sets, bags and maps
-since they are finite. In the end no level is due, against (5). A property that blocks has such a
-run too.
+by (4) part j + 1 at last only decreases, and comes to rest too: numbers by (3), and sets, bags and
+maps since they are finite. In the end no level is due, against (5). A property that blocks has such
+a run too.
 
 `eventually always p` is pending in every state and never reached. By (5) `p` is false only finitely
 often.
@@ -148,7 +148,7 @@ class Ranking(Spanned):
 
     @property
     def changes(self) -> tuple[tuple[Term, Term], ...]:
-        """For each component of the rank, the step conditions "does not rise", "does not fall".
+        """For each component, the step conditions "does not increase", "does not decrease".
 
         Both are false for a set that loses one element and gains another.
         """

@@ -820,7 +820,7 @@ class FunctionParameter(Node):
     """A parameter that is itself a function: `effects(e: Event): int`."""
 
     name: Identifier
-    parameters: tuple[HeadParameter, ...]
+    parameters: tuple[FormalParameter, ...]
     type: TypeRef
     default: Term | BasicType | None = None
 
@@ -834,7 +834,7 @@ class UpperParameter(Node):
     default: Term | BasicType | None = None
 
 
-HeadParameter: TypeAlias = ValueParameter | TypeParameter | FunctionParameter | UpperParameter
+FormalParameter: TypeAlias = ValueParameter | TypeParameter | FunctionParameter | UpperParameter
 """A parameter in parentheses. Only those of templates and objects can have a `default`."""
 
 
@@ -846,7 +846,7 @@ class Let(Declaration):
     """
 
     name: Identifier
-    parameters: tuple[HeadParameter, ...] | None
+    parameters: tuple[FormalParameter, ...] | None
     type: TypeRef | None
     value: Term
 
@@ -993,7 +993,7 @@ class Procedure(Declaration):
     """A `procedure` declaration: steps that processes share. `result` is None without a type."""
 
     name: Identifier
-    parameters: tuple[HeadParameter, ...]
+    parameters: tuple[FormalParameter, ...]
     result: TypeRef | None
     body: ProcessBlock
 
@@ -1011,7 +1011,7 @@ class Effect(Declaration):
     """The declaration of an effect, a reusable block of updates: `effect decide(commit: bool)`."""
 
     name: Identifier
-    parameters: tuple[HeadParameter, ...]
+    parameters: tuple[FormalParameter, ...]
     body: tuple[Statement, ...]
     private: bool = False
 
@@ -1021,7 +1021,7 @@ class Operation(Declaration):
     """The declaration of an operation of an object or a module: `operation write(v: Value)`."""
 
     name: Identifier
-    parameters: tuple[HeadParameter, ...]
+    parameters: tuple[FormalParameter, ...]
     result: TypeRef | None
     body: tuple[Statement, ...]
     private: bool = False
@@ -1044,7 +1044,7 @@ class Object(Declaration):
     """The declaration of a sequential object, the specification for a consistency property."""
 
     name: Identifier
-    parameters: tuple[HeadParameter, ...]
+    parameters: tuple[FormalParameter, ...]
     variables: tuple[Variable, ...]
     operations: tuple[Operation, ...]
 
@@ -1330,7 +1330,7 @@ class Template(Declaration):
     """A `template` declaration: parameterised properties, and optionally state and actions."""
 
     name: Identifier
-    parameters: tuple[HeadParameter, ...]
+    parameters: tuple[FormalParameter, ...]
     properties: tuple[Property, ...]
     members: tuple[AnyDeclaration, ...] = ()
     """The declarations other than properties. A template that has any is a module."""

@@ -92,8 +92,8 @@ class RankChecker:
                     lasting = ranking.lasting or ranking.obligation.premise
                     yield self._breach(condition, state, step, lasting or ranking.obligation.goal)
                 continue
-            part, falls = self._first_change(state, after)
-            if condition.kind == "raised" and part < len(ranking.parts) and not falls:
+            part, decreases = self._first_change(state, after)
+            if condition.kind == "raised" and part < len(ranking.parts) and not decreases:
                 if not self._is_due(part, state):
                     yield self._breach(condition, state, step, ranking.parts[part])
             elif condition.kind == "disabled" and part >= level:
@@ -104,9 +104,9 @@ class RankChecker:
     def _first_change(self, state: State, after: State) -> tuple[int, bool]:
         """Return the index of the first rank component that changes, and true if it decreases."""
         for part, terms in enumerate(self.changes):
-            no_rise, no_fall = (self._holds(each, state, after) for each in terms)
-            if not (no_rise and no_fall):
-                return part, no_rise
+            no_increase, no_decrease = (self._holds(each, state, after) for each in terms)
+            if not (no_increase and no_decrease):
+                return part, no_increase
         return len(self.changes), False
 
     def _helping(self, state: State, level: int) -> dict[Helper, ActionInstance]:
@@ -128,8 +128,8 @@ class RankChecker:
 
     def _helps(self, state: State, step: ActionInstance, level: int) -> bool:
         assert step.after is not None
-        part, falls = self._first_change(state, step.after)
-        return self._holds(self.reached, step.after) or (falls and part < level)
+        part, decreases = self._first_change(state, step.after)
+        return self._holds(self.reached, step.after) or (decreases and part < level)
 
     def _is_due(self, most: int, state: State) -> bool:
         """Return true if a reliable fair action makes progress at some level up to `most`."""

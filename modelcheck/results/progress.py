@@ -146,7 +146,7 @@ class Watch:
         self._check = check
         self._keep_going = keep_going
         self._until = until
-        # Each module with a `summary` is owed a verdict, whatever happens to the others.
+        # Each module with a `summary` needs a verdict, whatever happens to the others.
         wants_all = keep_going or bool(check.model.summaries)
         self._stops_at_failure = stop_at_failure and not (wants_all or until)
         self._progress = progress

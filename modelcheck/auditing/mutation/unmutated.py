@@ -160,7 +160,7 @@ def _is_boolean(node: tree.Node) -> bool:
     return isinstance(node, _TESTS | _CONNECTIVES)
 
 
-def _is_flag(parameter: tree.HeadParameter) -> bool:
+def _is_flag(parameter: tree.FormalParameter) -> bool:
     is_value = isinstance(parameter, tree.ValueParameter)
     return is_value and any(
         isinstance(each, tree.BasicType) and each.name == "bool"

@@ -259,7 +259,7 @@ class Campaign:
                 self._probe(run)
 
     def _probe(self, run: SystemRun) -> None:
-        """Try the inputs that must be refused now, and that have not yet followed the last step."""
+        """Try the inputs that must be rejected now and have not yet followed the last step."""
         for edge in self._offered(run):
             if self._is_spent() or edge.source not in run.settled:
                 return

@@ -97,7 +97,7 @@ def _with_differences(
     failed = evolve(failed, differences=differences, reply=deviation.reply)
     failed = evolve(failed, overdue=overdue.action.call(overdue.arguments) if overdue else "")
     notes = []
-    is_refused = isinstance(follower, RequestFollower) and any(u.is_idle for u in deviation.unused)
+    is_rejected = isinstance(follower, RequestFollower) and any(u.is_idle for u in deviation.unused)
     names = [each.action for each in deviation.unused]
     stepper = Stepper(with_parameter_guards(follower.model, names)[0])
     if suspects := list(_taken_while_disabled(stepper, deviation) if differences else ()):
@@ -110,9 +110,9 @@ def _with_differences(
             false_guard=f"{action.call(move.arguments)} is disabled by {conditions}",
             guard=reasons(action, before, list(tried), width),
         )
-        if is_refused:
+        if is_rejected:
             notes.append(f"if callers never make this call, write {conditions} as a `limit`")
-    elif differences and is_refused:
+    elif differences and is_rejected:
         notes.append(
             f"{run.entries[-1]} is disabled, but this difference is not what it would change "
             "without its guard; look for a side effect of the refusal, or for an earlier step "

@@ -48,7 +48,7 @@ class Evidence:
         self._caused: set[str] = set()
         self._overdue: dict[str, tuple[str, ...]] = {}
         # An adapter may stop listing an action that has a `limit`, to stay within the bound.
-        self._owed = [
+        self._required = [
             action.name
             for action in instance.checked.actions
             if action.fairness is not None and action.name not in left_out
@@ -91,7 +91,7 @@ class Evidence:
             afters = (step.after for step in transitions.steps(name, state, None))
             return any(a is not None and not is_stuttering(model, state, a) for a in afters)
 
-        enabled = [[n for n in self._owed if is_enabled(n, state)] for state in run.candidates]
+        enabled = [[n for n in self._required if is_enabled(n, state)] for state in run.candidates]
         schedule = tuple(map(str, run.entries))
         if all(enabled):
             for name in enabled[0]:

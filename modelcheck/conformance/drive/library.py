@@ -89,7 +89,7 @@ def drive(
 
     `drive(path, check, Adapter, *arguments)` calls a method for each step of the model, and
     compares what `observe()` returns with the model's state after each. Disabled steps are called
-    too, and must change nothing. The model then also judges the overlapping calls.
+    too, and must change nothing. The model then also checks the overlapping calls.
 
     docs/reference/drive.md describes adapters.
 

@@ -43,8 +43,8 @@ def play(script: Script, run: SystemRun, give: Callable[[Input], None]) -> Endin
             is_later = graph.interface.is_later_step(step.action) and not is_request
             is_own = step.action in graph.interface.by_itself or is_later
             if not planned or not (is_request or is_own):
-                is_refused = not planned and (bool(inputs) or is_own)
-                ending = _ending(run, reached, Ending.FOLLOWED if is_refused else Ending.CUT_OFF)
+                is_rejected = not planned and (bool(inputs) or is_own)
+                ending = _ending(run, reached, Ending.FOLLOWED if is_rejected else Ending.CUT_OFF)
             elif inputs:
                 reached = _after(graph, reached.intersection(map(graph.node, run.candidates)), step)
             elif is_own:

@@ -192,7 +192,7 @@ class DriveResult(Result):
     refusals         the steps among these that were disabled in the model
     model_steps      if the code leads, `steps` counts events; these are their steps in the model
     scenarios        the number of the file's scenarios that the system followed up to their end,
-                     or up to a step that this check refuses
+                     or up to a step that this check rejects
     counterexamples  the same for the counterexamples of the broken checks
     missed           the required goals that were not reached, each described by an example
     unconfirmed      the required goals that were tried, but whose effect was not observed

@@ -177,7 +177,7 @@ class LogSearch:
                     later = priority if self._by_level else priority + _UNLOGGED_COST
                     heappush(self._queue, (later, next(self._order), True, node))
                 self._take_events(node)
-            if not self._make_room(node.depth) or self.visited > problem.most_visits:
+            if not self._free_memory(node.depth) or self.visited > problem.most_visits:
                 self.overflow = True
                 return
 
@@ -314,7 +314,7 @@ class LogSearch:
             self._violation_depth = node.depth
         return violation is None
 
-    def _make_room(self, current: int) -> bool:
+    def _free_memory(self, current: int) -> bool:
         """Forget old levels if that is due. Return false if too many nodes remain."""
         most = self.problem.most_states
         # No step leads to a lower level. Level by level, all nodes below `current` have been

@@ -83,7 +83,7 @@ class Stepper:
         return None
 
     def replies(self, state: State, move: Move) -> tuple[Reply, ...]:
-        """Return the values that a move from a state returns; none if it is refused."""
+        """Return the values that a move from a state returns; none if it is rejected."""
         if move.after is None:
             return ()
         action = move.action

@@ -14,7 +14,7 @@ from modelcheck.parse.words import LARGEST_LITERAL
 from modelcheck.source import Source, Span
 
 Names: TypeAlias = tuple[t.Identifier, ...]
-Parameters: TypeAlias = tuple[t.HeadParameter, ...]
+Parameters: TypeAlias = tuple[t.FormalParameter, ...]
 
 
 @define(eq=False)

@@ -58,7 +58,9 @@ class ClaimMaker(BehaviourMaker, MessageMaker):
         """Build the node for a `summary` line."""
         return t.Summary(quoted[1:-1], span=span)
 
-    def with_default(self, span: Span, parameter: t.HeadParameter, value: Any) -> t.HeadParameter:
+    def with_default(
+        self, span: Span, parameter: t.FormalParameter, value: Any
+    ) -> t.FormalParameter:
         """Give a parameter its default: an expression, or the type `int` or `bool`."""
         return evolve(parameter, default=value, span=span)
 

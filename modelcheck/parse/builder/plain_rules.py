@@ -205,7 +205,7 @@ LIST_RULES: Final = frozenset(
         "expect",
         "fields",
         "goal_name",
-        "head",
+        "formal_parameters",
         "lowers",
         "mappings",
         "path",

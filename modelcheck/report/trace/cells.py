@@ -187,21 +187,21 @@ class Lane:
                 line for s in changed for line in self._traffic(s, before, after, fault=fault)
             )
         up = self._up
-        rises_or_falls = up is not None and up in changed
+        crashes_or_restarts = up is not None and up in changed
         down = up is not None and not up.value(after)
         rest = [slot for slot in changed if slot is not up]
         if self._short and not down:
-            if len(self._rest) == 1 and not rises_or_falls:
+            if len(self._rest) == 1 and not crashes_or_restarts:
                 (slot,) = rest
                 old, new = slot.value(before), slot.value(after)
                 return (_changed("", slot.variable.type, old, new, slot.field_names),)
             return self._whole(after)
         if self._short:
-            if rises_or_falls:
+            if crashes_or_restarts:
                 rest = [slot for slot in rest if not slot.variable.volatile]
             return (", ".join(["down", *(slot.named(after) for slot in rest)]),)
         parts = [slot.named(after, before) for slot in rest]
-        if rises_or_falls:
+        if crashes_or_restarts:
             parts.insert(0, "down" if down else "up")
         return (", ".join(parts),)
 

@@ -90,10 +90,12 @@ def _since(obligation: Obligation, result: PropertyResult) -> str:
         return ""
     names = bound_names(obligation, result)
     is_goal = predicate([obligation.goal], names)
-    is_owed = predicate([obligation.premise], names)
+    premise_holds = predicate([obligation.premise], names)
     states = list(enumerate(trace.states))
     last_goal = max((number for number, state in states if is_goal(state)), default=-1)
-    since = next((number for number, state in states[last_goal + 1 :] if is_owed(state)), None)
+    since = next(
+        (number for number, state in states[last_goal + 1 :] if premise_holds(state)), None
+    )
     if since is None:
         return ""
     return "true in the initial state" if since == 0 else f"true after step {since}"

@@ -72,9 +72,11 @@ class ModuleUse:
     def defaults(self) -> list[tree.Binding]:
         """The defaults of the parameters that the `use` leaves out, in their order."""
         given = {each.name.name for each in self.use.bindings}
-        head = self.template.declaration.parameters
+        parameters = self.template.declaration.parameters
         return [
-            each for each in map(default_argument, head) if each and each.name.name not in given
+            each
+            for each in map(default_argument, parameters)
+            if each and each.name.name not in given
         ]
 
     @property
@@ -153,7 +155,7 @@ class ModuleUse:
         alone  leave the parameters opaque, to check the template without a use
         """
         library = self.template.module
-        head = self.template.declaration.parameters
+        parameters = self.template.declaration.parameters
         made = Module(library.source, None, library, instance=self.name.name)
         made.owners = user.owners
         made.variables = user.variables
@@ -172,12 +174,12 @@ class ModuleUse:
                 made.lower[name] = evolve(entity, name=self.name.name)
         offered = {name for name, each in made.lower.items() if not isinstance(each, GroupEntity)}
         if alone:
-            open_parameters(head, made, terms)
+            open_parameters(parameters, made, terms)
         else:
             what = self.template.name
             given = self.use.bindings
             at = self.use.template.span
-            bind_parameters(what, head, given, made, user, at, terms, CONSTANT)
+            bind_parameters(what, parameters, given, made, user, at, terms, CONSTANT)
         declare_single_variants(made)
         placed = [(each, made) for each in self.declarations()]
         private = made.lower.keys() - offered

@@ -231,14 +231,16 @@ class Properties:
                 # Names bound in the premise belong to the state in which it is true, not to the
                 # later one in which the goal is.
                 goal = self.terms.condition(conclusion, scope)
-                owed = Obligation("leads to", outer, condition.term, goal.term, span=line.span)
-                self.lines[id(owed)] = scope, condition
-                return owed
+                obligation = Obligation(
+                    "leads to", outer, condition.term, goal.term, span=line.span
+                )
+                self.lines[id(obligation)] = scope, condition
+                return obligation
             case tree.Modal(operator, body):
                 goal = self.terms.condition(body, scope)
-                owed = Obligation(operator, outer, None, goal.term, span=line.span)
-                self.lines[id(owed)] = scope, None
-                return owed
+                obligation = Obligation(operator, outer, None, goal.term, span=line.span)
+                self.lines[id(obligation)] = scope, None
+                return obligation
             case _:
                 assert_never(line)
 
@@ -309,7 +311,7 @@ def _common_type(types: Sequence[Type]) -> Type | None:
 
 
 def open_parameters(
-    parameters: Sequence[tree.HeadParameter], instance: Module, terms: Elaborator
+    parameters: Sequence[tree.FormalParameter], instance: Module, terms: Elaborator
 ) -> None:
     """Bind the parameters of a template or object to opaque placeholders in `instance`.
 
@@ -328,7 +330,7 @@ def open_parameters(
 
 
 def _reject_duplicates(
-    parameters: Sequence[tree.HeadParameter], instance: Module, collector: Collector
+    parameters: Sequence[tree.FormalParameter], instance: Module, collector: Collector
 ) -> None:
     """Report the parameters that share a name with each other or with a declaration in the body."""
     seen: dict[str, Span] = {}
@@ -338,7 +340,7 @@ def _reject_duplicates(
             twice("duplicate-name", name.name, other.span, name.span, collector)
 
 
-def default_argument(parameter: tree.HeadParameter) -> tree.Binding | None:
+def default_argument(parameter: tree.FormalParameter) -> tree.Binding | None:
     """Return the default of a parameter as the argument that a use would write, or None."""
     name = parameter.name
     value = parameter.default
@@ -353,7 +355,7 @@ def default_argument(parameter: tree.HeadParameter) -> tree.Binding | None:
     return tree.ValueBinding(name, None, value, span=span)
 
 
-def _header(instance: Module, earlier: Sequence[tree.HeadParameter]) -> Module:
+def _header(instance: Module, earlier: Sequence[tree.FormalParameter]) -> Module:
     """Return the symbol table in which the default of a parameter is resolved.
 
     It has the `earlier` parameters, the template's types and the names of its file. It lacks the
@@ -364,7 +366,7 @@ def _header(instance: Module, earlier: Sequence[tree.HeadParameter]) -> Module:
     return Module(instance.source, None, instance.parent, dict(instance.upper), lower)
 
 
-def _open_one(parameter: tree.HeadParameter, instance: Module, terms: Elaborator) -> None:
+def _open_one(parameter: tree.FormalParameter, instance: Module, terms: Elaborator) -> None:
     name = parameter.name.name
     span = parameter.name.span
     match parameter:
@@ -384,7 +386,7 @@ def _open_one(parameter: tree.HeadParameter, instance: Module, terms: Elaborator
 
 def bind_parameters(
     what: str,
-    parameters: Sequence[tree.HeadParameter],
+    parameters: Sequence[tree.FormalParameter],
     bindings: Sequence[tree.Binding],
     instance: Module,
     user: Module,
@@ -434,13 +436,13 @@ def bind_parameters(
                 f"missing argument `{name}` for `{what}`",
                 at,
                 labels=(Label(parameter.span, "declared here"),),
-                help=(f"add `{_head(parameter)} = ...` in the parentheses",),
+                help=(f"add `{_signature(parameter)} = ...` in the parentheses",),
             )
             _open_one(parameter, instance, terms)
 
 
 def _bind_one(
-    parameter: tree.HeadParameter,
+    parameter: tree.FormalParameter,
     binding: tree.Binding,
     instance: Module,
     user: Module,
@@ -471,7 +473,7 @@ def _bind_one(
 
 
 def _reject_kind(
-    parameter: tree.HeadParameter, binding: tree.Binding, collector: Collector
+    parameter: tree.FormalParameter, binding: tree.Binding, collector: Collector
 ) -> None:
     is_function = isinstance(binding, tree.ValueBinding) and binding.parameters is not None
     wanted = "a value"
@@ -484,7 +486,7 @@ def _reject_kind(
         f"expected {wanted} for `{binding.name.name}`, found {given}",
         binding.span,
         labels=(Label(parameter.span, "declared here"),),
-        help=(f"write `{_head(parameter)} = ...`, with an expression after `=`",),
+        help=(f"write `{_signature(parameter)} = ...`, with an expression after `=`",),
     )
 
 
@@ -513,7 +515,7 @@ def _validate_range(
         )
 
 
-def _head(parameter: tree.HeadParameter) -> str:
+def _signature(parameter: tree.FormalParameter) -> str:
     """Format the left side of an argument for the parameter, such as `inside(c)` or `done`."""
     if not isinstance(parameter, tree.FunctionParameter):
         return parameter.name.name

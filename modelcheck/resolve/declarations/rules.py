@@ -138,8 +138,8 @@ def validate_rules(module: Module, rules: Sequence[str], collector: Collector) -
                     "move `not` inside the named rule",
                     collector,
                 )
-            case tree.Template(parameters=head) | tree.Object(parameters=head):
-                for rule in rules_in(head):
+            case tree.Template(parameters=parameters) | tree.Object(parameters=parameters):
+                for rule in rules_in(parameters):
                     reason = "it is in the default of a parameter"
                     _reject_rule(rule, reason, "test the rule in the template's body", collector)
             case tree.Assumption():

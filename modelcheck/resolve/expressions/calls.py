@@ -276,7 +276,7 @@ def _reject_in_object(
 
 
 def parameter_types(
-    e: ElaborationContext, parameters: Sequence[tree.HeadParameter], module: Module
+    e: ElaborationContext, parameters: Sequence[tree.FormalParameter], module: Module
 ) -> tuple[Type, ...]:
     """Resolve the parameter types of a `let`, effect or operation; report non-value parameters."""
     types: list[Type] = []
@@ -289,7 +289,7 @@ def parameter_types(
     return tuple(types)
 
 
-def reject_parameter_kind(parameter: tree.HeadParameter, collector: Collector) -> None:
+def reject_parameter_kind(parameter: tree.FormalParameter, collector: Collector) -> None:
     """Report a type, constant or function parameter where only values can be passed."""
     collector.error(
         "parameter-kind",

@@ -163,7 +163,7 @@ class LetEntity(_Entity):
     """
 
     module: Module = field(repr=False)
-    parameters: tuple[tree.HeadParameter, ...]
+    parameters: tuple[tree.FormalParameter, ...]
     result: tree.TypeRef | None
     value: tree.Term
     renamed: tuple[tree.Identifier, ...] | None = None

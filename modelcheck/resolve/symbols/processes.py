@@ -46,7 +46,7 @@ class ProcessEntity:
     locals    where each local is first bound
     visible   for each control point, where the locals that have a value there are bound
     variable  holds the state; None while the types of the locals are being inferred
-    start     computes the first state; it takes the member as an argument if it depends on that
+    start     computes the initial state; it takes the member as an argument if it depends on that
     """
 
     declaration: tree.Process
@@ -65,17 +65,17 @@ class ProcessEntity:
 
     @property
     def starts_with_constant(self) -> bool:
-        """True if the first state is a constant, so that the variable is simply volatile."""
+        """True if the initial state is a constant, so that the variable is simply volatile."""
         return self.variable is not None and self.variable.volatile
 
-    def first_state(self, member: core.Term | None) -> core.Term:
+    def initial_state(self, member: core.Term | None) -> core.Term:
         """Build the expression for the state in which the process of `member` starts."""
         assert self.start is not None
         arguments = (member,) if member is not None and self.start.parameters else ()
         return core.Call(self.start, arguments, type=self.start.result, span=self.start.span)
 
     def restart(self, member: core.Term | None, span: Span) -> stmt.Assign:
-        """Build the update by which `lose` resets a process whose first state is no constant."""
+        """Build the update by which `lose` resets a process whose initial state is no constant."""
         assert self.variable is not None
         place = stmt.Place(self.variable, member, type=self.variable.type, span=span)
-        return stmt.Assign(place, self.first_state(member), span=span)
+        return stmt.Assign(place, self.initial_state(member), span=span)

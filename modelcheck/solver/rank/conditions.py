@@ -45,8 +45,8 @@ _MOST_GUESSES = 4
 class _Change:
     """Formulas for the change of the ranking function from one state to another.
 
-    kept, lowered  for each level: whether the parts up to it stay as they are, or fall
-    raised         for each part: whether it is the first that changes, and does not fall
+    kept, lowered  for each level: whether the parts up to it stay as they are, or decrease
+    raised         for each part: whether it is the first that changes, and does not decrease
     """
 
     kept: Sequence[Expr]
@@ -181,10 +181,10 @@ class Conditions:
         lowered: list[Expr] = [False]
         raised: list[Expr] = []
         for terms in self.ranking.changes:
-            no_rise, no_fall = (self._holds(each, state, after, bound) for each in terms)
-            raised.append(both(kept[-1], negated(no_rise)))
-            lowered.append(either(lowered[-1], both(kept[-1], no_rise, negated(no_fall))))
-            kept.append(both(kept[-1], no_rise, no_fall))
+            no_increase, no_decrease = (self._holds(each, state, after, bound) for each in terms)
+            raised.append(both(kept[-1], negated(no_increase)))
+            lowered.append(either(lowered[-1], both(kept[-1], no_increase, negated(no_decrease))))
+            kept.append(both(kept[-1], no_increase, no_decrease))
         return _Change(kept, lowered, raised)
 
     # --- any step ---

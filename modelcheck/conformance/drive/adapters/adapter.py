@@ -171,7 +171,7 @@ class Adapter(Protocol):
         """Start a new system. `initial` has the variables that have several initial values."""
 
     def begin(self, input_: Input, watch: Watch | None) -> Job:
-        """Have the system take or refuse a step. The result is its reply."""
+        """Have the system take or reject a step. The result is its reply."""
 
     def begin_observation(self) -> Job:
         """Ask for the variables that are known. The result has them by name."""

@@ -30,7 +30,7 @@ from modelcheck.results.caveats import Gap
 class History(NamedTuple):
     """A run of the model, as a list that is linked backwards from its last state.
 
-    step       the last step; None in an initial state. Its `after` is None if it was refused
+    step       the last step; None in an initial state. Its `after` is None if it was rejected
     entry      the number of the schedule's entry that `step` belongs to, from 1
     own        true if the system took the last step by itself
     violated   the first property that this run violates, or ""

@@ -1,7 +1,7 @@
-"""Follows a system that the driver leads: each call is taken or refused, as the model says.
+"""Follows a system that the driver leads: each call is taken or rejected, as the model says.
 
 Observations during a pause may show half of the paused call, which no state of the model has. So
-they are used for one conclusion only: a call that was seen to change something was not refused.
+they are used for one conclusion only: a call that was seen to change something was not rejected.
 """
 
 from __future__ import annotations

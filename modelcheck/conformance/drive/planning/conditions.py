@@ -58,7 +58,7 @@ class Mutant(NamedTuple):
 
 
 class StepOutcome(NamedTuple):
-    """The result of a step. A refused step leaves the state as it is.
+    """The result of a step. A rejected step leaves the state as it is.
 
     after  None if the step has a runtime error
     """

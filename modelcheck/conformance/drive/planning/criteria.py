@@ -1,7 +1,7 @@
 """Coverage criteria: which goals a step achieves, given what happened earlier in its run.
 
 A criterion reads a run step by step. Its *memory* is what it needs to know of the earlier steps,
-and starts as None. Refused steps never change the memory, so the driver can insert them anywhere
+and starts as None. Rejected steps never change the memory, so the driver can insert them anywhere
 in a planned path.
 """
 
@@ -18,7 +18,7 @@ from modelcheck.model.values import State
 def confirms(graph: InputGraph, edge: InputEdge, facts: Sequence[Fact]) -> bool:
     """Return true if an observation includes something that a step changes.
 
-    For a refused step that is something which it would change without its guard. A step without
+    For a rejected step that is something which it would change without its guard. A step without
     such an effect is confirmed by any observation that is not empty.
     """
     if not changed_variables(graph, edge):

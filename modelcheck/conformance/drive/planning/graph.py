@@ -1,7 +1,7 @@
 """The states of a model as one adapter sees them: the inputs of each state, and their outcomes.
 
 An *input* is a call of one of the adapter's methods with arguments. If none of the method's actions
-is enabled, the input must be *refused*: the state stays as it is. *Own steps* are those that the
+is enabled, the input must be *rejected*: the state stays as it is. *Own steps* are those that the
 system takes by itself. The graph is built lazily, so the model may be too large to explore.
 """
 
@@ -34,11 +34,11 @@ _FAULT_COST = 4
 class InputEdge(NamedTuple):
     """An input in one state.
 
-    moves       the enabled actions of the input; if it must be refused, the disabled ones. Of an
+    moves       the enabled actions of the input; if it must be rejected, the disabled ones. Of an
                 input that takes several steps, the first
     kind        a number for the actions, the truth of each conjunct of their guards and `if`s,
-                and the variables that change. For a refusal: that would change without the guard
-    decisive    false if the input is refused and no single condition is the reason
+                and the variables that change. For a rejection: that would change without the guard
+    decisive    false if the input is rejected and no single condition is the reason
     members     the members of sorts that occur in the arguments
     expected    the state that follows if the system takes no own steps but the fair ones
     """
@@ -225,8 +225,8 @@ class InputGraph:
         ]
         enabled = [move for move in tried if move.after is not None]
         action = tried[0].action if tried else self.stepper.actions[input_.action]
-        refusal = None if position else Move(action, input_.arguments, None)
-        return [*enabled, *past_limit] if enabled else [refusal, *past_limit]
+        rejection = None if position else Move(action, input_.arguments, None)
+        return [*enabled, *past_limit] if enabled else [rejection, *past_limit]
 
     def passed(self, edge: InputEdge) -> list[list[Node]]:
         """Return the states in which the system may be after each step of an enabled input."""
@@ -252,7 +252,7 @@ class InputGraph:
             self.version += 1
 
     def describe(self, edge: InputEdge) -> str:
-        """Describe an input for a report, with the conditions that are false if it is refused."""
+        """Describe an input for a report, with the conditions that are false if it is rejected."""
         move = min(edge.moves, key=lambda each: len(false_conditions(each)))
         call = move.action.call(move.arguments)
         if edge.enabled:

@@ -1,7 +1,7 @@
 """Turns the conditions on an action's parameters into guards, so that `drive` tests them too.
 
 `action write(t in 1..2 where t >= fence)` and `action write(t in fence..2)` mean the same as
-`when t >= fence`: the system has to refuse the other values.
+`when t >= fence`: the system has to reject the other values.
 """
 
 from __future__ import annotations

@@ -33,7 +33,7 @@ class Walker:
         self._last = None
 
     def record(self, edge: InputEdge) -> None:
-        """Note a step that the system has taken or refused."""
+        """Note a step that the system has taken or rejected."""
         if edge.decisive:
             self.discoveries += self._new_predecessors(edge)
             self._preceded_by.setdefault(edge.kind, set()).update(self._earlier)
@@ -44,9 +44,9 @@ class Walker:
             self._last = edge
 
     def is_new_probe(self, edge: InputEdge) -> bool:
-        """Return true for a refusal by one condition that has not yet followed the last step.
+        """Return true for a rejection by one condition that has not yet followed the last step.
 
-        Refusals are cheap to test, because they leave the state as it is.
+        Rejections are cheap to test, because they leave the state as it is.
         """
         return edge.decisive and not edge.enabled and self._adjacency(edge) not in self._adjacent
 

@@ -72,12 +72,12 @@ class Plans:
         self.pairs: _Group = {}
         self._interruptions_of_states: _Group = {}
         self._further: _Group = {}
-        self._of_refused: _Group = {}
+        self._of_rejected: _Group = {}
         self._of_states: _Group = {}
         self.optional = [
             self._interruptions_of_states,
             self._further,
-            self._of_refused,
+            self._of_rejected,
             self._of_states,
         ]
         self.nodes: set[Node] = set()
@@ -102,7 +102,7 @@ class Plans:
             path = planner.path_to(position, edge)
             return Sighting(path.start, tuple(each.input for each in path.edges[:-1]), edge)
 
-        refusals = []
+        rejections = []
         for position in (each for each in planner.positions() if graph.may_expand(each[0])):
             self.nodes.add(position[0])
             for edge in graph.edges(position[0]).values():
@@ -116,8 +116,8 @@ class Plans:
                     if edge.enabled:
                         self._add_call(call)
                     else:
-                        refusals.append(call)
-        for call in refusals:  # last, so that they take no budget from the others
+                        rejections.append(call)
+        for call in rejections:  # last, so that they take no budget from the others
             self._add_call(call)
         self._add_guesses()
 
@@ -175,12 +175,12 @@ class Plans:
         self._add_of_state(self._of_states, call, phase)
         if not edge.enabled:  # it may change something, and then take that back
             goal = edge.kind, goal
-            self._add(self._of_refused, goal, call, phase)
+            self._add(self._of_rejected, goal, call, phase)
         elif first.enabled and call.faults:
             self._add(self._further, (call.faults, goal), call, phase)
         if first.expected != first.source:
             for second, second_key in self._others(first.expected, edge):
-                group = self._further if edge.enabled else self._of_refused
+                group = self._further if edge.enabled else self._of_rejected
                 if second.enabled and (goal, second_key) not in group:
                     self._add(
                         group,

@@ -60,7 +60,7 @@ class Avoided(Exception):
 
 
 class Racer(ABC):
-    """Runs plans. A subclass judges the runs: with a model, or by the code's own serial runs.
+    """Runs plans. A subclass checks the runs: with a model, or by the code's own serial runs.
 
     must_stop  is asked before each run
     missed     the plans that were given up

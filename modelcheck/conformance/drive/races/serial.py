@@ -178,8 +178,8 @@ class SerialSearch(Racer):
                 if self._is_over_budget():
                     raise OutOfBudget
                 state = self._serial(longer).state
-                has_room = len(longer) <= _DEPTH and len(queue) < _MOST_STATES
-                if has_room and self._prefixes.setdefault(state, longer) == longer:
+                is_within_bounds = len(longer) <= _DEPTH and len(queue) < _MOST_STATES
+                if is_within_bounds and self._prefixes.setdefault(state, longer) == longer:
                     queue.append(longer)
 
     def _phases(self, call: Input) -> Iterator[Phase]:

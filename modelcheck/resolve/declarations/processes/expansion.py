@@ -146,7 +146,7 @@ def _owner(declared: tree.Process, module: Module, terms: Elaborator) -> Owner:
 class Expansion(LocalTypes):
     """The expansion of one process. Its methods are called in the order in which they appear.
 
-    initial_equation  the `init` line that computes the first state, if that is not a constant
+    initial_equation  the `init` line that computes the initial state, if that is not a constant
     """
 
     initial_equation: core.Term | None = None
@@ -219,7 +219,7 @@ class Expansion(LocalTypes):
         )
         self.module.variables.append(variable)
         read = read_of(variable, self.member)
-        value = entity.first_state(read.index)
+        value = entity.initial_state(read.index)
         if is_constant:
             self.module.initial.append(Initial(value))
             if (

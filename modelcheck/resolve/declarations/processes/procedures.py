@@ -213,7 +213,7 @@ class Inliner:
         self.collector.raise_if_errors()
 
 
-def _gets_member(parameter: tree.HeadParameter, argument: tree.Term, member: tree.Binder) -> bool:
+def _gets_member(parameter: tree.FormalParameter, argument: tree.Term, member: tree.Binder) -> bool:
     """Return true if the argument is the member, and the parameter has the member's type."""
     match parameter, argument:
         case tree.ValueParameter(_, tree.NamedType(type_, optional=False)), tree.Name(name):
