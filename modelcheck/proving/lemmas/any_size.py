@@ -1,4 +1,4 @@
-"""Tries candidates for any size, and finds a larger instance that shows why they fail.
+"""Proves candidate lemmas for any size, or finds a larger instance that shows why they fail.
 
 The solver proves a true query quickly or not at all, and seldom shows that one is false. A finite
 instance shows that at once. So each query gets a short try, then one size at a time is enlarged for
@@ -103,6 +103,7 @@ class AnySize:
             goal = lemmas[query.line] if query.name == name else next(own)
 
             def is_shown_in(instances: Iterable[FiniteInstance]) -> bool:
+                """Record the query as failed; return true if an instance has a counterexample."""
                 found = next((e for e in instances if self._breaks(e, query, goal, lemmas)), None)
                 failures.append(Failure(query, goal, found))
                 return found is not None
@@ -127,6 +128,7 @@ class AnySize:
         return failures[-1]
 
     def _larger(self, solved: Sequence[FiniteInstance]) -> Iterator[FiniteInstance]:
+        """Yield instances beyond the solved ones: with larger sizes, then larger capacities."""
         largest = max(reversed(solved), key=lambda each: sum(each.sizes.values()))
         instances = map(self._samples.instance, self._samples.sizes.larger(largest.sizes))
         yield from (each for each in instances if each is not None and each not in solved)
@@ -148,6 +150,7 @@ class AnySize:
         self, instance: FiniteInstance, query: Query, goal: Goal, lemmas: Sequence[Invariant]
     ) -> bool:
         """Return true if the query's action, or an initial state, breaks the goal there."""
+        # No action has the empty name, so that leaves only the initial states.
         action = query.about.action if isinstance(query.about, InductiveStep) else ""
         if (instance, action) not in self._probes:
             self._probes[instance, action] = self._probe(instance, action)

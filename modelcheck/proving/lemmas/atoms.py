@@ -4,6 +4,10 @@ An *element* is what a `forall` binds: a member of a sort or a range, a record i
 in a sequence. An *operand* is a value that can be read from elements and from the state. An *atom*
 compares operands, looks for one in a set, or counts the elements for which other atoms hold.
 
+In `forall n in Node, m in sent: m.term <= n.term`, the elements `n` and `m` have the *positions* 0
+and 1, the operands are `m.term` and `n.term`, and the comparison is the atom. The *kind* of an
+element is a number that stands for its domain, here `Node` or `sent`.
+
 Each atom has a *weight*: 0 for what nearly every lemma is made of, more for most patterns, for
 some parameters, for counting, and for `exists` and quorums. Heavier atoms are tried later.
 
@@ -278,7 +282,10 @@ class Family:
         return first.atom.operands + second.atom.operands
 
     def elements_read(self, atom: Atom) -> list[int]:
-        """Return the indices of the elements that an atom reads, and not only their holders."""
+        """Return the indices of the elements whose innermost binder the atom reads.
+
+        For the element `n in Node, m in n.inbox`, reading only `n` does not count.
+        """
         read = names_read(atom.parts)
         return [index for index, name in enumerate(self._innermost) if name in read]
 
@@ -330,7 +337,13 @@ def guarded(
     weight: int = 0,
     link: bool = False,
 ) -> Iterator[Atom]:
-    """Yield the atom and, if it has guards, its guarded opposite, which is not its negation."""
+    """Yield the atom `guards and term` and, if there are guards, also `guards and not term`.
+
+    The second is not the negation of the first: both are false where a guard is.
+
+    test  computes `term` from the values of the operands
+    of    the operands, which supply the guards and add their weights
+    """
     guards = guards_of(of)
     if len(guards) > 1 and _exclude_each_other(guards):
         return
@@ -374,6 +387,7 @@ def guards_of(operands: Iterable[Operand]) -> tuple[Term, ...]:
 
 
 def _exclude_each_other(guards: Sequence[Term]) -> bool:
+    """Return true if two guards require different variants of the same value."""
     variants: dict[int, int] = {}
     tests = (each for each in guards if isinstance(each, IsVariant))
     return any(

@@ -1,7 +1,15 @@
-"""Candidate lemmas, as combinations of atoms that they forbid.
+"""Candidate lemmas, as combinations of atoms (atomic conditions) that they forbid.
 
-A clause speaks of up to three elements. Their kinds are its *shape*, and the truth values of the
-shape's atoms for one choice of elements are a *row*. A clause is the negation of a part of a row.
+A clause quantifies over up to three *elements*, such as a node and a message. The *kind* of an
+element is a number that stands for its domain. A *shape* lists the atoms about elements of given
+kinds, and their truth values for one choice of the elements are a *row*, with one bit per atom.
+A clause is the negation of a part of a row.
+
+For example, let the atoms of a shape be `n.up`, `n.leader` and `n.voted`, from the lowest bit. The
+clause with `part=0b110` and `row=0b010` is `forall n in Node: n.leader implies n.voted`. So the
+atoms that are true in the forbidden combination are premises, and the others are conclusions.
+
+The *weight* of an atom is its extra cost: 0 for the most common ones.
 """
 
 from __future__ import annotations
@@ -20,7 +28,7 @@ from modelcheck.proving.lemmas.vocabulary import Vocabulary
 
 
 class Block(NamedTuple):
-    """A family of atoms, applied to some of a shape's elements.
+    """A family (atoms of one weight about the same elements), applied to elements of a shape.
 
     positions  the positions of these elements in the shape
     start      the bit of its first atom in a row
@@ -39,7 +47,7 @@ class ClauseShape:
     up_to_weight     for each weight the atoms that are no heavier, as bits
     conclusion_only  the atoms that cannot be premises, as bits: an `exists` would be one more
                      element there, and an atom that can be undefined would be an error
-    allowed          the rows of allowed states that have been seen so far
+    allowed          the rows seen so far in states that no clause may exclude
     """
 
     def __init__(self, vocabulary: Vocabulary, kinds: tuple[int, ...], weight: int) -> None:

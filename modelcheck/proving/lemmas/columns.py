@@ -3,7 +3,8 @@
 The result of an expression is a *column*: a table from each value to the states in which the
 expression has it. A set of states is a bit mask in one integer. So a connective takes one machine
 instruction for dozens of states, and an operator is applied once for each combination of values,
-not once for each state.
+not once for each state. For example, if `x` is 5, 7 and 5 in three states, its column is
+`{5: 0b101, 7: 0b010}`.
 """
 
 from __future__ import annotations
@@ -50,6 +51,7 @@ Column: TypeAlias = dict[Any, int]
 """Maps each value of an expression to a bit mask of states. Undefined states are in no mask."""
 
 Names: TypeAlias = Mapping[str, Column]
+"""The column of each bound name."""
 
 _FEW_BITS = 40
 """Below this number of states, it is fastest to set the bits of a mask one by one."""
@@ -108,6 +110,7 @@ class Columns:
                     yield there & also, innermost
 
     def _once(self, part: Any, names: Names, work: Callable[[Any, Names], Any]) -> Any:
+        """Return `work(part, names)`, cached by the node and the columns of the names in it."""
         key = (id(part), *[id(names.get(name)) for name in self._names(part)])
         found = self._known.get(key)
         if found is None:
@@ -171,6 +174,7 @@ class Columns:
                 return self.applied(operator, [self.of(each, names) for each in needed])
 
     def _member(self, variable: int, member: int) -> Column:
+        """Return the column of one member's copy of a variable; both are given by position."""
         key = ("member", variable, member)
         if key not in self._known:
             values: Iterable[Any] = (state[variable] for state in self.states)
@@ -190,6 +194,7 @@ class Columns:
         return sum(where & holding.get(value, 0) for value, where in element.items())
 
     def _derived(self, what: str, column: Column, work: Callable[[], Any]) -> Any:
+        """Return the result of `work`, computed once for each column and each label `what`."""
         key = (what, id(column))
         if key not in self._known:
             self._kept.append(column)
@@ -227,6 +232,7 @@ class Columns:
         """Apply the operator to each combination of operand values that some state has."""
         combinations: Iterable[tuple[tuple[Any, ...], int]] = [((), self.all)]
         if prod(map(len, operands)) > 8 * len(self.states):
+            # With far more combinations than states, it is cheaper to go through the states.
             rows = _grouped(zip(*map(self._spread, operands), strict=True))
             combinations = [(row, where) for row, where in rows.items() if None not in row]
         else:
@@ -309,6 +315,7 @@ class Columns:
     def _folded(
         self, first: Any, step: Callable[[Any, Any], Any], items: Iterable[tuple[int, Column]]
     ) -> Column:
+        """Reduce the items with `step` in all states. Each item has the states that include it."""
         result = {first: self.all}
         for there, item in items:
             chosen = {value: where & there for value, where in item.items()}
@@ -323,6 +330,7 @@ def value_in(column: Column, state: int) -> Any:
 
 
 def _grouped(values: Iterable[Any]) -> Column:
+    """Convert one value per state to a column."""
     positions = defaultdict[Any, list[int]](list)
     for number, value in enumerate(values):
         positions[value].append(number)

@@ -3,6 +3,9 @@
 The candidates are the null space of a matrix with a column for each number, size, count and sum,
 and a row for each sampled state (Nguyen, Kapur, Weimer and Forrest, 2012). Needed by
 `connection_pool`.
+
+Those quantities are the *measures*. An equation may be quantified, as in `forall n in Node: ...`.
+The `places` identify the quantified elements, here `n`, and are empty if there are none.
 """
 
 from __future__ import annotations
@@ -94,9 +97,12 @@ def null_space(rows: Iterable[Sequence[int]], width: int) -> list[list[int]]:
 def is_informative(
     places: tuple[Place, ...], used: Sequence[tuple[int, Operand]], constant: int
 ) -> bool:
-    """Return true if a law is about the places and a stored number, and is no plain comparison.
+    """Return true if a law (an equation or inequality) is worth keeping as a candidate.
 
     used  its terms, each with its factor
+
+    It must mention all the quantified elements. It must also relate a stored number to a size,
+    count or sum, or to two more terms; or relate a sum to more than totals over the same elements.
 
     A law about counts alone, or about sums over the same elements, usually follows from clauses
     about single elements.
@@ -116,7 +122,10 @@ def is_stored_number(measure: Operand) -> bool:
 
 
 def merged(used: Sequence[tuple[int, Operand]]) -> list[tuple[int, Term]]:
-    """Join the counts of the members that have different variants of one variable."""
+    """Join the counts of the members that have different variants of one variable.
+
+    `(count n: n.state is A) + (count n: n.state is B)` becomes one count with an `or`.
+    """
     terms: dict[object, tuple[int, Term]] = {}
     for factor, each in used:
         term = each.term

@@ -6,6 +6,10 @@ seldom inductive, which is why steps are observed and not states.
 
 The sums are grown from single terms: while some step increases a sum, it gets one more term that
 this step decreases (Contejean and Devie, 1994). All factors are 1 or -1. Needed by `token_bucket`.
+
+The possible terms are the *measures*: parameters, stored numbers, sizes, counts and sums. A `Point`
+has the value of each, and a *column* is an index into it. A *change* is the point after a step
+minus the point before. `places` identifies the elements that an inequality quantifies over, if any.
 """
 
 from __future__ import annotations
@@ -105,6 +109,7 @@ def _bound(
     total: Total, starts: Sequence[Point], parameters: Sequence[int]
 ) -> tuple[Total, int] | None:
     """Find parameters to subtract so that the sum starts at one constant in all instances."""
+    # For each combination of the parameters' values, the initial point with the greatest sum.
     highest: dict[Point, Point] = {}
     for row in sorted(starts, key=lambda row: _value(total, row)):
         highest[tuple(row[column] for column in parameters)] = row

@@ -291,6 +291,7 @@ def _walked(model: Model, sizes: Mapping[str, int], options: ProofOptions) -> li
         steps += len(states)
         if len(seen) > before:
             last_new = run
+        # Stop when more than half of the runs have passed since the last new state.
         if not states or run > 2 * last_new + 30 or steps > _MOST_STEPS:
             break
     codes = [int.from_bytes(each, "little") for each in seen]

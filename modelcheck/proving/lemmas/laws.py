@@ -3,6 +3,10 @@
 The terms are called *measures*. They are parameters, stored numbers, lengths and sizes (as in
 `send_window`), counts of members (`connection_pool`) and sums over them (`escrow`).
 `equations.py` and `inequalities.py` find the laws among them.
+
+A law may quantify over *elements*, such as `n` in `forall n in Node: n.sent == n.acked + n.open`.
+A *place* identifies one by its position among the quantifiers and its *kind*, a number that stands
+for its domain. The element that a count or a sum ranges over has the position `INNER`.
 """
 
 from __future__ import annotations
@@ -88,6 +92,7 @@ class Laws:
         yield from inequalities(places, measures, self._observer)
 
     def _atom(self, law: Operand) -> Atom:
+        """Make a law an atomic condition for lemmas. One of greater weight is tried later."""
         # Counting is hard for the solver. It is a last resort unless a goal counts too, or the law
         # bounds what a goal reads by a parameter.
         is_bound = parameter_in(law.term) and law.reads & variables_read(self._goals)
@@ -97,7 +102,11 @@ class Laws:
         return Atom((law.term,), weight, operands=(operand,), seed=not is_last_resort)
 
     def _measures(self, places: tuple[Place, ...]) -> Iterator[Operand]:
-        """Yield the measures. Of those that read the state, only stored numbers are direct."""
+        """Yield the measures: constants, stored numbers, lengths, sizes, then sums and counts.
+
+        Those that read the state are marked `indirect`, except the stored numbers. That is how
+        `is_stored_number` tells them apart.
+        """
         pool = [e for e in self._operands.pool(places) if not (e.guards or e.static)]
         numbers = [each for each in pool if is_number(each.type)]
         related = self._operands.units.related
@@ -118,6 +127,7 @@ class Laws:
                 yield from self._counts(places, kind)
 
     def _is_plain_range(self, binder: Binder) -> bool:
+        """Return true for a binder over a range whose numbers own no variables."""
         is_group = any(each.owner.key == binder.type for each in self._operands.model.variables)
         return is_number(binder.type) and binder.type != INT and not is_group
 
@@ -160,6 +170,7 @@ def _has_counting(part: object) -> bool:
 
 
 def _tests_first_value(test: Term) -> bool:
+    """Return true if the test asks for the first variant, for `none`, or for emptiness."""
     match test:
         case IsVariant(_, 0) | Equal(_, Make(0, ()) | Absent()) | IsEmpty():
             return True

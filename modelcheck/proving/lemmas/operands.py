@@ -1,4 +1,16 @@
-"""Generates the quantified elements of candidate lemmas, and the operands read from them."""
+"""Generates the quantified elements of candidate lemmas, and the operands read from them.
+
+In `forall n in Node, m in sent: m.term <= n.term`, the *elements* are `n` and `m`, and the
+*operands* are `m.term` and `n.term`. The domains that an element can have (a type, a set in the
+state, the indices of a sequence) are numbered, and that number is its *kind*. A *place* is the pair
+of an element's position among the quantifiers and its kind. An operand's `uses` has a bit for the
+position of each element that it mentions.
+
+Operands are grown from *roots*: variables, parameters, `let`s and the elements themselves. Each
+gives its components (fields, the item of an option, a length), and may be a key into a *holder*, a
+map or a sequence. The result of a lookup is `indirect` and is not used as a key again, which keeps
+the operands few. A *pattern* is an expression of the file with holes, which operands fill.
+"""
 
 from __future__ import annotations
 
@@ -86,6 +98,7 @@ class Operands:
         self.lets = [each for each in proof.lets if _is_useful(each.body)]
         self._operands: dict[tuple[Place, ...], list[Operand]] = {}
         self._basic: dict[tuple[Place, ...], list[Operand]] = {}
+        """The operands that come from no pattern. Only these fill the holes of patterns."""
         members = _member_types(proof)
         self._members = [each for each in members if not self._is_named(each)]
         self.named = [
@@ -112,8 +125,9 @@ class Operands:
         return tuple(binder.name for place in places for binder in self.binders(place))
 
     def _elements_at(self, position: int) -> list[tuple[Binder, ...]]:
+        """List the binders of each kind of element, with the names for this position."""
         found: list[tuple[Binder, ...]] = []
-        self.operands(())
+        self.operands(())  # fills `_basic[()]`
         holders: list[tuple[tuple[Binder, ...], Iterable[Operand]]] = [((), self._basic[()])]
         for type_ in self._members:
             domain = domain_of(type_)
@@ -198,7 +212,11 @@ class Operands:
     def arguments(
         self, types: Sequence[Type], pool: Sequence[Operand], uses: int, used: int = 0
     ) -> list[tuple[Operand, ...]]:
-        """List argument lists of these types that, with `used`, mention exactly `uses`."""
+        """List argument lists of these types, taken from the pool and from the values of enums.
+
+        uses  the elements that the whole expression must mention, as bits
+        used  those that it mentions apart from the arguments
+        """
         choices = [[*(e for e in pool if _is_key(e.type, t)), *self._values(t)] for t in types]
         return _covering(choices, uses, used)[:_MOST_ARGUMENTS]
 
@@ -394,7 +412,10 @@ def _parts(operand: Operand, hidden: Container[str] = ()) -> Iterator[Operand]:
 def _covering(
     choices: Sequence[Sequence[Operand]], uses: int, used: int = 0
 ) -> list[tuple[Operand, ...]]:
-    """List ways to take one of each choice so that, with `used`, exactly `uses` is mentioned."""
+    """List ways to take one operand from each list, those with few indirect operands first.
+
+    Together with the elements in the mask `used`, they must mention exactly those in `uses`.
+    """
 
     def complete(chosen: tuple[Operand, ...]) -> bool:
         mentioned = used

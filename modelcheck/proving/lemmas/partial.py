@@ -1,4 +1,9 @@
-"""Salvages a failed search: the candidates that are inductive, and the step that is still open."""
+"""Salvages a failed search for lemmas, so that the user can continue the proof by hand.
+
+The result has two parts. The *proved lemmas* are those candidates that are inductive for any size
+without assuming the goals. The *open lemma* is the goal or candidate at which the search was stuck,
+with a step that breaks it if one is known: a counterexample to induction (`Cti`).
+"""
 
 from __future__ import annotations
 
@@ -66,7 +71,11 @@ def partial_proof(search: LemmaSearch, name: str, options: ProofOptions) -> Part
 
 
 def _inductive(search: LemmaSearch, options: ProofOptions) -> list[Clause]:
-    """Run Houdini in the first instance, without assuming the goals, and keep what is relevant."""
+    """Return the relevant candidates that are inductive in the first instance, and their support.
+
+    This is Houdini: drop a candidate that some step breaks although all are assumed, until there is
+    none. The goals are not assumed, because they are not proved.
+    """
     relevant = _relevant(search)
     cheap = search.candidates[:_MOST_CANDIDATES]
     pool = list(dict.fromkeys((*relevant[:_MOST_CANDIDATES], *cheap)))
@@ -139,6 +148,7 @@ def _another_cti(
 
 
 def _open(search: LemmaSearch) -> OpenLemma | None:
+    """Describe where the search is stuck: at a counterexample, or at a query that is not proved."""
     match search.stuck:
         case Cti(goal, _, _, action) as cti if not isinstance(goal, NoRuntimeErrors):
             step = _sliced_step(search, cti)
@@ -181,7 +191,7 @@ def _sliced_step(search: LemmaSearch, cti: Cti) -> Counterexample | None:
 
 
 def _named(search: LemmaSearch, goal: Goal) -> tuple[str | None, str | None]:
-    """Return the name of a goal, or else the text of a candidate."""
+    """Return (name, None) for a goal, and (None, source text) for a candidate."""
     if goal.name or not isinstance(goal, Invariant):
         return goal.name, None
     return None, dedent(declaration(goal, search.task.proof).partition("\n")[2])

@@ -1,4 +1,24 @@
-"""Evaluates atoms and clauses: in one state (`Rows`), or in thousands at once (`Sample`)."""
+"""Evaluates candidate lemmas: in one state (`Rows`), or in thousands at once (`Sample`).
+
+A candidate is a *clause* such as `forall n in Node, m in sent: not (n.leader and n.term < m.term)`.
+It quantifies over *elements* (`n`, `m`) and forbids one combination of truth values of *atoms*
+(`n.leader`, `n.term < m.term`). An atom tests *operands* (`n.term`), and is false where one of them
+is undefined. The *kind* of an element is a number that stands for its domain (`Node`, `sent`).
+
+A *shape* lists all the atoms that a clause over elements of given kinds can use. Their truth
+values, for one state and one choice of the elements, are a *row*: an integer with a bit per atom.
+
+    row     a block of bits for each family, beginning at the block's `start`
+    family  the atoms of one weight (complexity) about the same elements, such as `n` alone;
+            a sequence of groups
+    group   atoms that are evaluated together: a `Relation`, whose atoms have the same operands,
+            or a `Quantifier`, whose atoms are `exists` or quorums over one more, *inner* element
+
+`Clause(shape, part, row)` is false in a state that has a row `r` with `r & part == row`.
+
+A set of states is an integer too, with a bit per state. A *column* maps each value of an
+expression to the set of states in which the expression has that value.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +52,10 @@ Chosen: TypeAlias = tuple[Any, ...]
 
 
 class States(ABC):
-    """Some states of an instance. A set of them is a bit mask, and `every` has all."""
+    """Some states of a finite instance, in which clauses can be evaluated.
+
+    every  the set of all these states, as a bit mask
+    """
 
     def __init__(self, vocabulary: Vocabulary, instance: FiniteInstance, every: int) -> None:
         self.instance = instance
@@ -66,11 +89,14 @@ class States(ABC):
     def _against(self, clause: Clause) -> tuple[int, Chosen] | None:
         """Find a choice of elements that falsifies the clause, and the states in which it does."""
         kinds = clause.shape.kinds
+        # Each literal is tested as soon as the elements that it mentions are chosen. Entry i has
+        # those that need the first i elements.
         by_last: list[list[tuple[Atom, Block, bool]]] = [[] for _ in range(len(kinds) + 1)]
         for each in clause.literals:
             by_last[1 + max(each[1].positions, default=-1)].append(each)
 
         def extended(chosen: Chosen, there: int) -> tuple[int, Chosen] | None:
+            """Choose the remaining elements, keeping the states that have the forbidden values."""
             for atom, (family, positions, _), truth in by_last[len(chosen)]:
                 true = there & self.true(family, atom, tuple([chosen[at] for at in positions]))
                 there = true if truth else there ^ true
@@ -88,7 +114,8 @@ class States(ABC):
 
     def _quantified(self, group: Quantifier, body: Body, chosen: Chosen) -> int:
         """Return the states in which enough inner elements satisfy the body."""
-        exactly = [self.every]  # for each number, the states in which so many elements do
+        # Entry i is the set of states in which exactly i of the elements so far satisfy the body.
+        exactly = [self.every]
         for there, element in self.elements(group.kind):
             for index in (body.first, body.second):
                 family, atom, outer, truth = group.literals[index]
@@ -143,6 +170,7 @@ class Rows(States):
         return None not in values and atom.test(*values) is atom.polarity
 
     def _value(self, family: Family, operand: Operand, chosen: Chosen) -> Any:
+        """Return the operand's value; None if undefined. It is cached by the elements it reads."""
         key = (operand, *[chosen[at] for at in family.slots[operand]])
         if key not in self._values:
             frame = Frame(self.state, dict(zip(family.names, chain(*chosen), strict=True)))
@@ -150,6 +178,7 @@ class Rows(States):
         return self._values[key]
 
     def _bits(self, family: Family, chosen: Chosen) -> int:
+        """Return the truth values of a family's atoms: its block of a row."""
         bits = self._families.get((family, chosen))
         if bits is None:
             poll()
@@ -164,6 +193,7 @@ class Rows(States):
         return bits
 
     def _quantifier_bits(self, group: Quantifier, chosen: Chosen) -> int:
+        """Return the truth values of the `exists` and quorum atoms of one group, as bits."""
         elements = [each for _, each in self.elements(group.kind)]
         rows: dict[tuple[Family, tuple[int, ...]], list[int]] = {}
         satisfying = {}  # for each literal, the inner elements of which it holds, as bits
@@ -226,10 +256,14 @@ class Sample(States):
         if state not in self._rows:
             self._rows[state] = Rows(self._vocabulary, self.instance, self.columns.states[state])
         values = tuple(tuple(value_in(column, state) for column in each) for each in chosen)
+        # The bits in `part` are taken from `row`, so the result is sure to match there.
         return self._rows[state].row(shape, values) & ~part | row & part
 
     def _most_alike(self, shape: ClauseShape, row: int, there: int, chosen: Chosen) -> int:
-        """Choose one of the states greedily, by agreement with the light atoms of the row."""
+        """Return the index of one of the states, chosen greedily to agree with much of the row.
+
+        Only atoms of weight 0 are compared. Their blocks come first in a row.
+        """
         for family, positions, start in shape.blocks:
             own = tuple([chosen[at] for at in positions])
             rest = row >> start & (1 << len(family.atoms)) - 1
@@ -280,10 +314,12 @@ class Sample(States):
             table = {0b01: inside, opposite: defined ^ inside}
         else:
             table = self.columns.applied(group.bits, operands)
+        # In the remaining states an operand is undefined, so all the atoms are false.
         table[0] = table.get(0, 0) | self.every ^ sum(table.values())
         return table
 
     def _column(self, family: Family, operand: Operand, chosen: Chosen) -> Column:
+        """Evaluate an operand where its guards hold; add it to `partial` if it fails there."""
         key = (operand, *[chosen[at] for at in family.slots[operand]])
         if key not in self._operands:
             poll()
@@ -294,6 +330,7 @@ class Sample(States):
             column = self.columns.of(self.instance.instantiated(operand.term), names)
             if operand.guards:
                 column = {v: both for v, where in column.items() if (both := where & guarded)}
+            # A state that lacks one of the elements does not count as a failure.
             for element in (chosen[at] for at in family.slots[operand]):
                 guarded &= self.columns.defined(element[-1]) & self.columns.defined(element[0])
             if guarded & ~self.columns.defined(column):

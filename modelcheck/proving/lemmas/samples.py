@@ -1,4 +1,12 @@
-"""Collects reachable states of finite instances, and builds the vocabulary that suits them."""
+"""Collects reachable states of finite instances, for the search for lemmas.
+
+The states refute false candidates. They also shape the *vocabulary*, the conditions from which
+candidates are built: it does not compare variables that never change, and it has the linear
+equations and inequalities (*laws*) that the states suggest.
+
+Laws are guessed from *points*: the values of some numeric expressions in one state. These may
+mention quantified *elements*, such as `n` in `forall n in Node`, which `places` identifies.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +40,7 @@ _STEPS = 20
 class Samples:
     """The sampled instances of one proof. Several searches can share them.
 
-    with_limits  passed to the vocabulary
+    with_limits  whether candidates may compare numbers with the bounds in `limit` lines
     """
 
     def __init__(self, proof: Proof, instances: Instances, *, with_limits: bool) -> None:

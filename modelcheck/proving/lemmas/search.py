@@ -11,6 +11,11 @@ variables that the broken lemma and the action read come first (`slices.py`). An
 inductive relative to the others is preferred to one that needs more lemmas, as in IC3.
 
 What is inductive in small instances is tried for any size. If it fails, a larger one is added.
+
+A *clause* is a universally quantified disjunction of literals. Its *cost* is the number of its
+quantified elements and literals, plus a *weight* for each unusual literal. The *core* of a claim is
+a set of candidates under which no step breaks it. *Seeds* are candidates of one literal that hold
+in all sampled states, with which the search begins.
 """
 
 from __future__ import annotations
@@ -50,7 +55,7 @@ _MOST_COST = 7
 """The maximum cost of a clause: for example three quantified elements and four literals."""
 
 _HIGHEST_LEVEL = _MOST_COST + HEAVIEST + 1
-"""The highest level of a clause. See `LemmaSearch._excluding`."""
+"""Clauses are tried by *level*, their cost plus penalties: see `LemmaSearch._excluding`."""
 
 _COMPARED = 24
 _TESTED = 3

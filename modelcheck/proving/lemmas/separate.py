@@ -1,10 +1,18 @@
 """Finds the shortest clauses that exclude one state and hold in all allowed states.
 
+The *allowed* states are the sampled reachable ones, and any that the search assumes. A *shape*
+lists the atoms (atomic conditions) about some quantified elements, such as two nodes. A *row* has
+their truth values, a bit each, for one state and one choice of the elements. A *part* is a mask
+that selects some atoms. A clause costs 1 for each element, and 1 plus its weight for each atom.
+
 Such a clause is the negation of a part of a row of the bad state, and no row of an allowed
 state may have that part. So the part must hit the difference to each allowed row: a hitting set.
 Allowed rows are too many to be listed. Each candidate is tried on all states at once, and where it
 fails the nearest row is added to those that must be hit (implicit hitting sets: Moreno-Centeno and
 Karp, 2013).
+
+For example, the bad row 0b011 differs from the allowed rows 0b001 and 0b110 in 0b010 and 0b101.
+The part 0b011 hits both differences, and gives the clause "not both of the first two atoms".
 """
 
 from __future__ import annotations
@@ -111,6 +119,7 @@ class Separator:
 
         Return None if no subset of any cost will do.
         """
+        # An atom that is true in the row would be a premise of the clause.
         usable = among & ~(row & shape.conclusion_only)
         # Rows are bit masks of true atoms. A subset tells the bad row from an allowed one exactly
         # if it has an atom in which they differ, that is, if it hits their XOR.
@@ -120,7 +129,10 @@ class Separator:
         work = iter(range(_MOST_WORK))
 
         def hitting(left: list[int], budget: int, barred: int) -> Iterator[int]:
-            """Yield the hitting sets of the differences in `left`, whose first is the smallest."""
+            """Yield the hitting sets of the differences in `left`, whose first is the smallest.
+
+            They cost at most `budget`, and have none of the atoms in `barred`.
+            """
             if not left:
                 yield 0
                 return

@@ -1,5 +1,6 @@
 """Chooses the finite instances of the lemma search, by the role of each open name.
 
+An *open name* is a sort or a parameter for all of whose sizes or values the proof must hold.
 members    a sort, or a number that bounds the keys of a group. Two or three show most
 bound      a number that bounds a type or a `limit`. It has to be large for runs to be long. If an
            axiom ties the bound of a type to another number, it counts as "other"
@@ -104,6 +105,7 @@ class InstanceSizes:
     def _sized(
         self, sorts: Sequence[int], keys: int, bounds: int, others: Sequence[int], truth: bool
     ) -> Sizes:
+        """Give each name the size for its role. The values in a list are used in rotation."""
         sizes = dict.fromkeys(self._names, int(truth))
         sizes.update(zip(self._proof.sorts, cycle(sorts)))
         sizes.update(dict.fromkeys(self._keys, keys))
@@ -112,9 +114,11 @@ class InstanceSizes:
         return self._allowed(sizes)
 
     def _allowed(self, sizes: Sizes) -> Sizes:
+        """Return these sizes if the file accepts them; otherwise adjust them to the axioms."""
         return sizes if self._instances(sizes) else sizes_for_axioms(self._proof, sizes)
 
     def _least_quorums(self, sizes: Sizes) -> Sizes:
+        """Make the quorums as small as the file accepts: first all together, then one by one."""
         uniform = ({**sizes, **dict.fromkeys(self._quorums, size)} for size in range(1, 6))
         sizes = next(filter(self._instances, uniform), sizes)
         for name in self._quorums:

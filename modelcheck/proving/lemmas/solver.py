@@ -33,7 +33,11 @@ class Cti:
 class Solver:
     """The steps of one instance. All invariants are given as they are in the proof for any size.
 
-    `Steps` describes the arguments. Raises Unsupported and OutOfTime.
+    goals  what is to be proved; the invariants among them are assumed before each step
+    known  invariants that are already proved
+    only   the name of the one action to encode; None for all
+
+    Raises Unsupported and OutOfTime.
     """
 
     def __init__(
@@ -53,7 +57,10 @@ class Solver:
         """For each goal, the sets of assumptions that are known to suffice, all by `id`."""
 
     def core(self, goal: Goal, assumed: Sequence[Invariant]) -> list[int] | None:
-        """Return the indices of assumptions that keep steps from violating the goal, or None."""
+        """Return the indices of assumptions that keep steps from violating the goal.
+
+        Return None if it is violated despite all of them. `cti` then shows how.
+        """
         index = {id(each): number for number, each in enumerate(assumed)}
         for known in reversed(self._cores[id(goal)]):
             if all(each in index for each in known):

@@ -1,4 +1,9 @@
-"""Converts a discovered clause to an expression, and prints lemmas as source text."""
+"""Converts a discovered clause to an expression, and prints lemmas as source text.
+
+A clause forbids one combination of truth values of atomic conditions. Those that are true in it
+become premises, and the others conclusions. So "`n.leader` is true and `n.voted` is false" becomes
+`forall n in Node: n.leader implies n.voted`.
+"""
 
 from __future__ import annotations
 
@@ -106,6 +111,7 @@ def term_of(clause: Clause, vocabulary: Vocabulary, taken: Container[str]) -> Te
         conclusions.append((negation(premises.popitem()[0]),))
     premises = {_narrowed(each, premises): None for each in premises}
     conclusions = [tuple(_narrowed(part, premises) for part in each) for each in conclusions]
+    # A conclusion need not repeat a guard that is already a premise.
     ends = [conjunction([p for p in each if p not in premises] or each) for each in conclusions]
     body = ends[0] if len(ends) == 1 else Or(tuple(ends))
     if premises:

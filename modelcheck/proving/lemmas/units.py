@@ -71,6 +71,7 @@ class Units:
         return list({offset: 0 for unit, offset in self._offsets if self._root(unit) in units})
 
     def _learn(self, node: object) -> None:
+        """Merge the units that one expression or statement relates."""
         of = self._of
         if isinstance(node, core.Compare | core.Equal):
             sides = (*node.left, *node.right) if isinstance(node, core.Compare) else children(node)
@@ -111,6 +112,7 @@ class Units:
                     self._join(parameter, of(value))
 
     def _of(self, node: object) -> Hashable:
+        """Return an expression's key in the union-find, not always a root; None if it has none."""
         match node:
             case stmt.Place(_, _, (*_, stmt.AtField(name))) | core.Get(_, name):
                 return name
@@ -178,6 +180,7 @@ def _of_type(type_: Type | None, key: bool = False) -> Hashable:
 
 
 def _end(type_: Type) -> object:
+    """Return a range's upper bound, or the names that this depends on; None if there are none."""
     if isinstance(type_, Range):
         return type_.high
     return dependencies(type_.high) or None if isinstance(type_, Int) else None

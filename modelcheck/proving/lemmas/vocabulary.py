@@ -1,6 +1,15 @@
-"""Generates the atoms of candidate lemmas: see `atoms.py` for what they are.
+"""Generates the *atoms* of candidate lemmas: the conditions that a lemma combines.
 
-Each method that makes a kind of atom names a protocol that is not proved without that kind.
+In `forall n in Node, m in sent: m.term <= n.term`, the comparison is an atom, `m.term` and `n.term`
+are its *operands*, and `n` and `m` are *elements*. A *place* identifies an element by its position
+among the quantifiers and its *kind*, a number that stands for its domain. `uses` is a bit mask of
+such positions. An atom that is itself an `exists` or a quorum binds one more, *inner* element.
+
+Atoms of greater *weight* are tried later, and *light* ones have weight 0. A *link* is an atom that
+ties its operands together, as `==` and `in` do. `guarded` builds atoms from an expression, a Python
+function that computes it from the values of its operands, and these operands.
+
+A name such as `ticket_lock` is a benchmark protocol that is not proved without the atoms described.
 """
 
 from __future__ import annotations
@@ -285,6 +294,7 @@ class Vocabulary(Operands):
         inner = Name(binders[0].name)
         # `exists x: x == y and P(x)` is just `P(y)`.
         free = [n for n, e in enumerate(literals) if inner not in _sides(e.atom.parts[-1])]
+        # A body is a pair of indices into `literals`. For one literal, the index is repeated.
         singles = [(each, each) for each in free if len(literals[each].outer) == len(places)]
         links = [pair for pair in singles if places and literals[pair[0]].is_link]
         bodies = [Body(*pair, None) for pair in links]
