@@ -85,7 +85,7 @@ class Columns:
         """Evaluate an expression in all states, giving a map from value to bit mask of states."""
         if isinstance(term, Name):
             return names[term.name]
-        column: Column = self._once(term, names, self._column)
+        column: Column = self._cached(term, names, self._column)
         return column
 
     def choices(self, binders: Sequence[Binder], names: Names) -> Iterator[tuple[int, Names]]:
@@ -97,19 +97,19 @@ class Columns:
             yield self.all, names
             return
         binder = binders[0]
-        for there, value in self._once(binder.domain, names, self._slots):
+        for selected, value in self._cached(binder.domain, names, self._slots):
             inner = {**names, binder.name: value}
             if binder.where is not None:
-                there &= self.true(binder.where, inner)
+                selected &= self.true(binder.where, inner)
             for name, term in binder.lets:
                 inner[name] = self.of(term, inner)
-            if not there:
+            if not selected:
                 continue
             for also, innermost in self.choices(binders[1:], inner):
-                if there & also:
-                    yield there & also, innermost
+                if selected & also:
+                    yield selected & also, innermost
 
-    def _once(self, part: Any, names: Names, work: Callable[[Any, Names], Any]) -> Any:
+    def _cached(self, part: Any, names: Names, work: Callable[[Any, Names], Any]) -> Any:
         """Return `work(part, names)`, cached by the node and the columns of the names in it."""
         key = (id(part), *[id(names.get(name)) for name in self._names(part)])
         found = self._known.get(key)
@@ -134,13 +134,13 @@ class Columns:
                 positions = key_positions(variable.owner.key)
                 keys = self.of(index, names)
                 return _merged(
-                    (value, there & where)
-                    for key, there in keys.items()
+                    (value, selected & mask)
+                    for key, selected in keys.items()
                     if key in positions
-                    for value, where in self._member(variable.position, positions[key]).items()
+                    for value, mask in self._member(variable.position, positions[key]).items()
                 )
             case Not(operand):
-                return {not value: where for value, where in self.of(operand, names).items()}
+                return {not value: mask for value, mask in self.of(operand, names).items()}
             case And(operands) | Or(operands):
                 decisive = isinstance(term, Or)
                 undecided = self.all
@@ -163,8 +163,11 @@ class Columns:
             case In(element, collection):
                 whole = self.of(collection, names)
                 sought = self.of(element, names)
-                there = self.containing(whole, sought)
-                return {True: there, False: self.defined(whole) & self.defined(sought) ^ there}
+                selected = self.containing(whole, sought)
+                return {
+                    True: selected,
+                    False: self.defined(whole) & self.defined(sought) ^ selected,
+                }
             case Forall() | Exists() | Collect() | Count() | Sum() | The() | MapOf():
                 return self._quantified(term, names)
             case Fold():
@@ -184,14 +187,14 @@ class Columns:
 
     def defined(self, column: Column) -> int:
         """Return the states in which a column has a value."""
-        there: int = self._derived("defined", column, lambda: sum(column.values()))
-        return there
+        selected: int = self._derived("defined", column, lambda: sum(column.values()))
+        return selected
 
     def containing(self, collection: Column, element: Column) -> int:
         """Return the states in which the collection contains the element."""
-        pairs = ((each, where) for value, where in collection.items() for each in value)
+        pairs = ((each, mask) for value, mask in collection.items() for each in value)
         holding = self._derived("holding", collection, lambda: _merged(pairs))
-        return sum(where & holding.get(value, 0) for value, where in element.items())
+        return sum(mask & holding.get(value, 0) for value, mask in element.items())
 
     def _derived(self, what: str, column: Column, work: Callable[[], Any]) -> Any:
         """Return the result of `work`, computed once for each column and each label `what`."""
@@ -203,9 +206,9 @@ class Columns:
 
     def _either(self, condition: Term, then: Column, otherwise: Column, names: Names) -> Column:
         return _merged(
-            (value, where & there)
-            for truth, there in self.of(condition, names).items()
-            for value, where in (then if truth else otherwise).items()
+            (value, mask & selected)
+            for truth, selected in self.of(condition, names).items()
+            for value, mask in (then if truth else otherwise).items()
         )
 
     # --- operators ---
@@ -233,26 +236,26 @@ class Columns:
         combinations: Iterable[tuple[tuple[Any, ...], int]] = [((), self.all)]
         if prod(map(len, operands)) > 8 * len(self.states):
             # With far more combinations than states, it is cheaper to go through the states.
-            rows = _grouped(zip(*map(self._spread, operands), strict=True))
-            combinations = [(row, where) for row, where in rows.items() if None not in row]
+            rows = _grouped(zip(*map(self._per_state, operands), strict=True))
+            combinations = [(row, mask) for row, mask in rows.items() if None not in row]
         else:
             for column in operands:
                 combinations = [
                     ((*values, value), both)
-                    for values, there in combinations
-                    for value, where in column.items()
-                    if (both := there & where)
+                    for values, selected in combinations
+                    for value, mask in column.items()
+                    if (both := selected & mask)
                 ]
         result: Column = {}
-        for values, there in combinations:
+        for values, selected in combinations:
             try:
                 value = operator(values)
             except Failed:
                 continue
-            result[value] = result.get(value, 0) | there
+            result[value] = result.get(value, 0) | selected
         return result
 
-    def _spread(self, column: Column) -> list[Any]:
+    def _per_state(self, column: Column) -> list[Any]:
         values: list[Any] = self._derived("list", column, lambda: _listed(column, len(self.states)))
         return values
 
@@ -269,9 +272,9 @@ class Columns:
             case Subsets(term):
                 whole = self.applied(lambda one: tuple(subsets(one[0])), [self.of(term, names)])
         slots: list[Column] = [{} for _ in range(max(map(len, whole), default=0))]
-        for values, where in whole.items():
+        for values, mask in whole.items():
             for slot, value in zip(slots, values, strict=False):
-                slot[value] = slot.get(value, 0) | where
+                slot[value] = slot.get(value, 0) | mask
         return [(sum(slot.values()), slot) for slot in slots]
 
     def _quantified(
@@ -281,21 +284,21 @@ class Columns:
             case Forall(binders, body) | Exists(binders, body):
                 decisive = isinstance(term, Exists)
                 decided = 0
-                for there, inner in self.choices(binders, names):
+                for selected, inner in self.choices(binders, names):
                     true = self.true(body, inner)
-                    decided |= there & (true if decisive else ~true)
+                    decided |= selected & (true if decisive else ~true)
                 return {decisive: decided, not decisive: self.all ^ decided}
             case Collect(body, binders) | Count(binders, body) | Sum(binders, body):
                 chosen = self.choices(binders, names)
-                each = ((there, self.of(body, inner)) for there, inner in chosen)
+                each = ((selected, self.of(body, inner)) for selected, inner in chosen)
                 if isinstance(term, Collect):
                     return self._folded((), lambda set_, one: make_set((*set_, one)), each)
                 return self._folded(0, lambda total, one: total + one, each)
             case The(binder, body):
                 chosen = self.choices((binder,), names)
-                each = ((there & self.true(body, i), i[binder.name]) for there, i in chosen)
+                each = ((selected & self.true(body, i), i[binder.name]) for selected, i in chosen)
                 found = self._folded((), lambda set_, one: make_set((*set_, one)), each)
-                return {values[0]: where for values, where in found.items() if len(values) == 1}
+                return {values[0]: mask for values, mask in found.items() if len(values) == 1}
             case MapOf(name, body):
                 assert isinstance(term.type, Map)
                 keys = [{key: self.all} for key in values_of(term.type.key)]
@@ -304,12 +307,12 @@ class Columns:
 
     def _fold(self, term: Fold, names: Names) -> Column:
         result = self.of(term.initial, names)
-        for there, inner in self.choices((term.binder,), names):
+        for selected, inner in self.choices((term.binder,), names):
             self._kept.append(result)
             after = self.of(term.body, {**inner, term.name: result})
             if term.until_stable and after == result:
                 break
-            result = _updated(result, there, after)
+            result = _updated(result, selected, after)
         return result
 
     def _folded(
@@ -317,8 +320,8 @@ class Columns:
     ) -> Column:
         """Reduce the items with `step` in all states. Each item has the states that include it."""
         result = {first: self.all}
-        for there, item in items:
-            chosen = {value: where & there for value, where in item.items()}
+        for selected, item in items:
+            chosen = {value: mask & selected for value, mask in item.items()}
             further = self.applied(lambda pair: step(*pair), [result, chosen])
             result = _updated(result, sum(further.values()), further)
         return result
@@ -326,7 +329,7 @@ class Columns:
 
 def value_in(column: Column, state: int) -> Any:
     """Return a column's value in the state with this index, where it must be defined."""
-    return next(value for value, where in column.items() if where >> state & 1)
+    return next(value for value, mask in column.items() if mask >> state & 1)
 
 
 def _grouped(values: Iterable[Any]) -> Column:
@@ -349,24 +352,24 @@ def _mask(ascending: list[int]) -> int:
 
 def _merged(pairs: Iterable[tuple[Any, int]]) -> Column:
     column: Column = {}
-    for value, where in pairs:
-        if where:
-            column[value] = column.get(value, 0) | where
+    for value, mask in pairs:
+        if mask:
+            column[value] = column.get(value, 0) | mask
     return column
 
 
-def _updated(old: Column, there: int, new: Column) -> Column:
+def _updated(old: Column, selected: int, new: Column) -> Column:
     """Return the column that is `new` in some states, and `old` in the others."""
-    kept = ((value, where & ~there) for value, where in old.items())
-    return _merged([*kept, *((value, where & there) for value, where in new.items())])
+    kept = ((value, mask & ~selected) for value, mask in old.items())
+    return _merged([*kept, *((value, mask & selected) for value, mask in new.items())])
 
 
 def _listed(column: Column, states: int) -> list[Any]:
     """Convert a column to a list with one value per state; None where it is undefined."""
     values: list[Any] = [None] * states
-    for value, where in column.items():
-        while where:
-            number = where.bit_length() - 1
+    for value, mask in column.items():
+        while mask:
+            number = mask.bit_length() - 1
             values[number] = value
-            where ^= 1 << number
+            mask ^= 1 << number
     return values

@@ -114,7 +114,8 @@ class Operands:
 
         There is one binder, or one for a member or a message and a second for an item of it.
         """
-        return self._elements[place[0]][place[1]]
+        position, kind = place
+        return self._elements[position][kind]
 
     def domain_reads(self, kind: int) -> int:
         """Return the variables that hold the elements of a kind, as bits; 0 for a whole type."""
@@ -207,7 +208,8 @@ class Operands:
             if len(set(chosen)) == len(chosen):
                 term, guards = pattern.filled([each.term for each in chosen])
                 indirect = not is_made or any(each.indirect for each in chosen)
-                yield Operand(term, guards_of(chosen) + guards, uses, pattern.weight, indirect)
+                guards = guards_of(chosen) + guards
+                yield Operand(term, guards, uses, weight=pattern.weight, indirect=indirect)
 
     def arguments(
         self, types: Sequence[Type], pool: Sequence[Operand], uses: int, used: int = 0
@@ -258,16 +260,16 @@ class Operands:
                 continue
             poll()
             own = key.uses == uses and (key, None) not in done
-            kind = key.type_key[0]
-            new = [
+            key_type = key.type_key[0]
+            untried_holders = [
                 each
                 for each in holders
                 if each.uses | key.uses == uses
-                and kind in (each.type_key[1], "number")
+                and key_type in (each.type_key[1], "number")
                 and (key, each) not in done
             ]
-            done.update((key, each) for each in (None, *new))
-            for each in self._lookups(key, new, own):
+            done.update((key, each) for each in (None, *untried_holders))
+            for each in self._lookups(key, untried_holders, own):
                 found += self._nameable_parts(each)
         return found
 

@@ -175,10 +175,10 @@ def _sliced_step(search: LemmaSearch, cti: Cti) -> Counterexample | None:
             sampled = search.samples.states(cti.instance.sizes)
             donors = Random(0).sample(sampled, min(len(sampled), _DONORS))
             variables = variables_of_step(model, before, each.step, goal.parts[line], donors)
-            shown = search.task.proof.shown(cti.instance.sizes)
+            shown_sizes = search.task.proof.shown(cti.instance.sizes)
             trace = Trace(states, (each.step,))
             return Counterexample(
-                shown,
+                shown_sizes,
                 model,
                 trace,
                 goal.name,

@@ -84,28 +84,31 @@ class States(ABC):
 
     def allows(self, clause: Clause) -> bool:
         """Return true if the clause holds in all these states."""
-        return self._against(clause) is None
+        return self._falsifying_choice(clause) is None
 
-    def _against(self, clause: Clause) -> tuple[int, Chosen] | None:
+    def _falsifying_choice(self, clause: Clause) -> tuple[int, Chosen] | None:
         """Find a choice of elements that falsifies the clause, and the states in which it does."""
         kinds = clause.shape.kinds
         # Each literal is tested as soon as the elements that it mentions are chosen. Entry i has
         # those that need the first i elements.
-        by_last: list[list[tuple[Atom, Block, bool]]] = [[] for _ in range(len(kinds) + 1)]
-        for each in clause.literals:
-            by_last[1 + max(each[1].positions, default=-1)].append(each)
+        literals_at_depth: list[list[tuple[Atom, Block, bool]]] = [
+            [] for _ in range(len(kinds) + 1)
+        ]
+        for literal in clause.literals:
+            _, block, _ = literal
+            literals_at_depth[1 + max(block.positions, default=-1)].append(literal)
 
-        def extended(chosen: Chosen, there: int) -> tuple[int, Chosen] | None:
+        def extended(chosen: Chosen, states: int) -> tuple[int, Chosen] | None:
             """Choose the remaining elements, keeping the states that have the forbidden values."""
-            for atom, (family, positions, _), truth in by_last[len(chosen)]:
-                true = there & self.true(family, atom, tuple([chosen[at] for at in positions]))
-                there = true if truth else there ^ true
-                if not there:
+            for atom, (family, positions, _), truth in literals_at_depth[len(chosen)]:
+                true = states & self.true(family, atom, tuple([chosen[at] for at in positions]))
+                states = true if truth else states ^ true
+                if not states:
                     return None
             if len(chosen) == len(kinds):
-                return there, chosen
-            for where, element in self.elements(kinds[len(chosen)]):
-                if (both := there & where) and (found := extended((*chosen, element), both)):
+                return states, chosen
+            for present, element in self.elements(kinds[len(chosen)]):
+                if (both := states & present) and (found := extended((*chosen, element), both)):
                     return found
             return None
 
@@ -115,20 +118,20 @@ class States(ABC):
     def _quantified(self, group: Quantifier, body: Body, chosen: Chosen) -> int:
         """Return the states in which enough inner elements satisfy the body."""
         # Entry i is the set of states in which exactly i of the elements so far satisfy the body.
-        exactly = [self.every]
-        for there, element in self.elements(group.kind):
+        by_count = [self.every]
+        for satisfying, element in self.elements(group.kind):
             for index in (body.first, body.second):
                 family, atom, outer, truth = group.literals[index]
                 true = self.true(family, atom, (*[chosen[at] for at in outer], element))
-                there &= true if truth else self.every ^ true
-            exactly = [
-                same & ~there | fewer & there
-                for same, fewer in zip([*exactly, 0], [0, *exactly], strict=True)
+                satisfying &= true if truth else self.every ^ true
+            by_count = [
+                same & ~satisfying | fewer & satisfying
+                for same, fewer in zip([*by_count, 0], [0, *by_count], strict=True)
             ]
-            if not exactly[-1]:
-                exactly.pop()
+            if not by_count[-1]:
+                by_count.pop()
         meets = self.instance.meets
-        return sum(each for count, each in enumerate(exactly) if meets(body.threshold, count))
+        return sum(each for count, each in enumerate(by_count) if meets(body.threshold, count))
 
 
 class Rows(States):
@@ -158,7 +161,7 @@ class Rows(States):
         return row
 
     def nearest(self, shape: ClauseShape, row: int, part: int) -> int | None:
-        found = self._against(Clause(shape, part, row & part))
+        found = self._falsifying_choice(Clause(shape, part, row & part))
         return None if found is None else self.row(shape, found[1])
 
     def true(self, family: Family, atom: Atom, chosen: Chosen) -> int:
@@ -243,39 +246,41 @@ class Sample(States):
         self._rows: dict[int, Rows] = {}
 
     def _bound_by(self, binders: Sequence[Binder]) -> Iterator[tuple[int, Any]]:
-        for there, names in self.columns.choices(binders, {}):
-            yield there, _Element(names[each.name] for each in binders)
+        for states, names in self.columns.choices(binders, {}):
+            yield states, _Element(names[each.name] for each in binders)
 
     def nearest(self, shape: ClauseShape, row: int, part: int) -> int | None:
         """Prefer a row that also agrees with `row` on many other bits."""
-        found = self._against(Clause(shape, part, row & part))
+        found = self._falsifying_choice(Clause(shape, part, row & part))
         if found is None:
             return None
-        there, chosen = found
-        state = self._most_alike(shape, row, there, chosen)
+        states, chosen = found
+        state = self._most_alike(shape, row, states, chosen)
         if state not in self._rows:
             self._rows[state] = Rows(self._vocabulary, self.instance, self.columns.states[state])
         values = tuple(tuple(value_in(column, state) for column in each) for each in chosen)
         # The bits in `part` are taken from `row`, so the result is sure to match there.
         return self._rows[state].row(shape, values) & ~part | row & part
 
-    def _most_alike(self, shape: ClauseShape, row: int, there: int, chosen: Chosen) -> int:
+    def _most_alike(self, shape: ClauseShape, row: int, states: int, chosen: Chosen) -> int:
         """Return the index of one of the states, chosen greedily to agree with much of the row.
 
         Only atoms of weight 0 are compared. Their blocks come first in a row.
         """
         for family, positions, start in shape.blocks:
-            own = tuple([chosen[at] for at in positions])
+            elements = tuple([chosen[at] for at in positions])
             rest = row >> start & (1 << len(family.atoms)) - 1
             for group, _ in family.groups:
-                if family.atoms[0].weight or there.bit_count() == 1:
-                    return next(set_bits(there))
+                if family.atoms[0].weight or states.bit_count() == 1:
+                    return next(set_bits(states))
                 assert isinstance(group, Relation)
                 width = len(group.atoms)
-                table = self._table(family, group, own)
-                there = there & table.get(rest & (1 << width) - 1, 0) or there
+                table = self._table(family, group, elements)
+                group_bits = rest & ((1 << width) - 1)
+                if agreeing := states & table.get(group_bits, 0):
+                    states = agreeing
                 rest >>= width
-        return next(set_bits(there))
+        return next(set_bits(states))
 
     def true(self, family: Family, atom: Atom, chosen: Chosen) -> int:
         true = self._true.get((atom, chosen))

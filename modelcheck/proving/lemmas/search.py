@@ -401,18 +401,18 @@ class LemmaSearch:
         """
         old = self._dropped.union(self.candidates, known)
         # If the slice has all variables, this has one entry and no clause is outside.
-        outside = {ALL_VARIABLES: 1, variables: 0}
+        penalty = {ALL_VARIABLES: 1, variables: 0}
         for level in levels:
-            for weight, among in product(range(HEAVIEST + 1), reversed(outside)):
-                cost = level - weight - outside[among]
+            for weight, readable in product(range(HEAVIEST + 1), reversed(penalty)):
+                cost = level - weight - penalty[readable]
                 if cost <= _MOST_COST:
-                    clauses = self._separator.clauses(bad, cost, weight, among)
+                    clauses = self._separator.clauses(bad, cost, weight, readable)
                     new = (e for e in clauses if e not in old and not e.has_unread_element)
                     if found := dict.fromkeys(islice(new, _COMPARED)):
-                        return level, sorted(found, key=self._rank)
+                        return level, sorted(found, key=self._preference)
         return _HIGHEST_LEVEL, []
 
-    def _rank(self, clause: Clause) -> tuple[int, int]:
+    def _preference(self, clause: Clause) -> tuple[int, int]:
         """Prefer general clauses, and then those that exclude many recent bad states."""
         return clause.narrowness, sum(each.allows(clause) for each in self._bad_states)
 

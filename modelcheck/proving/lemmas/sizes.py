@@ -54,12 +54,13 @@ class InstanceSizes:
 
     def uniform(self, size: int) -> Sizes:
         """Give every name this size, as the axioms allow. A Boolean is true if it is even."""
-        return self._sized([size], size, size, [size], size % 2 == 0)
+        return self._sized(sorts=[size], keys=size, bounds=size, others=[size], truth=size % 2 == 0)
 
     @cached_property
     def medium(self) -> Sizes:
         """An instance that is too large to search, but small enough for random runs to cover."""
-        return self._least_quorums(self._sized([3], 3, 4, [2, 3], truth=False))
+        sizes = self._sized(sorts=[3], keys=3, bounds=4, others=[2, 3], truth=False)
+        return self._least_quorums(sizes)
 
     def first(self) -> Iterator[Sizes]:
         """Yield the instances whose reachable states are looked at before any lemma is guessed."""
@@ -69,17 +70,20 @@ class InstanceSizes:
         yield self.additional[0]
         if counted := self._counted.intersection(self._names):
             # Up to four members, at most one is outside a majority.
-            many = self._sized([2], 2, 2, [3, 2], truth=True)
+            many = self._sized(sorts=[2], keys=2, bounds=2, others=[3, 2], truth=True)
             yield self._least_quorums(self._allowed({**many, **dict.fromkeys(counted, 5)}))
 
     @cached_property
     def additional(self) -> list[Sizes]:
         """The instances that are added when the search turns out to be hard."""
         has_numbers = self._keys or self._bounds or self._others
-        wanted = [self._sized([2], 4, 9, [3, 4], truth=True) if has_numbers else self.uniform(2)]
-        wanted.append(self._sized([4, 3], 3, 3, [4, 3], truth=True))
+        if has_numbers:
+            wanted = [self._sized(sorts=[2], keys=4, bounds=9, others=[3, 4], truth=True)]
+        else:
+            wanted = [self.uniform(2)]
+        wanted.append(self._sized(sorts=[4, 3], keys=3, bounds=3, others=[4, 3], truth=True))
         if len(self._proof.sorts) > 1:
-            wanted.append(self._sized([2, 4], 2, 3, [3, 1], truth=False))
+            wanted.append(self._sized(sorts=[2, 4], keys=2, bounds=3, others=[3, 1], truth=False))
         return list(map(self._least_quorums, wanted))
 
     def tested(self, solved: Sizes) -> list[Sizes]:

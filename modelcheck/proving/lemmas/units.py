@@ -41,7 +41,7 @@ class Units:
         limits = (each for each in nodes if isinstance(each, stmt.Guard) and each.limit)
         skipped = set() if with_limits else {id(each.condition) for each in limits}
         for variable, first in zip(model.variables, model.initial, strict=True):
-            self._join(variable.full_name, self._of(first.value), _of_type(variable.type))
+            self._join(variable.full_name, self._unit_of(first.value), _unit_of_type(variable.type))
         for _ in range(_PASSES):
             self._offsets.clear()
             for each in nodes:
@@ -50,20 +50,20 @@ class Units:
 
     def declare(self, name: core.Name, binder: core.Binder) -> None:
         """Give this very occurrence of a name the unit of a binder that is not in the file."""
-        unit = self._of(binder.domain) if binder.type == INT else ("type", binder.type)
+        unit = self._unit_of(binder.domain) if binder.type == INT else ("type", binder.type)
         self._elements[id(name)] = name, unit
 
     def of(self, term: core.Term) -> Hashable:
         """Return the unit of an expression; None if the file relates it to nothing."""
-        return self._root(self._of(term))
+        return self._root(self._unit_of(term))
 
     def related(self, left: core.Term, right: core.Term) -> bool:
         """Return true if two numbers have the same unit, or types with the same upper bound."""
         unit = self.of(left)
         if unit is not None and unit == self.of(right):
             return True
-        end = _end(left.type)
-        return end is not None and end == _end(right.type)
+        end = _upper_bound(left.type)
+        return end is not None and end == _upper_bound(right.type)
 
     def offsets(self, *terms: core.Term) -> list[core.Term]:
         """Return what the file adds to or subtracts from numbers of these units: 1, parameters."""
@@ -72,46 +72,46 @@ class Units:
 
     def _learn(self, node: object) -> None:
         """Merge the units that one expression or statement relates."""
-        of = self._of
+        unit_of = self._unit_of
         if isinstance(node, core.Compare | core.Equal):
             sides = (*node.left, *node.right) if isinstance(node, core.Compare) else children(node)
             self.compared.update(each for each in sides if isinstance(each, core.Parameter))
         match node:
             case core.Compare(_, left, right):
                 for one, other in zip(left, right, strict=True):
-                    self._join(of(one), of(other))
+                    self._join(unit_of(one), unit_of(other))
             case core.Equal(a, b) | core.In(a, b) | core.Subset(a, b) | stmt.Assign(a, b):
-                self._join(of(a), of(b))
+                self._join(unit_of(a), unit_of(b))
             case core.Arithmetic("+" | "-", a, b) | stmt.Change(a, _, b):
-                unit = self._join(of(a), of(b))
+                unit = self._join(unit_of(a), unit_of(b))
                 self.has_arithmetic |= isinstance(a.type, Int | Range)
                 if isinstance(b, core.Parameter) or b == core.Number(1):
                     self._offsets.append((unit, b))
             case core.At(sequence, index):
-                self._join(self._length(sequence), of(index))
+                self._join(self._length(sequence), unit_of(index))
             case core.Slice(sequence, low, high):
-                self._join(self._length(sequence), of(low), of(high))
+                self._join(self._length(sequence), unit_of(low), unit_of(high))
             case core.Lookup(whole, key):
-                self._join(_of_type(getattr(whole.type, "key", None), key=True), of(key))
+                self._join(_unit_of_type(getattr(whole.type, "key", None), key=True), unit_of(key))
             case core.Read(variable, index) | stmt.Place(variable, index):
-                self._join(_of_type(variable.owner.key, key=True), of(index))
+                self._join(_unit_of_type(variable.owner.key, key=True), unit_of(index))
             case core.Let(name, value) | stmt.Bind(name, value):
-                self._join((name, value.type), of(value))
+                self._join((name, value.type), unit_of(value))
             case core.Binder(name, domain, _, lets):
-                self._join((name, node.type), of(domain), _of_type(node.type))
+                self._join((name, node.type), unit_of(domain), _unit_of_type(node.type))
                 for name, value in lets:
-                    self._join((name, value.type), of(value))
+                    self._join((name, value.type), unit_of(value))
             case core.Make(variant, values, type=Union(_, variants)):
                 for field, value in zip(variants[variant].fields, values, strict=True):
-                    self._join(field.name, of(value), _of_type(field.type))
+                    self._join(field.name, unit_of(value), _unit_of_type(field.type))
             case core.Replace(_, fields):
                 for name, value in fields:
-                    self._join(name, of(value))
+                    self._join(name, unit_of(value))
             case core.Call(called, values) | stmt.Invoke(called, values):
                 for parameter, value in zip(called.parameters, values, strict=True):
-                    self._join(parameter, of(value))
+                    self._join(parameter, unit_of(value))
 
-    def _of(self, node: object) -> Hashable:
+    def _unit_of(self, node: object) -> Hashable:
         """Return an expression's key in the union-find, not always a root; None if it has none."""
         match node:
             case stmt.Place(_, _, (*_, stmt.AtField(name))) | core.Get(_, name):
@@ -130,21 +130,21 @@ class Units:
             case core.Multiplicity(bag):
                 return "copies", self.of(bag)
             case core.Call(function):
-                return self._of(function.body)
+                return self._unit_of(function.body)
             case (
                 core.Lookup(x) | core.At(x) | core.Item(x) | core.Present(x) | core.End(_, x)
                 | core.Extreme(_, x) | core.Let(_, _, x) | core.Slice(x) | core.Rest(x)
                 | core.Collect(x) | core.Next(x) | core.Values(x) | core.AsBag(x) | core.Sum(_, x)
                 | core.MapOf(_, x)
             ):  # fmt: skip
-                return self._of(x)
+                return self._unit_of(x)
             case (
                 core.Arithmetic(_, a, b) | core.ExtremeOfTwo(_, a, b) | core.If(_, a, b)
                 | core.Concat(a, b) | core.Combine(_, a, b) | core.Interval(a, b)
             ):  # fmt: skip
-                return self._join(self._of(a), self._of(b))
+                return self._join(self._unit_of(a), self._unit_of(b))
             case core.SetOf(items) | core.SeqOf(items) | core.BagOf(items):
-                return self._join(*map(self._of, items))
+                return self._join(*map(self._unit_of, items))
             case _:
                 return None
 
@@ -170,17 +170,19 @@ def _is_decrement(node: object) -> bool:
             return False
 
 
-def _of_type(type_: Type | None, key: bool = False) -> Hashable:
+def _unit_of_type(type_: Type | None, key: bool = False) -> Hashable:
     """Return the unit of the numbers in a named type; in any range if it is the type of a key."""
     for part in ("item", "element", "value"):
         if hasattr(type_, part):
-            return _of_type(getattr(type_, part))
+            return _unit_of_type(getattr(type_, part))
     is_range = isinstance(type_, Int | Range) and type_ != INT and (key or type_.declared)
     return ("type", type_) if is_range else None
 
 
-def _end(type_: Type) -> object:
+def _upper_bound(type_: Type) -> object:
     """Return a range's upper bound, or the names that this depends on; None if there are none."""
     if isinstance(type_, Range):
         return type_.high
-    return dependencies(type_.high) or None if isinstance(type_, Int) else None
+    if isinstance(type_, Int):
+        return dependencies(type_.high) or None
+    return None

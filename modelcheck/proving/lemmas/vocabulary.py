@@ -129,9 +129,9 @@ class Vocabulary(Operands):
         if places not in self._plain:
             uses = position_mask(places)
             pool = [e for e in self.pool(places) if not (e.static or is_process(e.type))]
-            found = [atom for each in self.operands(places) for atom in self._about(each)]
+            found = [atom for each in self.operands(places) for atom in self._unary_atoms(each)]
             for left, right in self._pairs([*self.named, *pool], uses):
-                found += self._between(left, right)
+                found += self._binary_atoms(left, right)
             found += self._relations(pool, uses)
             for pattern in self.patterns:
                 if isinstance(pattern.term.type, Bool):
@@ -141,14 +141,14 @@ class Vocabulary(Operands):
 
     # --- one operand ---
 
-    def _about(self, operand: Operand) -> Iterator[Atom]:
+    def _unary_atoms(self, operand: Operand) -> Iterator[Atom]:
         """Yield the tests of one value.
 
         They ask whether it is true (`decentralized_lock`), which variant it has (`ticket_lock`),
         whether it is `none` or empty, and whether a number is small or positive (`token_bucket`).
         """
         term = operand.term
-        of = (operand,)
+        operands = (operand,)
         match operand.type:
             case Bool():
                 yield from condition(operand, link=operand.uses.bit_count() > 1)
@@ -160,19 +160,19 @@ class Vocabulary(Operands):
                     if is_enum:
                         yield from has_value(operand, Make(variant, (), type=union), (variant,))
                     else:
-                        yield from guarded(IsVariant(term, variant), _is_variant(variant), of)
+                        yield from guarded(IsVariant(term, variant), _is_variant(variant), operands)
             case Option():
-                yield from guarded(Equal(term, Absent(type=operand.type)), NONE.__eq__, of)
+                yield from guarded(Equal(term, Absent(type=operand.type)), NONE.__eq__, operands)
             case Int() | Range() if operand.reads or operand.uses:
                 for value in _constants(operand.type):
                     yield from has_value(operand, literal(value), value)
                 if operand.type == INT and not isinstance(term, Name | Size):
-                    yield from guarded(Compare("<=", (literal(0),), (term,)), (0).__le__, of)
-                    yield from guarded(Compare("<", (literal(0),), (term,)), (0).__lt__, of)
+                    yield from guarded(Compare("<=", (literal(0),), (term,)), (0).__le__, operands)
+                    yield from guarded(Compare("<", (literal(0),), (term,)), (0).__lt__, operands)
             case Set(element) | Bag(element):
                 # That some message is in flight, whichever, is an `exists` and explains little.
                 is_vague = is_record(element) and not operand.static
-                yield from guarded(IsEmpty(term), operator.not_, of, is_vague)
+                yield from guarded(IsEmpty(term), operator.not_, operands, weight=is_vague)
 
     # --- two operands ---
 
@@ -186,7 +186,7 @@ class Vocabulary(Operands):
                 if is_alike and left.uses | right.uses == uses:
                     yield left, right
 
-    def _between(self, left: Operand, right: Operand) -> Iterator[Atom]:
+    def _binary_atoms(self, left: Operand, right: Operand) -> Iterator[Atom]:
         """Yield equalities (`decentralized_lock`), and comparisons of sets (`leader_election`)."""
         for element, holder in ((left, right), (right, left)):
             type_ = holder.type
@@ -194,15 +194,17 @@ class Vocabulary(Operands):
                 yield from self._membership(element, holder)
         if isinstance(left.term, Make) or not agree(left.type, right.type):
             return
-        of = (left, right)
+        operands = (left, right)
         match left.type:
             case Int() | Range():
                 yield from self._numbers(left, right)
             case Set(member):
-                yield from guarded(Subset(left.term, right.term), _is_subset, of)
-                yield from guarded(Subset(right.term, left.term), _is_superset, of)
+                yield from guarded(Subset(left.term, right.term), _is_subset, operands)
+                yield from guarded(Subset(right.term, left.term), _is_superset, operands)
                 common = Combine("intersect", left.term, right.term, type=left.type)
-                yield from guarded(IsEmpty(common), _are_disjoint, of, is_record(member))
+                yield from guarded(
+                    IsEmpty(common), _are_disjoint, operands, weight=is_record(member)
+                )
             case Union(_, variants) if len(variants) == 1 and left.type.is_enum:
                 pass  # the type has one value
             case Sort() | Union() | Option():
@@ -217,13 +219,13 @@ class Vocabulary(Operands):
 
     def _numbers(self, left: Operand, right: Operand) -> Iterator[Atom]:
         """Yield the comparisons of two numbers of the same unit (`sync_replication`)."""
-        of = (left, right)
-        varying = [each for each in of if each.reads or each.uses]
+        operands = (left, right)
+        varying = [each for each in operands if each.reads or each.uses]
         if not varying or not self.units.related(left.term, right.term):
             return
         yield from equal(left, right)
-        yield from guarded(Compare("<=", (left.term,), (right.term,)), operator.le, of)
-        yield from guarded(Compare("<=", (right.term,), (left.term,)), operator.ge, of)
+        yield from guarded(Compare("<=", (left.term,), (right.term,)), operator.le, operands)
+        yield from guarded(Compare("<=", (right.term,), (left.term,)), operator.ge, operands)
         if len(varying) == 2:
             for offset in self.units.offsets(left.term, right.term):
                 yield from self._with_offset(left, right, offset)
@@ -236,9 +238,9 @@ class Vocabulary(Operands):
         if isinstance(offset, Number):
             yield from guarded(at_most, _at_most_sum, (low, high), weight=1)
         else:
-            of = (low, high, self._offsets.setdefault(offset, Operand(offset)))
-            yield from guarded(Compare("<", (low.term,), (more,)), _below_sum, of)
-            yield from guarded(at_most, _at_most_sum, of)
+            operands = (low, high, self._offsets.setdefault(offset, Operand(offset)))
+            yield from guarded(Compare("<", (low.term,), (more,)), _below_sum, operands)
+            yield from guarded(at_most, _at_most_sum, operands)
 
     # --- more operands ---
 
@@ -261,8 +263,8 @@ class Vocabulary(Operands):
                         made = Make(index, tuple(each.term for each in chosen), type=union)
                         if self._has_units(made):
                             term = In(made, holder.term)
-                            of = (holder, *chosen)
-                            yield from guarded(term, Contains(index), of, link=True)
+                            operands = (holder, *chosen)
+                            yield from guarded(term, Contains(index), operands, link=True)
         for let in self.lets:
             if len(let.parameters) > 1 and isinstance(let.result, Bool):
                 for chosen in self.arguments([type_ for _, type_ in let.parameters], light, uses):
