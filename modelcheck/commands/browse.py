@@ -70,7 +70,7 @@ class Browsing:
             self.out.say(f"{address}\nPress Ctrl-C to stop the server.")
             if opens:
                 Thread(target=webbrowser.open, args=(address,), daemon=True).start()
-            server.serve(lambda *request: self._answer(site, *request), lambda: interruption.came)
+            server.serve(lambda *request: self._answer(site, *request), interruption.acknowledge)
 
     def _answer(self, site: Website, route: str, query: str) -> str | None:
         interruption.start_item(_SECONDS if self.out.seconds is None else self.out.seconds)

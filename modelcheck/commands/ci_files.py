@@ -22,7 +22,7 @@ BUG_SUMMARY = "a bug in modelcheck: see the log"
 def completed(so_far: Iterable[Report], code: int) -> list[Report]:
     """Return the reports, plus an error for an interruption, a bug or an early exit."""
     reports = list(so_far)
-    if interruption.came or isinstance(sys.exception(), KeyboardInterrupt):
+    if interruption.acknowledge() or isinstance(sys.exception(), KeyboardInterrupt):
         message = interruption.name
     elif code == BUG:
         message = BUG_SUMMARY

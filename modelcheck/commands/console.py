@@ -196,7 +196,9 @@ class Console:
         not_run = max(0, sum(self.selected.values()) - self._finished)
         # An interruption or a limit can also strike between results. The line must not then
         # read like a success.
-        stopped = sys.exception() is not None or interruption.came or NOT_DECIDED in self.codes
+        stopped = (
+            sys.exception() is not None or interruption.is_requested() or NOT_DECIDED in self.codes
+        )
         cached = [f"{self._cached:,} from the cache"] if self._cached else []
         line = summary_line(
             self._statuses,
@@ -343,8 +345,8 @@ class Console:
             with self.guarded(stage):
                 yield
         except KeyboardInterrupt:
-            # `came` stays true, so the next `interruption.leave()` ends the command.
-            if not interruption.came:
+            # The request stays, so the next `interruption.leave()` ends the command.
+            if not interruption.acknowledge():
                 raise
 
 

@@ -1,8 +1,8 @@
 """Handles Ctrl-C, SIGTERM and `--total-seconds`, so that partial results are still reported.
 
-A search polls `interruption.came`, stops, and reports what it has found. Code that does not poll
-for half a second, such as the compiler, is interrupted by an exception. A second signal interrupts
-everything at once.
+A search polls `interruption.acknowledge`, stops, and reports what it has found. Code that does not
+poll for half a second, such as the compiler, is interrupted by an exception. A second signal
+interrupts everything at once.
 """
 
 from __future__ import annotations
@@ -45,11 +45,11 @@ class StopSignals:
         self._has_raised = False
         self._other_reason: Callable[[], bool] = never
 
-    @property
-    def came(self) -> bool:
-        """True if a signal or the command's time limit has asked the work to stop.
+    def acknowledge(self) -> bool:
+        """Take over a request to stop, and return true if there is one.
 
-        Reading true cancels the alarm that would raise an exception, so the caller must stop.
+        This cancels the alarm that would raise an exception, so the caller must then end its work.
+        To only ask, call `is_requested`.
         """
         if self._first is None and not self.deadline.has_expired:
             return self._other_reason()
@@ -65,11 +65,11 @@ class StopSignals:
         self._item_deadline = Deadline(seconds, clock=self._clock)
 
     def item_is_over(self) -> bool:
-        """Return true if the current piece of work must stop. Unlike `came`, keeps the alarm."""
+        """Return true if the current piece of work must stop."""
         return self.is_requested() or self._item_deadline.has_expired
 
     def is_requested(self) -> bool:
-        """Return true if all work must stop. Unlike `came`, keeps the alarm."""
+        """Return true if all work must stop."""
         return self._first is not None or self._other_reason() or self.deadline.has_expired
 
     @property
@@ -86,7 +86,7 @@ class StopSignals:
 
     def leave(self) -> None:
         """Raise KeyboardInterrupt if the work has been asked to stop."""
-        if self.came:
+        if self.acknowledge():
             raise KeyboardInterrupt
 
     @contextmanager

@@ -55,7 +55,7 @@ class Proving:
         # The solver does not hear the alarm of `--total-seconds`, so it gets that deadline too.
         deadline = interruption.deadline
         if self.verdicts is not None:
-            deadline = deadline.interrupted_by(lambda: interruption.came)  # a save ends a query
+            deadline = deadline.interrupted_by(interruption.acknowledge)  # a save ends a query
         options = evolve(self.proof_options, deadline=deadline)
         return options.with_time_limit(self.options.limits.seconds)
 

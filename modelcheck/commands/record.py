@@ -73,7 +73,7 @@ class Recording:
         others: list[str] = []
         chosen, columns = chosen_checks(file, names)
         for name in chosen:
-            if interruption.came:
+            if interruption.acknowledge():
                 break
             outcome = Checking(self.options, self.out).run(file, name)
             if outcome is None:
@@ -95,7 +95,7 @@ class Recording:
                 self._write(directory, made)
                 self._remove(directory, name, but=made)
                 written += shown
-        if not names and not interruption.came:
+        if not names and not interruption.acknowledge():
             for path, each in known(directory):
                 if each.file == called and each.check not in left:
                     with self.out.guarded(f"removing {path.as_posix()}"):

@@ -167,7 +167,7 @@ def progress(label: str) -> Iterator[Progress]:
             bar.set_postfix(_counts(so_far), refresh=False)
             bar.set_description_str(f"{label}: {_rounded(so_far.distinct)} states", refresh=False)
             bar.update()
-        return interruption.came
+        return interruption.acknowledge()
 
     with _progress_line(label) as bar, _logging_to(show, label):
         yield advance
@@ -287,7 +287,7 @@ class StageBar:
             self._bar.mininterval = 0 if done is None else 0.1
             self._bar.set_description_str(text, refresh=False)
             self._bar.update()
-        return interruption.came
+        return interruption.acknowledge()
 
     def show_or_leave(self, stage: str, done: int | None = None, total: int | None = None) -> None:
         """Do as `show` does, for work that is stopped by KeyboardInterrupt."""

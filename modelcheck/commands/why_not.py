@@ -122,7 +122,7 @@ class WhyNot:
             return _Place(first, heading, initial=True)
         # Not `run`: whether the check comes out as expected is not what is asked.
         outcome = search(self.options, check, check.name)
-        if interruption.came:
+        if interruption.acknowledge():
             self.out.say(summary.stopped_line(outcome, line_width()))
             interruption.leave()
         if outcome.limits and not has_trace(outcome, self.trace):

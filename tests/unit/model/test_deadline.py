@@ -94,7 +94,7 @@ def test_an_item_ends_without_ending_the_command(clock: FakeClock) -> None:
     interruption.start_item(3)
     assert not interruption.item_is_over()
     clock.now += 3
-    assert interruption.item_is_over() and not interruption.came
+    assert interruption.item_is_over() and not interruption.is_requested()
     interruption.start_item(3)
     assert not interruption.item_is_over()
 
@@ -106,4 +106,4 @@ def test_the_limit_of_the_command_ends_every_item(clock: FakeClock) -> None:
         assert interruption.deadline.within(60).remaining() == 10
         clock.now += 10
         assert interruption.item_is_over()
-    assert not interruption.came
+    assert not interruption.is_requested()
