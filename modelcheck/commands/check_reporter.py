@@ -71,7 +71,7 @@ class TerminalReporter(Reporter):
     _columns: Columns = UNALIGNED
     # The current check: its verdict as it was printed, and the number of internal errors before it.
     _shown: Outcome | None = None
-    _report: Report | None = None
+    _has_report: bool = False
     _earlier_bugs: int = 0
 
     def begin_file(self, file: File, names: Sequence[str]) -> None:
@@ -82,7 +82,7 @@ class TerminalReporter(Reporter):
 
     def check_started(self) -> None:
         interruption.leave()
-        self._report = None
+        self._has_report = False
         self._earlier_bugs = self.out.codes.count(BUG)
 
     def warning(self, warning: Diagnostic) -> None:
@@ -99,8 +99,11 @@ class TerminalReporter(Reporter):
         self._shown = outcome
         layout = self.out.report_options
         with self.out.guarded(f"report of {outcome.check.name} of {file.path}"):
-            self._report = report_of(file, outcome, self.options, layout, self._columns)
-            self.out.add(self._report)
+            report = report_of(file, outcome, self.options, layout, self._columns)
+            self._has_report = True
+            self.out.tally(report.status, cached=report.cached)
+            self.out.keep(report)
+            self.out.show(report)
         if self.options.grow is not None and outcome.verdict != "holds" and outcome:
             self.out.remark("`--grow` skipped the checks that do not expect `holds`")
 
@@ -121,10 +124,9 @@ class TerminalReporter(Reporter):
         finally:
             has_bug = self.out.codes.count(BUG) > self._earlier_bugs
             has_documents = self.out.as_json or self.out.wants_ci
-            if self._report is not None and has_documents and (has_news or has_bug):
+            if self._has_report and has_documents and (has_news or has_bug):
                 with self.out.guarded(stage):
-                    final = self._final_report(file, outcome, has_bug=has_bug)
-                    self.out.revise(self._report, final)
+                    self.out.keep(self._final_report(file, outcome, has_bug=has_bug))
 
     def file_finished(self, result: FileResult) -> None:
         self.show_summary(result.file, FileSummary.of(result))

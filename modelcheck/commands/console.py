@@ -84,7 +84,7 @@ class Console:
     _needs_summary: bool = False
     _diagnostics: dict[str, Diagnostic] = Factory(dict)
     _reports: list[Report] = Factory(list)
-    _announced: dict[tuple[str, str], int] = Factory(dict)
+    _positions: dict[tuple[str, str], int] = Factory(dict)
     _begun: bool = False
     _has_printed: bool = False
     _apart: bool = False
@@ -125,11 +125,9 @@ class Console:
     def record(self, report: Report) -> None:
         """Do as `add` does, for a report whose text the command prints in a form of its own."""
         self.tally(report.status, cached=report.cached)
-        position = self._announced.pop((report.path, report.name), None)
-        if position is None:
-            self._reports.append(report)
-        else:
-            self._reports[position] = report
+        self.keep(report)
+        # This report is final: another one with its name is about another result.
+        del self._positions[report.path, report.name]
 
     def show(self, report: Report) -> None:
         """Print the text of a report."""
@@ -140,16 +138,17 @@ class Console:
         for paragraph in report.details:
             self.say_apart(paragraph)
 
-    def revise(self, earlier: Report, report: Report) -> None:
-        """Replace an added report in the JSON and CI files. The exit code can only get worse."""
-        self.codes.append(EXIT_CODES[report.status])
-        self._reports = [report if kept is earlier else kept for kept in self._reports]
+    def keep(self, report: Report) -> None:
+        """Make this the latest report of its check, from which JSON and the CI files are made."""
+        position = self._positions.setdefault((report.path, report.name), len(self._reports))
+        if position == len(self._reports):
+            self._reports.append(report)
+        else:
+            self._reports[position] = report
 
     def announce(self, path: str, name: str, at: Span) -> None:
         """Enter a check or proof as undecided, so that whatever ends the command leaves it so."""
-        self._announced[path, name] = len(self._reports)
-        unfinished = Report(path, name, Status.UNDECIDED, "did not finish", at=at)
-        self._reports.append(with_own_problem(unfinished))
+        self.keep(with_own_problem(Report(path, name, Status.UNDECIDED, "did not finish", at=at)))
 
     def count(self, result: Result) -> None:
         """Count a result for the exit code at once, in case its report is never added."""

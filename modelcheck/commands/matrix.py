@@ -104,7 +104,9 @@ class MatrixSearch:
         parts = evolve(out.report_options, details=False, declared=False)
         command = partial(options.command, shipped.called(file.path), name)
         report = check_report(outcome, parts, file.path, command)
-        out.add(report)
+        out.tally(report.status, cached=report.cached)
+        out.keep(report)
+        out.show(report)
         if not outcome.failed_modules:
             return outcome.check.model if outcome.says_holds else None
 
@@ -120,7 +122,7 @@ class MatrixSearch:
         text = "\n".join(repairs.lines(outcome, found))
         out.say_apart(markup.code_block(text) if out.format == "markdown" else text)
         data = report.data | {"repairs": [repairs.record(outcome, found)]}
-        out.revise(report, evolve(report, details=(text,), data=data))
+        out.keep(evolve(report, details=(text,), data=data))
         is_repaired = any(Verdict.HOLDS in each.verdicts.values() for each in found)
         return outcome.check.model if is_repaired or outcome.says_holds else None
 
