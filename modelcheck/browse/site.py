@@ -54,6 +54,7 @@ from modelcheck.results.matrix import Matrix
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.recorded import Recorded
 from modelcheck.results.trace import Trace
+from modelcheck.running.matrix import cells_at, matrix_axes
 
 _KEPT = 256  # outcomes
 _MOST_VALUES = 200  # offered for one initial choice
@@ -148,9 +149,9 @@ class Website:
         return self._outcomes[key]
 
     def _matrix(self, name: str, file: File) -> Document:
-        axes = file.matrix_axes()
+        axes = matrix_axes(file)
         places = product(*(axis.values for axis in axes))
-        cells = (cell for place in places for cell in file.cells(file.checks[0].name, place))
+        cells = (cell for place in places for cell in cells_at(file, file.checks[0].name, place))
         searched = ((cell, self._outcome(name, cell.check)) for cell in cells)
         return matrix_document(file, Matrix.of(axes, searched))
 

@@ -32,6 +32,13 @@ from modelcheck.report.status import Columns, result_line
 from modelcheck.report.trace import violation
 from modelcheck.results.matrix import Cell, Matrix
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.running.matrix import (
+    cells_at,
+    free_axes,
+    has_settings,
+    matrix_axes,
+    unchanged_checks,
+)
 from modelcheck.running.options import CheckOptions
 from modelcheck.text import visible
 
@@ -60,14 +67,14 @@ class MatrixSearch:
         """
         with self.out.guarded(f"matrix of {file.path}"):
             options = self.options
-            if file.has_settings and not self.html and not file.axes(options.settings):
+            if has_settings(file) and not self.html and not free_axes(file, options.settings):
                 repaired = (self._repair(file, each) for each in ([name] if name else file))
                 models = [model for model in repaired if model is not None]
                 assumed = dict.fromkeys(each for model in models for each in model.assumptions)
                 views = [view for model in models for view in model.views]
                 self.out.say_notes(declared_notes(list(assumed), views=views))
                 return
-            axes = file.matrix_axes(options.settings)
+            axes = matrix_axes(file, options.settings)
             name = name or file.checks[0].name
             cells: list[tuple[Cell, Outcome]] = []
             others: list[Outcome] = []
@@ -76,7 +83,7 @@ class MatrixSearch:
                     interruption.leave()
                     self.out.start_item()
                     with self.out.guarded(f"cell {', '.join(place)} of {file.path}"):
-                        for cell in file.cells(name, place, options.settings):
+                        for cell in cells_at(file, name, place, options.settings):
                             cells.append((cell, self._searched(cell)))
                 # Without any cell the command has already failed, and there is no table to show.
                 if cells:
@@ -129,7 +136,7 @@ class MatrixSearch:
     def _outside_table(self, file: File, cells: Sequence[tuple[Cell, Outcome]]) -> list[str]:
         """The checks that apply to this command line but belong to no cell."""
         done = {cell.check.name for cell, _ in cells if cell.named}
-        unchanged = file.unchanged_checks(self.options.settings)
+        unchanged = unchanged_checks(file, self.options.settings)
         return [name for name in unchanged if name not in done]
 
     def _search(self, check: Check, label: str) -> Outcome:

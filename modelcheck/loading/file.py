@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from math import prod
 from typing import TYPE_CHECKING
 
 from attrs import evolve
@@ -12,7 +11,7 @@ from modelcheck.diagnostics import Diagnostic, SpecError, hint
 from modelcheck.lazy_attrs import frozen
 from modelcheck.loading import shipped
 from modelcheck.loading.long_chains import rejecting_long_chains
-from modelcheck.model.model import Check, ExpectHolds, ExpectProperty, has_only_scenarios
+from modelcheck.model.model import Check, ExpectProperty
 from modelcheck.model.settings import Settings, SettingsLike, as_names
 from modelcheck.recursion import deep_recursion
 from modelcheck.source import Span
@@ -22,10 +21,6 @@ if TYPE_CHECKING:
     from modelcheck.model.view import Change
     from modelcheck.parse import tree
     from modelcheck.resolve.file import CheckInfo, ProofInfo, ResolvedFile
-    from modelcheck.results.matrix import Axis, Cell
-
-
-_MOST_CELLS = 10_000
 
 
 @frozen
@@ -104,13 +99,6 @@ class File:
             library = self.protocol is None
             raise SpecError([no_checks(self.path, library=library, unset=self.resolved.unset)])
 
-    def _info(self, name: str) -> CheckInfo:
-        """Return the description of the check `name`. Raises SpecError."""
-        for each in self.checks:
-            if each.name == name:
-                return each
-        raise SpecError([unknown_check(name, [self])])
-
     @rejecting_long_chains()
     def proof_errors(self) -> tuple[Diagnostic, ...]:
         """Return the errors for which `prove` would reject a proof. They do not affect checks.
@@ -164,7 +152,7 @@ class File:
         from modelcheck.parse.fragments import parse_term
         from modelcheck.resolve.instance import instantiate
 
-        self._info(name)
+        check_info(self, name)
         overrides = as_overrides(Settings.of(settings))
         if change is not None:
             for part in change.parts:
@@ -200,103 +188,6 @@ class File:
 
         return rule_guards(self.resolved.module)
 
-    @property
-    def has_settings(self) -> bool:
-        """True if the file has checks, and a module with a `setting` line that `matrix` can use."""
-        from modelcheck.parse import tree
-        from modelcheck.resolve.declarations.module_uses import module_uses
-
-        uses = (each for each in module_uses(self.resolved.module) if each.outer is None)
-        lines = (line for each in uses for line in each.template.declaration.presentation)
-        return bool(self.checks) and any(isinstance(each, tree.SettingList) for each in lines)
-
-    @deep_recursion()
-    def axes(self, settings: SettingsLike = None) -> tuple[Axis, ...]:
-        """Return the axes of the file's matrix that `settings` does not fix. Raises SpecError.
-
-        >>> [axis.name for axis in load("streams/exactly_once_matrix").axes({"SINK": "Plain"})]
-        ['MECHANISM', 'DETERMINISTIC']
-        """
-        from modelcheck.resolve.axes import axes
-
-        given = Settings.of(settings).names
-        return tuple(axis for axis in axes(self.resolved) if axis.name not in given)
-
-    def matrix_axes(self, settings: SettingsLike = None) -> tuple[Axis, ...]:
-        """Return the matrix axes like `axes`; raise SpecError if the matrix is empty or too large.
-
-        >>> len(load("streams/exactly_once_matrix").matrix_axes())
-        3
-        """
-        from modelcheck.report.usage_errors import no_axes, too_many_cells
-
-        axes = self.axes(settings)
-        if not axes or not self.checks:
-            raise SpecError([no_axes(self.path, bool(self.checks))])
-        if (total := prod(len(axis.values) for axis in axes)) > _MOST_CELLS:
-            raise SpecError([too_many_cells(total)])
-        return axes
-
-    @deep_recursion()
-    def cells(
-        self,
-        name: str,
-        place: Sequence[str],
-        settings: SettingsLike = None,
-    ) -> tuple[Cell, ...]:
-        """Return the matrix cells for `place`, one for each matching check. Raises SpecError.
-
-        `place` has one value per axis. The check `name` comes first, the others in the order of the
-        file. If no check has these values, the one cell is like the check `name`, and expects that
-        everything holds. The rest is as for `instance`.
-
-        >>> file = load("streams/exactly_once_matrix")
-        >>> [each.check.name for each in file.cells("millwheel", ("KStreams", "true", "Plain"))]
-        ['kafka_streams_plain']
-        """
-        from modelcheck.resolve.axes import set_apart
-        from modelcheck.results.matrix import Cell
-
-        given = Settings.of(settings)
-        place = as_names(place)
-        axes = (axis.name for axis in self.axes(given))
-        own_settings = self._info(name).settings
-        overrides = given | Settings.from_text(zip(axes, place, strict=True))
-        wanted = set_apart(self.resolved, own_settings | overrides.excluding_faults())
-        # A check without an `expect` line is not searched, so it has no verdict for a cell.
-        searched = (e for e in self.checks if not has_only_scenarios(e.expectations))
-        own = [e.name for e in searched if set_apart(self.resolved, e.settings) == wanted]
-        # The check's own `faults`, `init` and `constraint` lines apply anyway, and each check
-        # leaves out its own properties.
-        values = evolve(own_settings.excluding_faults(), restrictions={}, properties={})
-        replaced = values | overrides
-        if own and not given.sets_faults:
-            own.sort(key=lambda each: each != name)
-            return tuple(Cell(place, self.instance(each, replaced), named=True) for each in own)
-        check = evolve(self.instance(name, replaced), expectations=(ExpectHolds(),))
-        return (Cell(place, check, named=False),)
-
-    @deep_recursion()
-    def unchanged_checks(self, settings: SettingsLike = None) -> tuple[str, ...]:
-        """The names of the checks that already have these settings; none if they set faults.
-
-        Values are compared as they are written.
-
-        >>> load("streams/exactly_once_matrix").unchanged_checks({"FAILURES": 2})
-        ('larger',)
-        """
-        from modelcheck.resolve.axes import set_apart
-
-        given = Settings.of(settings)
-        if given.sets_faults:
-            return ()
-
-        def is_unchanged(check: CheckInfo) -> bool:
-            replaced = check.settings | given
-            return set_apart(self.resolved, replaced) == set_apart(self.resolved, check.settings)
-
-        return tuple(check.name for check in self.checks if is_unchanged(check))
-
 
 @frozen
 class CheckOrigin:
@@ -304,6 +195,14 @@ class CheckOrigin:
 
     file: File
     settings: Settings
+
+
+def check_info(file: File, name: str) -> CheckInfo:
+    """Return the description of the check `name`. Raises SpecError."""
+    for each in file.checks:
+        if each.name == name:
+            return each
+    raise SpecError([unknown_check(name, [file])])
 
 
 def selected_checks(file: File, names: Sequence[str]) -> list[str]:
@@ -325,7 +224,7 @@ def interpreted_instance(
     from modelcheck.loading.settings import as_overrides
     from modelcheck.resolve.instance import instantiate
 
-    file._info(name)
+    check_info(file, name)
     overrides = evolve(as_overrides(settings), interpreted=True)
     return instantiate(file.resolved, name, overrides, dict(capacities))
 

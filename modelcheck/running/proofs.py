@@ -102,11 +102,12 @@ def _with_default_proof(file: File, given: Sequence[tree.Setting]) -> tuple[File
     from modelcheck.parse.parser import parse
     from modelcheck.report.usage_errors import fixed_sizes, no_proofs
     from modelcheck.resolve.default_proof import with_default_proof
+    from modelcheck.running.matrix import has_settings
 
     def declarations(text: str) -> Sequence[tree.AnyDeclaration]:
         return parse(Source("the default proof", text)).declarations
 
-    if file.has_settings and not any(file.resolved.unset.values()):
+    if has_settings(file) and not any(file.resolved.unset.values()):
         raise SpecError([fixed_sizes(file.path)])
     extended = with_default_proof(file.resolved, given, declarations)
     if extended is None:

@@ -21,6 +21,7 @@ import pytest
 
 from modelcheck.model.model import ExpectHolds, ExpectProperty
 from modelcheck.results.outcome import Verdict
+from modelcheck.running.matrix import cells_at, free_axes
 
 from .mechanisms import outcome, shipped_protocol
 
@@ -53,7 +54,9 @@ IN_CI = {("MillWheel", "false", "Idempotent"), ("FlinkBarriers", "false", "Trans
 
 
 def test_the_matrix_has_the_30_cells_of_the_comparison() -> None:
-    assert list(product(*(axis.values for axis in shipped_protocol(MATRIX).axes()))) == list(CELLS)
+    assert list(product(*(axis.values for axis in free_axes(shipped_protocol(MATRIX))))) == list(
+        CELLS
+    )
 
 
 @pytest.mark.parametrize(
@@ -64,7 +67,7 @@ def test_the_matrix_has_the_30_cells_of_the_comparison() -> None:
     ],
 )
 def test_a_cell_has_the_verdict_of_the_essay(place: tuple[str, str, str]) -> None:
-    cell = shipped_protocol(MATRIX).cells("millwheel", place)[0]
+    cell = cells_at(shipped_protocol(MATRIX), "millwheel", place)[0]
     assert cell.named
     found, failing = outcome(MATRIX, cell.check.name), CELLS[place]
     assert found.as_expected is True

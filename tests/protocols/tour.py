@@ -13,6 +13,7 @@ from itertools import product
 from pathlib import Path
 
 from modelcheck.commands.tour import Section, Tour
+from modelcheck.running.matrix import cells_at, matrix_axes
 from tests.command import run
 
 from .gallery_list import linked
@@ -52,10 +53,10 @@ def table(command: str) -> str:
     """What a `matrix` command prints; a cell that fails links to its page, if it has one."""
     name = shlex.split(command)[1]
     file = shipped_protocol(name)
-    places = product(*(axis.values for axis in file.matrix_axes()))
+    places = product(*(axis.values for axis in matrix_axes(file)))
 
     def with_link(cell: re.Match[str]) -> str:
-        check = file.cells(file.checks[0].name, next(places))[0]
+        check = cells_at(file, file.checks[0].name, next(places))[0]
         return linked(cell[0], name, check.check.name) if check.named else cell[0]
 
     rows = [row for row in output(command, "--format", "markdown").splitlines() if row[:1] == "|"]

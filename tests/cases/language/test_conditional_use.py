@@ -6,6 +6,7 @@ import pytest
 
 from modelcheck import Settings, Status
 from modelcheck.diagnostics import SpecError
+from modelcheck.running.matrix import cells_at
 from modelcheck.running.proofs import run_proofs
 
 from .small import counts, refused, run, small_protocol, verdicts
@@ -118,7 +119,7 @@ def test_a_setting_that_designs_share_is_shown_only_where_it_applies(line: str) 
     many = f"check many\n  LARGE = true\n  {line}\n  expect holds\n"
     few = "check few like many\n  LARGE = false\n  expect holds\n"
     file = small_protocol(RULED.replace("param LARGE", "axis LARGE") + many + few)
-    (cell,) = file.cells("many", ["false"], REQUESTS[line])
+    (cell,) = cells_at(file, "many", ["false"], REQUESTS[line])
     for check in (file["few"], file.instance("many", {"LARGE": False}), cell.check):
         assert str(check.model.settings) == "LARGE = false"
     assert line in str(file["many"].model.settings)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck.report.checks.finding_picture import picture_of_finding
+from modelcheck.running.matrix import cells_at
 from modelcheck.running.proofs import run_proofs
 from tests.searching import plain_search
 
@@ -39,7 +40,7 @@ check one
 @pytest.mark.slow
 def test_each_use_has_its_own_state_rules_and_properties() -> None:
     comes_out(text := COUNTERS.format(more=""))
-    assert formatted_protocol(text).cells("both", ["without"])[0].check.name == "one"
+    assert cells_at(formatted_protocol(text), "both", ["without"])[0].check.name == "one"
     assert run_proofs(formatted_protocol(text))[0].verdict.value == "proved"
 
 

@@ -9,6 +9,7 @@ import pytest
 
 from modelcheck.browse.documents import matrix_document
 from modelcheck.results.matrix import Matrix
+from modelcheck.running.matrix import cells_at, free_axes
 from modelcheck.running.proofs import run_proofs
 from tests import command
 from tests.searching import plain_search
@@ -151,8 +152,10 @@ def test_a_refinement_is_no_gap_of_a_default_proof_whose_settings_rule_it_out(
 def test_a_cell_that_lacks_the_refinement_is_no_repair_of_it() -> None:
     line = f"refines Tally(limits = Limits(1)) with ({HALF}) if TIED"
     file = small_protocol(f"{CLOCK}axis TIED: bool = false\n{line}\n")
-    cells = (file.cells("only", [value])[0] for value in ("false", "true"))
-    matrix = Matrix.of(file.axes(), [(e, plain_search(e.check, engine="reference")) for e in cells])
+    cells = (cells_at(file, "only", [value])[0] for value in ("false", "true"))
+    matrix = Matrix.of(
+        free_axes(file), [(e, plain_search(e.check, engine="reference")) for e in cells]
+    )
     _, violated = matrix_document(file, matrix)["cells"]
     assert (violated["property"], violated["repairs"]) == ("Tally", [])
 

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck.model.settings import Settings
+from modelcheck.running.matrix import cells_at
 from modelcheck.running.proofs import run_proofs
 from tests.command import run
 from tests.searching import plain_search
@@ -75,8 +76,8 @@ def test_python_and_the_matrix_know_them() -> None:
     file = formatted_protocol(RULES)
     assert file.rules == ("logged", "forgets", "low", "capped", "marks", "idles", "early")
     assert plain_search(file.instance("all", Settings(rules={"capped": False}))).stats.distinct == 6
-    assert file.cells("all", ["without"])[0].check.name == "uncapped"
-    assert file.cells("all", ["with"])[0].check.name == "all"
+    assert cells_at(file, "all", ["without"])[0].check.name == "uncapped"
+    assert cells_at(file, "all", ["with"])[0].check.name == "all"
 
 
 def test_the_command_line_knows_them(tmp_path: Path) -> None:

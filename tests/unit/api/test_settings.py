@@ -12,6 +12,7 @@ from modelcheck.model.settings import Settings
 from modelcheck.native.options import SearchOptions
 from modelcheck.parse import tree
 from modelcheck.parse.fragments import parse_budgets, parse_settings
+from modelcheck.running.matrix import cells_at
 from modelcheck.running.proofs import run_proofs
 from tests import corpus
 from tests.searching import plain_search
@@ -129,6 +130,6 @@ def test_a_string_is_one_name_or_expression(tmp_path: Path) -> None:
     )
     file = modelcheck.load(path)
     assert [text for text, _ in file.instance("small", shown="not s.x").model.shown] == ["not s.x"]
-    assert file.cells("small", "true")[0].check.name == "small"
+    assert cells_at(file, "small", "true")[0].check.name == "small"
     assert SearchOptions(until="Off").until == ("Off",)
     assert plain_search(file["small"], engine="reference", until="Off")["Off"].trace

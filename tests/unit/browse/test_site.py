@@ -14,6 +14,7 @@ from modelcheck.loading import loader, shipped
 from modelcheck.loading.settings import read_line, read_options
 from modelcheck.model.model import ExpectHolds
 from modelcheck.model.settings import Settings
+from modelcheck.running.matrix import free_axes
 from modelcheck.text import prose
 from tests import corpus
 from tests.searching import plain_search
@@ -54,7 +55,7 @@ def test_the_outline_is_right_and_the_hints_are_accepted(path: Path) -> None:
     about, entries = outline(path.stem, path)
     assert about == prose(file.about)
     checks = [each for each in entries if each["status"] != "matrix"]
-    assert (checks != entries) == bool(file.axes())
+    assert (checks != entries) == bool(free_axes(file))
     assert [(each["name"], each["about"], each["links"][0][0] == "holds") for each in checks] == [
         (each.name, prose(each.doc), each.expectations == (ExpectHolds(),)) for each in file.checks
     ]

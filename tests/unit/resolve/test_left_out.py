@@ -13,6 +13,7 @@ from modelcheck.loading import loader
 from modelcheck.loading.file import unknown_check
 from modelcheck.loading.settings import as_line, read_line
 from modelcheck.model.settings import Settings
+from modelcheck.running.matrix import cells_at
 from modelcheck.running.proofs import run_proofs
 from tests import command
 from tests.searching import plain_search
@@ -138,7 +139,7 @@ def test_a_witness_is_recorded_for_the_first_check_that_has_its_property(tmp_pat
 def test_a_check_that_leaves_a_property_out_is_still_its_cell_of_the_matrix(tmp_path: Path) -> None:
     fast = "check fast\n  Client = 1, FAST = true\n  expect Ends fails\n"
     file = loader.load(written(tmp_path, DIAL + fast))
-    cell = file.cells("safety", ("true",))[0]
+    cell = cells_at(file, "safety", ("true",))[0]
     assert cell.check.name == "fast" and not cell.check.model.settings.left_out
 
 
