@@ -157,7 +157,7 @@ class Orders:
 
         `type_` is the type of the returned value, if there is one.
         """
-        at = _place(before, event.caller)
+        at = _lane_index(before, event.caller)
         lane = before.lanes[at]
         if not before.configurations:
             return Possible(_without(before.lanes, at), frozenset())
@@ -171,7 +171,7 @@ class Orders:
                 for each in before.configurations
                 if each.progress[at] == wanted
             ]
-            return self._settled(_without(before.lanes, at), kept)
+            return self._normalised(_without(before.lanes, at), kept)
         last = lane.queue[-1]._replace(answer=wanted)
         lane = Lane(lane.caller, (*lane.queue[:-1], last), is_open=False)
         kept = []
@@ -183,7 +183,7 @@ class Orders:
                 # Sequential consistency lets it take effect after its return. `_successors` then
                 # demands the result that is now in the queue.
                 kept.append(each)
-        return self._settled((*before.lanes[:at], lane, *before.lanes[at + 1 :]), kept)
+        return self._normalised((*before.lanes[:at], lane, *before.lanes[at + 1 :]), kept)
 
     def _as_answer(self, call: QueuedCall, answer: Answer, type_: Type | None) -> Answer:
         """Convert a returned value to the operation's result type: T to T?, or a set to a bag."""
@@ -199,7 +199,7 @@ class Orders:
 
         The operation may then take effect at any time after the caller's earlier ones, or never.
         """
-        at = _place(before, event.caller)
+        at = _lane_index(before, event.caller)
         lane = before.lanes[at]
         if not before.configurations:
             return Possible(_without(before.lanes, at), frozenset())
@@ -214,7 +214,7 @@ class Orders:
             return _released(lane, at, left, each)
 
         lanes = (*before.lanes[:at], lane, *before.lanes[at + 1 :])
-        return self._settled(lanes, map(without, before.configurations))
+        return self._normalised(lanes, map(without, before.configurations))
 
     def renamed(
         self, old: Possible, kinds: Sequence[Type], name: Callable[[Member], int]
@@ -265,7 +265,7 @@ class Orders:
     def _closed(self, lanes: tuple[Lane, ...], configurations: Iterable[Configuration]) -> Possible:
         """Return the closure of the configurations under operations taking effect."""
         found = reachable(configurations, lambda here: self._successors(lanes, here))
-        return self._settled(lanes, found)
+        return self._normalised(lanes, found)
 
     def _successors(self, lanes: tuple[Lane, ...], here: Configuration) -> Iterator[Configuration]:
         """Yield the configurations in which one more operation, queued or adrift, takes effect."""
@@ -290,7 +290,7 @@ class Orders:
 
     # --- normalisation ---
 
-    def _settled(
+    def _normalised(
         self, lanes: tuple[Lane, ...], configurations: Iterable[Configuration]
     ) -> Possible:
         """Normalise a set of configurations by the reductions in the module's docstring."""
@@ -299,22 +299,23 @@ class Orders:
             # A history without an explanation stays a violation, whatever events follow.
             open_ = tuple(Lane(lane.caller, (), is_open=True) for lane in lanes if lane.is_open)
             return Possible(open_, frozenset())
-        needed = []
-        short = []
+        kept_positions = []
+        kept_lanes = []
         columns = zip(*(each.progress for each in kept), strict=True)
         for at, (lane, column) in enumerate(zip(lanes, columns, strict=True)):
             is_done = not any(left for left in column if isinstance(left, int))
             if is_done and not lane.is_open:
                 continue
-            needed.append(at)
+            kept_positions.append(at)
             if is_done:
                 lane = lane._replace(queue=(lane.queue[-1]._replace(arguments=None),))
-            short.append(lane)
-        if len(needed) < len(lanes):
+            kept_lanes.append(lane)
+        if len(kept_positions) < len(lanes):
             kept = frozenset(
-                each._replace(progress=tuple(each.progress[at] for at in needed)) for each in kept
+                each._replace(progress=tuple(each.progress[at] for at in kept_positions))
+                for each in kept
             )
-        return Possible(tuple(short), kept)
+        return Possible(tuple(kept_lanes), kept)
 
     def _undominated(
         self, lanes: tuple[Lane, ...], configurations: frozenset[Configuration]
@@ -330,19 +331,21 @@ class Orders:
         # operation need never take effect, so it is better to have it to spare.
         alike: dict[tuple[object, object], list[Configuration]] = {}
         for each in configurations:
-            alike.setdefault((each.state, self._to_write(lanes, each)), []).append(each)
+            alike.setdefault((each.state, self._progress_after_reads(lanes, each)), []).append(each)
         # Subsumption is a partial order, so each removed configuration is below one that stays.
         return frozenset(
             each
             for group in alike.values()
             for each in group
-            if not any(other is not each and _can_do_all(other, each) for other in group)
+            if not any(other is not each and _subsumes(other, each) for other in group)
         )
 
     def _has_pending_returns(self, lanes: tuple[Lane, ...], here: Configuration) -> bool:
         return not self.in_time and not _explains(lanes, here)
 
-    def _to_write(self, lanes: tuple[Lane, ...], here: Configuration) -> tuple[Progress, ...]:
+    def _progress_after_reads(
+        self, lanes: tuple[Lane, ...], here: Configuration
+    ) -> tuple[Progress, ...]:
         """Return the progress after skipping each queue's leading returned read-only operations."""
         if not self._has_pending_returns(lanes, here):
             return here.progress
@@ -379,7 +382,7 @@ def _put(progress: tuple[Progress, ...], at: int, new: Progress) -> tuple[Progre
     return (*progress[:at], new, *progress[at + 1 :])
 
 
-def _place(possible: Possible, caller: Caller) -> int:
+def _lane_index(possible: Possible, caller: Caller) -> int:
     return next(i for i, lane in enumerate(possible.lanes) if lane.caller == caller)
 
 
@@ -394,7 +397,7 @@ def _released(lane: Lane, at: int, left: int, here: Configuration) -> Configurat
     return Configuration(here.state, _put(here.progress, at, left), adrift)
 
 
-def _can_do_all(one: Configuration, other: Configuration) -> bool:
+def _subsumes(one: Configuration, other: Configuration) -> bool:
     """Return true if `one` subsumes `other`, given equal states and equal pending writes."""
     if not _has_all(one.adrift, other.adrift):
         return False

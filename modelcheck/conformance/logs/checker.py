@@ -357,8 +357,8 @@ class _LogChecker:
 
     def _check(self, run: RunIndex) -> _Failure | None:
         """Search one run, and again with larger bounds as long as a bound is in the way."""
-        reached = -1
-        futile = 0
+        best_depth = -1
+        futile_lifts = 0
         must_stop = self._instance.request.require_stop
         while True:
             search, obstacles = self._attempt(
@@ -381,11 +381,11 @@ class _LogChecker:
                 bounds = bounds_behind(self._instance, obstacles)
             else:
                 bounds = self._bounds_that_help(run, end)
-            futile = futile + 1 if search.depth <= reached else 0
-            reached = max(reached, search.depth)
+            futile_lifts = futile_lifts + 1 if search.depth <= best_depth else 0
+            best_depth = max(best_depth, search.depth)
             # Larger bounds only add states to a search that already has too many.
             has_too_many_states = any(isinstance(each, Stop) for each in obstacles)
-            is_hopeless = futile >= (1 if has_too_many_states else _MOST_FUTILE_LIFTS)
+            is_hopeless = futile_lifts >= (1 if has_too_many_states else _MOST_FUTILE_LIFTS)
             is_design = not obstacles and _stopped_by_quantifier(end, self._instance, bounds)
             if is_hopeless or is_design or not self._lift(self._for_all_events(bounds, run)):
                 advice = self._advice(bounds, in_rule=not obstacles)
@@ -480,10 +480,10 @@ class _LogChecker:
         problem = Problem(
             transitions,
             triggers,
-            OpaqueNumbers(run.numbers),
-            [name for name in transitions.fillers if name in self._unlogged],
-            goal,
-            self._limits.states or MOST_STATES,
+            numbers=OpaqueNumbers(run.numbers),
+            unlogged=[name for name in transitions.fillers if name in self._unlogged],
+            goal=goal,
+            most_states=self._limits.states or MOST_STATES,
             properties=not for_hint,
             must_stop=must_stop,
             unapplied=self._unapplied if main else frozenset(),

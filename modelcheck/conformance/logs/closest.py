@@ -22,6 +22,7 @@ from modelcheck.conformance.logs.result import (
     WrongReply,
 )
 from modelcheck.conformance.logs.search import LogSearch, Node
+from modelcheck.conformance.records.times import Time
 from modelcheck.conformance.tracking.events import LogEvent, RunStep
 from modelcheck.conformance.tracking.patterns import differing
 from modelcheck.conformance.tracking.properties import PropertyViolation
@@ -46,7 +47,7 @@ def dead_end(search: LogSearch) -> DeadEnd | None:
     ]
     if not candidates:
         return None
-    node, event, mismatch = min(candidates, key=lambda each: (each[1].end, _distance(each[2])))
+    node, event, mismatch = min(candidates, key=_preference)
     others = tuple(other for _, other in search.next_events(node) if other is not event)
     return DeadEnd(event, node.depth, node.steps, node.state, mismatch, others)
 
@@ -88,6 +89,11 @@ def _mismatches(search: LogSearch, node: Node, event: LogEvent) -> Iterator[Mism
         select = transitions.selector(action.name, node.state, event)
         tried = attempts(transitions.semantics, action, node.state, select)
         yield Disabled(action, tuple(islice(tried, _MOST_ATTEMPTS)))
+
+
+def _preference(candidate: tuple[Node, LogEvent, Mismatch | None]) -> tuple[Time, tuple[int, int]]:
+    _, event, mismatch = candidate
+    return event.end, _distance(mismatch)
 
 
 def _distance(mismatch: Mismatch | None) -> tuple[int, int]:

@@ -156,9 +156,17 @@ class LogSearch:
         progress  is called now and then with the depth reached
         """
         problem = self.problem
-        nothing = (0,) * len(self._windows)
         for state in problem.transitions.initial_states():
-            first = Node(nothing, state, problem.numbers.initial, 0, (), 0, 0, problem.unapplied)
+            first = Node(
+                consumed=(0,) * len(self._windows),
+                state=state,
+                numbering=problem.numbers.initial,
+                depth=0,
+                steps=(),
+                unlogged=0,
+                in_a_row=0,
+                unapplied=problem.unapplied,
+            )
             self._add(first, None, None)
             if self._stored > problem.most_states:
                 self.overflow = True
@@ -244,9 +252,16 @@ class LogSearch:
                 if differing(event.facts, after):
                     continue
                 if (numbering := self.numbering_after(node, event, step)) is not None:
-                    last = _extended(node, step, event)
+                    last_steps = _extended(node, step, event)
                     new = Node(
-                        consumed, after, numbering, depth, last, node.unlogged, 0, node.unapplied
+                        consumed=consumed,
+                        state=after,
+                        numbering=numbering,
+                        depth=depth,
+                        steps=last_steps,
+                        unlogged=node.unlogged,
+                        in_a_row=0,
+                        unapplied=node.unapplied,
                     )
                     self._add(new, node.state, step)
             # The event may also be consumed without a step. This is the numbering after that, or

@@ -140,7 +140,8 @@ class Times:
         unrelated = next(((a, b) for a, b in neighbours if groups[a] is not groups[b]), None)
         has_dates = self._first is not None and is_date(self._first.begin)
         jump = self._jump() if pairs else None
-        return Ordering(pairs, ordered, unrelated, jump, has_dates and pairs > 0 and not self.skew)
+        lacks_skew = has_dates and pairs > 0 and not self.skew
+        return Ordering(pairs, ordered, unrelated, jump, lacks_skew)
 
     def _by_vector_clocks(self) -> Iterator[tuple[int, list[str]]]:
         """Yield numbers of ordered pairs, each with the writers that they relate."""

@@ -108,7 +108,7 @@ def of_unapplied(instance: WidenedCheck, unapplied: Collection[PropertyLine]) ->
         if any(line.name == name for line in unapplied)
     ]
     if vacuous:
-        yield f"{_hold(vacuous)} (never applied)"
+        yield f"{_clause_that_they_hold(vacuous)} (never applied)"
 
 
 def of_properties(instance: WidenedCheck, unapplied: Collection[PropertyLine]) -> Iterator[str]:
@@ -120,7 +120,7 @@ def of_properties(instance: WidenedCheck, unapplied: Collection[PropertyLine]) -
     if len(expected) > _MOST_UNCHECKED_NAMED:
         yield f"{len(expected)} properties hold (not checked along a log)"
     elif expected:
-        yield f"{_hold(expected)} (not checked along a log)"
+        yield f"{_clause_that_they_hold(expected)} (not checked along a log)"
     if left_out := [name for name in others if name not in expected]:
         yield f"{listed(left_out)} may fail (not expected to hold)"
 
@@ -136,5 +136,5 @@ def _short_name(name: str, instance: WidenedCheck) -> str:
     return last if endings.count(last) == 1 else name
 
 
-def _hold(names: Sequence[str]) -> str:
+def _clause_that_they_hold(names: Sequence[str]) -> str:
     return f"{listed(names)} {'holds' if len(names) == 1 else 'hold'}"

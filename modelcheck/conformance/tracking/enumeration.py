@@ -130,11 +130,11 @@ class _NewValue:
             case terms.Not(operand):
                 return _negated(self.truth(operand))
             case terms.Or(operands):
-                return _any(map(self.truth, operands))
+                return _three_valued_or(map(self.truth, operands))
             case terms.And(operands):
-                return _negated(_any(_negated(self.truth(each)) for each in operands))
+                return _negated(_three_valued_or(_negated(self.truth(each)) for each in operands))
             case terms.Implies(left, right):
-                return _any((_negated(self.truth(left)), self.truth(right)))
+                return _three_valued_or((_negated(self.truth(left)), self.truth(right)))
             case terms.Exists(_, body) if self.truth(body) is False:
                 return False
             case terms.Forall(_, body) if self.truth(body) is True:
@@ -256,6 +256,6 @@ def _negated(value: bool | None) -> bool | None:
     return None if value is None else not value
 
 
-def _any(values: Iterable[bool | None]) -> bool | None:
+def _three_valued_or(values: Iterable[bool | None]) -> bool | None:
     found = set(values)
     return True if True in found else None if None in found else False

@@ -104,26 +104,26 @@ def bounds_behind(instance: WidenedCheck, obstacles: Iterable[Obstacle]) -> dict
             needed = 0
             match obstacle:
                 case LimitReached(text):
-                    causes = text in influence.limits
+                    is_cause = text in influence.limits
                 case BeyondType(exceeded, number):
                     needed = abs(number)
-                    causes = exceeded in influence.types and _may_admit(exceeded, number)
+                    is_cause = exceeded in influence.types and _may_admit(exceeded, number)
                 case RuntimeFailure(failure) if failure.overflow is not None:
                     needed = abs(failure.overflow.number)
                     exceeded_type = failure.overflow.type
                     # Several inferred bounds may have equal types, so the error has to name this
                     # one. A parameter is recognized by the type alone.
-                    causes = exceeded_type in influence.types and (
+                    is_cause = exceeded_type in influence.types and (
                         isinstance(bound, str) or bound == failure.overflow.inferred
                     )
                 case RuntimeFailure(failure):
                     # The key of a map may be out of range. That error names no type, so suspect
                     # every GROWING bound: those that end an enumerated type, such as a key type.
                     is_growing = instance.kind(bound) is Kind.GROWING
-                    causes = is_growing and failure.kind == "undefined"
+                    is_cause = is_growing and failure.kind == "undefined"
                 case _:
-                    causes = False
-            if causes:
+                    is_cause = False
+            if is_cause:
                 found[bound] = max(found.get(bound, 0), needed)
     return found
 
@@ -146,8 +146,8 @@ class LargestNumbers:
     def add(self, excesses: Iterable[BeyondType]) -> None:
         """Record the numbers of one event that are outside their types."""
         for each in excesses:
-            key = (each.type, _name(each.type))
-            if each.number > self._largest.get(key, _end(each.type)):
+            key = (each.type, _declared_name(each.type))
+            if each.number > self._largest.get(key, _upper_end(each.type)):
                 self._largest[key] = each.number
 
     def needs(self, instance: WidenedCheck) -> dict[Bound, int]:
@@ -156,19 +156,21 @@ class LargestNumbers:
         for (exceeded, name), number in self._largest.items():
             bounds = [b for b, each in instance.influences.items() if exceeded in each.types]
             # `0..TERMS` and `0..LENGTH` are equal types if the check gives both the same value.
-            named = [b for b in bounds if name in map(_name, instance.influences[b].types)]
-            for bound in named or bounds:
+            same_name = [
+                b for b in bounds if name in map(_declared_name, instance.influences[b].types)
+            ]
+            for bound in same_name or bounds:
                 # The type may end below the bound: for `0..MAX - 1` to hold 7, MAX has to be 8.
-                shortfall = max(0, instance.values[bound] - _end(exceeded))
+                shortfall = max(0, instance.values[bound] - _upper_end(exceeded))
                 needs[bound] = max(needs.get(bound, 0), number + shortfall)
         return needs
 
 
-def _name(type_: Type) -> str | None:
+def _declared_name(type_: Type) -> str | None:
     return type_.declared.name if isinstance(type_, Range) and type_.declared else None
 
 
-def _end(type_: Type) -> int:
+def _upper_end(type_: Type) -> int:
     if isinstance(type_, Range):
         return type_.high
     assert isinstance(type_, Set | Bag | Seq) and type_.bound is not None

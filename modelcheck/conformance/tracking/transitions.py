@@ -122,12 +122,14 @@ class Transitions:
             # An argument outside its type is in no domain, so the selector does not notice it.
             beyond = () if steps else beyond_types(event._replace(facts=[]), self.actions)
             self.obstacles |= {each: each for each in beyond}
-            met = {key: each for key, each in self.obstacles.items() if self.excuses(each)}
+            new_obstacles = {
+                key: each for key, each in self.obstacles.items() if self.excuses(each)
+            }
         finally:
             self.obstacles = earlier
-        self.obstacles |= met
+        self.obstacles |= new_obstacles
         # A step that only a bound stops is not disabled: the system would take it.
-        is_disabled = event.mode is Mode.IF_ENABLED and not steps and not met
+        is_disabled = event.mode is Mode.IF_ENABLED and not steps and not new_obstacles
         if is_disabled:
             self._note_disabled(event)
         return steps, event.mode is Mode.MAY or is_disabled
@@ -145,11 +147,13 @@ class Transitions:
         if action.name in self.switched_off or case in self._disabled_cases:
             return
         self._disabled_cases.add(case)
-        chosen = {part for each in unknown if _is_constant(each) for part in types_in(each.type)}
+        unknown_types = {
+            part for each in unknown if _is_constant(each) for part in types_in(each.type)
+        }
         for bound, influence in instance.influences.items():
             if isinstance(bound, str) and instance.kind(bound) is Kind.GROWING:
                 enumerating = depending_on_size(instance.checked, influence.types)
-                if chosen & influence.types or action.name in enumerating:
+                if unknown_types & influence.types or action.name in enumerating:
                     self.disabled_within[action.name] = bound
 
     def excuses(self, obstacle: Obstacle) -> bool:
