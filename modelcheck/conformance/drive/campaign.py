@@ -7,6 +7,12 @@
 4. The other transitions and random walks, for as long as the budget lasts.
 5. The overlaps for routes that these have shown, and the optional ones.
 
+A *run* starts a new system and gives it *inputs*: calls of the adapter's methods. A *goal* is a
+situation that a coverage criterion wants tested, such as one outcome of a guard; each criterion has
+a planner, which finds paths to its goals in the model. A *contact* is a point at which a call
+touches the outside, such as an SQL statement, and a *route* is the sequence of a call's contacts.
+In an *overlap*, a call is paused at a contact while others are made.
+
 Every run counts for all criteria. The choices depend only on the seed and on what the system does;
 the clock can only end the test early, which makes it undecided.
 """
@@ -63,6 +69,8 @@ class Campaign:
         self._walker = Walker(self._random)
         self._most_steps = DEFAULT_STEPS if options.steps is None else options.steps
         self._deadline = Deadline(options.seconds)
+        # Plans begin after the fair steps that a new system takes by itself. This maps such a state
+        # back to the initial state that the adapter is asked for.
         self._initial_of: dict[Node, Node] = {}
         self.overlaps = OverlapTester(session, self._run)
 
@@ -227,9 +235,11 @@ class Campaign:
 
     @contextmanager
     def _run(self, start: Node | None) -> Iterator[SystemRun]:
+        """Start a new system, and bring it to the state `start`; for None, to any initial state."""
         for planner in self.planners:
             planner.begin_run()
         self._walker.begin_run()
+        # A state that only an interrupted call leads to is reached by repeating that run: `way`.
         start, way = (None, ()) if start is None else self.graph.ways.get(start, (start, ()))
         initial = None if start is None else self._initial_of.get(start, start)
         if initial not in self.graph.initial:

@@ -1,4 +1,13 @@
-"""Names what a campaign without a failed run has not covered, and what it took for granted."""
+"""Words the caveats of a test by `drive` in which no run has failed.
+
+A `Gap` is something that the test should have examined and did not; it prevents a pass unless the
+user waives it. An *assumption* is a clause that is only printed with the result.
+
+The *campaign* is all runs of the test. A *goal* is a situation that they should cover, such as one
+outcome of a guard. It is *missed* if the system was not seen to get there, and *unconfirmed* if it
+got there but the adapter's `observe` did not show the effect. A *script* is a scenario or a
+counterexample to replay; a *foreign* one comes from another check than the driven one.
+"""
 
 from __future__ import annotations
 
@@ -61,6 +70,7 @@ def coverage_gaps(campaign: Campaign) -> Iterator[Gap]:
 
 
 def _missed_goals(campaign: Campaign) -> Iterator[Gap]:
+    # Grouped by the action that the system would have had to take by itself; "" if there is none.
     causes = Counter(
         planner.behind.get(goal, "") for planner in campaign.required for goal in planner.missed()
     )

@@ -1,4 +1,11 @@
-"""Explains a failed run: its trace, the variables that differ, the guard and the broken checks."""
+"""Explains a failed run: its trace, the variables that differ, the guard and the broken checks.
+
+A run fails at a *deviation*: the point at which no run of the model agrees with the system any
+more. The report shows the *closest* run of the model, and looks for two likely causes:
+
+- An ignored guard. Some step is disabled, but its updates would give the observed values.
+- A known mistake. A *broken check*, one that expects a property to fail, allows the whole run.
+"""
 
 from __future__ import annotations
 
@@ -87,6 +94,7 @@ def diagnose(found: SystemRun, subject: Subject | None, width: int, *, shrink: b
 def _with_differences(
     failed: FailedRun, run: SystemRun, deviation: Deviation, width: int
 ) -> FailedRun:
+    """Add the variables that differ from the closest run, and the guard that may be ignored."""
     follower = run.follower
     state = deviation.closest.state
     overdue = deviation.overdue
@@ -135,9 +143,10 @@ def _with_differences(
 def _taken_while_disabled(
     stepper: Stepper, deviation: Deviation
 ) -> Iterator[tuple[tuple[int, int], State, Move]]:
-    """Yield the disabled steps whose updates would give the observed values, each with its state.
+    """Yield the disabled steps whose updates would give the observed values.
 
-    Each comes with the facts that it would still contradict, and its false conditions, as numbers.
+    Each is yielded as (score, state before, step). The score counts the observed variables that
+    would still differ, and then the false conditions, so the likeliest step has the lowest.
     """
     unexpected = differing(deviation.facts, deviation.closest.state)
     for name, state, select, is_idle in deviation.unused:
@@ -218,6 +227,7 @@ def _labelled(action: Action, move: Move, *, is_own: bool) -> Action:
 
 
 def _process(semantics: Semantics, state: State, move: Move) -> Process:
+    """Return the process that takes a move, which a trace needs even if the move is disabled."""
     action = move.action
     model = semantics.model
     for step in semantics.steps_of(action.name, state, selector(action, move.arguments)):

@@ -1,4 +1,17 @@
-"""Tests a system through an adapter: makes all runs, and sums up what they covered."""
+"""Tests a system through an adapter: makes all runs, and sums up what they covered.
+
+The *adapter* is the user's code that calls the system and reports its variables. There are four
+kinds of test:
+
+- The driver leads (`_lead`): it plans calls from the model, to cover *goals* such as each outcome
+  of each guard. Between the calls, the system may take *own steps* without being asked.
+- The system leads (`_follow`): the adapter lists the events that can happen, and the model has to
+  follow those that are picked.
+- One counterexample is replayed (`reproduce`).
+- Without a model, overlapping calls are compared with serial ones (`drive_without_model`).
+
+If no run fails, the result lists its *gaps*: what was not examined, and so prevents a pass.
+"""
 
 from __future__ import annotations
 
@@ -331,6 +344,7 @@ def _coverage(campaign: Campaign) -> tuple[Coverage, ...]:
 
 
 def _undecided_reason(campaign: Campaign) -> str:
+    """Return why runs without a failure have tested too little to pass; "" if they have not."""
     session = campaign.session
     if not session.parts.observed:
         return NOTHING_OBSERVED

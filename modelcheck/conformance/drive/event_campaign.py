@@ -1,5 +1,9 @@
 """Makes the runs of a system that leads, and builds the result.
 
+A system *leads* if its adapter has `events`: it lists what can happen next, the driver picks one
+event, and the adapter says which steps of the model that amounted to. The system may outgrow the
+sizes of the check, so the bounds in its way are *lifted* (raised or removed) and the run repeated.
+
 The events depend only on the seed and on what the system lists. The clock can only end the test
 early, which makes it undecided.
 """

@@ -1,4 +1,9 @@
-"""Sums up what the runs without a failure have shown, and names what they have not."""
+"""Sums up what the runs of an adapter with `events` have shown, if none of them failed.
+
+In such a run the adapter *lists* the events that can happen, the driver *causes* one, and the model
+follows. A run's `candidates` are the states of the model that agree with all observations. What the
+runs have not shown becomes a `Gap`, which prevents a pass unless the user waives it.
+"""
 
 from __future__ import annotations
 
@@ -39,13 +44,18 @@ class Evidence:
         self.model_steps = 0
         self.unapplied = property_lines(instance.checked)
         self.disabled_within: dict[str, str] = {}
+        # The properties that are false in some run of the model that fits the observations.
         self._suspected: set[str] = set()
         self._starts: set[State] = set()
+        # By action, the positions of the variables that it has changed in the model. It is
+        # confirmed once an observation has included such a change.
         self._changed: dict[str, set[int]] = {}
         self._confirmed: set[str] = set()
+        # The cause and the help for each run that the model could not follow to its end.
         self._incomplete: list[tuple[str, str]] = []
         self._listed: set[str] = set()
         self._caused: set[str] = set()
+        # By fair action, the shortest schedule after which it was enabled but no event was left.
         self._overdue: dict[str, tuple[str, ...]] = {}
         # An adapter may stop listing an action that has a `limit`, to stay within the bound.
         self._required = [

@@ -1,4 +1,17 @@
-"""Makes the calls of a schedule: alone, during the pause of another one, or after its kill."""
+"""Makes the calls of a schedule: alone, during the pause of another one, or after its kill.
+
+A *contact* is a point at which a call touches the outside: a request through the proxy, an SQLite
+statement, a file operation, an `await`. A call can be *stopped* there, which means paused or
+interrupted. A *phase* is one such stop with the other calls that go with it. For the entry
+
+    release(c1) [pause 3] expire; acquire(c2)
+
+`release` is held at its third contact, the two other calls are made, and then it continues. One of
+these that neither ends nor shows any activity counts as *blocked*, and is finished afterwards.
+
+Each call has a `Job`, which runs it, a `Watch`, which sees its contacts and holds it, and a
+`CallRecord` for what happened. The `Stage` tells the hooks and proxies whose watch is current.
+"""
 
 from __future__ import annotations
 
@@ -97,9 +110,13 @@ class Overlapper:
         self._adapter = adapter
         self._errors_are_replies = errors_are_replies
         self._waits = Waits(adapter.timeout)
+        # The actions that each caveat applies to. A key is one of `_GAPS`, or an assumption's text.
         self._notes: dict[str, dict[str, None]] = {}
+        # The actions that were seen to send a request through the proxy.
         self._remote: set[str] = set()
         self._with_contacts: set[str] = set()
+        # By (paused action, its contact, other action): false if the other call always got stuck in
+        # its client, as when both need the same connection.
         self._gets_to_server: dict[tuple[str, ContactPoint, str], bool] = {}
         self._in_progress: list[_Started] = []
 

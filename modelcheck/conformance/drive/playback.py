@@ -1,4 +1,11 @@
-"""Gives a system the requests of a script, and finds out whether it took the script's steps."""
+"""Gives a system the requests of a script, and finds out whether it took the script's steps.
+
+A *script* is a scenario or a counterexample, possibly of another check (*foreign*). Only some of
+its steps are *requests*, for which the adapter has a method. The others are *own steps*, which the
+system takes by itself, or *later steps* of a method that stands for several actions. These cannot
+be forced, so the states that fit the observations are compared with those that the script leads to.
+A node is the number of a state of the model.
+"""
 
 from __future__ import annotations
 
@@ -33,6 +40,7 @@ def play(script: Script, run: SystemRun, give: Callable[[Input], None]) -> Endin
     graph = run.session.graph
     ending = None
     planned = set(initial_nodes(graph, script))  # the states after the script's steps alone
+    # The same with own steps in between, and only from states that the system may have been in.
     reached = {graph.node(history.in_order()[0].state) for history in run.candidates.values()}
     for step in script.steps:
         inputs = offered_inputs(run, step)

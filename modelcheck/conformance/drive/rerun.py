@@ -1,4 +1,9 @@
-"""Runs a schedule that a report has printed again, as a regression test."""
+"""Runs a schedule that a report has printed again, as a regression test.
+
+A *schedule* is a list of entries such as `["acquire(c1)", "release(c1) [pause 3] expire"]`. The
+second one is an `Overlap`: `release` is paused at its third *contact* with the outside, such as a
+request to a server, while `expire` is called. The list may begin with `[initial state 2]`.
+"""
 
 from __future__ import annotations
 
@@ -82,6 +87,7 @@ def _entry(run: SystemRun, text: str) -> Input | Overlap:
             known = {each.input.text for each in edges}
             help = hint(name, known) if known else "the model has reached its limits by then"
             raise invalid_entry(name, "is not a call that can be made at that point", help)
+        # The next call of an overlap may exist only in a state to which this one leads.
         nodes.extend(n for edge in found for layer in graph.passed(edge) for n in layer)
         nodes.extend(each.expected for each in found)
         return found[0].input

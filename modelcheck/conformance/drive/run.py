@@ -1,4 +1,13 @@
-"""One run: a new system that gets calls or events, and is compared with the model after each."""
+"""One run: a new system that gets calls or events, and is compared with the model after each.
+
+An *entry* is what the system is given at a time: a call (`Input`), a call that is stopped while
+others are made (`Overlap`), or an event that the adapter has listed (`SystemEvent`). After each,
+the adapter's `observe` reports the values of some variables, the *facts*.
+
+The facts may leave the state open, so a run keeps *candidates*: all states of the model that agree
+with it so far. The *follower* computes the next candidates, or a *deviation* if there are none. The
+system may also take *own steps* without being asked; a fair one is waited for.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Shortens a failed run by replaying shorter ones against the real system."""
+"""Shortens a failed run by replaying shorter ones against the real system.
+
+A run is a list of *entries*: calls, events, or *overlaps*, in which one call is stopped while
+others are made. A replay replaces the best run so far if it fails with the same `_symptom`.
+"""
 
 from __future__ import annotations
 
@@ -32,6 +36,7 @@ class Shrinker:
         self._session = failed.session
         self._tried: set[tuple[str, ...]] = set()
         self._entries = 0
+        # True if the driver plans the calls from the model; false if the adapter lists events.
         self._is_led = failed.session.system.interface.events is None
         self._deadline = Deadline(_MOST_SECONDS if self._is_led else None)
 
@@ -91,6 +96,7 @@ class Shrinker:
                 return
 
     def _try_shortest_way(self) -> None:
+        """Try the model's shortest path to the state before the last entry, and then that entry."""
         graph = self._session.graph
         run = self.best
         last = next(iter(run.before.values()))

@@ -124,6 +124,7 @@ class Jepsen:
         return event
 
     def _result(self, invocation: _Invocation, data: Mapping[str, Any]) -> object:
+        """Return the result of an operation that has completed with `:ok`; "?" if it is unknown."""
         operation = invocation.operation
         name = invocation.operation.name
         key = data.get("key", invocation.key)
@@ -177,6 +178,7 @@ def _is_pair(operation: ObjectOperation, value: object) -> bool:
         return value[1] is None
     if len(operation.parameters) > 1 and not isinstance(value[1], list):
         return False
+    # If the only parameter, or else the second one, takes an array, the value may be the arguments.
     return not _is_array(operation.parameters[:2][-1][1])
 
 

@@ -1,4 +1,13 @@
-"""Decides the operations on each key by the fastest method, and then those of all keys together."""
+"""Decides whether a history is linearizable: key by key, and then for all keys together.
+
+Each *key* of a history is a separate object, such as one register of a store. Its outcome is either
+an *order* of its operations (a linearization), or a `Problem`. The library's `Queue` needs no
+search if its values are distinct; any other key is searched.
+
+The orders of all keys must also merge into one that keeps the operations of each caller in
+sequence. That can fail where a caller's timestamps are equal or overlap. The keys in conflict are
+then searched together.
+"""
 
 from __future__ import annotations
 
@@ -84,8 +93,8 @@ class Keys:
     def _in_turns(self, histories: list[list[HistoryOperation]]) -> Iterator[_Order | Problem]:
         """Yield the outcome for each key, the easy ones first: a hard one may never end.
 
-        A search that exceeds its turn starts again with a longer one. That repeats some work, but
-        keeps only one search in memory.
+        A turn is a budget of nodes. A search that exceeds its turn starts again with a longer one.
+        That repeats some work, but keeps only one search in memory.
         """
         waiting = []
         for history in histories:
@@ -109,6 +118,7 @@ class Keys:
     def _without_search(
         self, history: Sequence[HistoryOperation]
     ) -> _Order | HistoryViolation | None:
+        """Decide a history of a queue with distinct values; return None if a search is needed."""
         if self._library_name != "Queue" or not has_distinct_values(history):
             return None
         # If coarse times hide the order of a caller's operations, that of the lines may show it.

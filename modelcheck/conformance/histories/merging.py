@@ -16,15 +16,18 @@ from modelcheck.model.stopping import polling
 def conflict(
     history: Sequence[HistoryOperation], orders: Sequence[Sequence[HistoryOperation]]
 ) -> set[int]:
-    """Interleave the orders. Return the positions of some that wait for each other, or none.
+    """Merge the orders into one. Return the positions of orders that block each other in a cycle.
 
-    history  all operations, with `previous` set across keys
+    The result is empty if the merge succeeds. Operations are identified by their call events.
+
+    history  all operations, each with `previous` set to its caller's previous one on any key
     orders   linearizations of disjoint sets of keys, which have all operations that return
     """
     previous = {each.called: each.previous for each in history}
     owner = {each.called: position for position, order in enumerate(orders) for each in order}
     returns = sorted((each.returned.time, each.called) for each in history if each.returned)
     merged: set[HistoryEvent] = set()
+    # For each order, the position of its first operation that is not merged yet.
     heads = [0] * len(orders)
     # This is a topological sort under three kinds of constraint: each key's order, each caller's
     # order, and real time. Merging an operation whose predecessors are all merged never blocks

@@ -27,6 +27,8 @@ def by_prefixes(history: Sequence[HistoryOperation]) -> Summary | None:
 
     def summary(state: State) -> Hashable:
         value: Any = state[0]
+        # The results that begin with the value are adjacent, and start at this position. So the
+        # position and the length identify a prefix. All other values get the summary None.
         position = bisect_left(ascending, value)
         if position < len(ascending) and ascending[position][: len(value)] == value:
             return position, len(value)

@@ -36,7 +36,11 @@ Clock: TypeAlias = Callable[[HistoryEvent], Time]
 
 
 class _Item(NamedTuple):
-    """A value that enters the queue, with the intervals in which it can enter and leave."""
+    """A value that enters the queue, with the intervals in which it can enter and leave.
+
+    It enters between `enters_from` and `enters_by`, and leaves between `leaves_from` and
+    `leaves_by`. So it is *surely inside* after `enters_by` and before `leaves_from`.
+    """
 
     enqueue: HistoryOperation
     dequeue: HistoryOperation | None
@@ -68,6 +72,7 @@ class QueueHistory:
 
     def __init__(self, history: Sequence[HistoryOperation], clock: Clock) -> None:
         self._clock = clock
+        # Only an enqueue has an argument. A dequeue returns `(value,)`, or `()` if it found none.
         self._enqueues = {each.arguments[0]: each for each in history if each.arguments}
         self._dequeues: dict[Value, list[HistoryOperation]] = defaultdict(list)
         self._empty: list[HistoryOperation] = []

@@ -4,6 +4,9 @@
 {"return": true, "by": 3}
 {"abandon": 3}
 {"fail": 3}
+
+`by` names the caller, which has at most one open call. `abandon` ends that call with an unknown
+outcome: it may still take effect. `fail` ends it with the certainty that it had no effect.
 """
 
 from __future__ import annotations
@@ -98,7 +101,9 @@ class HistoryReader:
         self._declared = declared
         self._patterns = patterns
         self._indices = {each.name: index for index, each in enumerate(declared.operations)}
+        # By caller, the position of its open operation.
         self._open: dict[str, int] = {}
+        # By the position of an open operation, a skipped line that may be its misspelled return.
         self._possible_returns: dict[int, JsonLine] = {}
         self._earliest: dict[str, Time] = {}
 

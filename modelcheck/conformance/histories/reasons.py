@@ -1,4 +1,7 @@
-"""Says in sentences why the result of an operation is wrong. Members must have their names."""
+"""Explains in sentences why the result of an operation in a history is wrong.
+
+Call these functions inside `naming_members`, so that values are shown with their recorded names.
+"""
 
 from __future__ import annotations
 

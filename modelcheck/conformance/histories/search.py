@@ -72,6 +72,13 @@ _Taken: TypeAlias = "tuple[HistoryOperation, _Taken] | None"
 
 
 class _Node(NamedTuple):
+    """A partial linearization.
+
+    next_return  the index of the first return that is not explained yet
+    done         a bit mask of the pending operations that have taken effect
+    used         a bit mask of the operations that never return and have taken effect
+    """
+
     next_return: int
     state: State
     done: int

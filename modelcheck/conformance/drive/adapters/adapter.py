@@ -1,4 +1,10 @@
-"""What the driver needs of an adapter, whether that is a Python class or a child process."""
+"""What the driver needs of an adapter, whether that is a Python class or a child process.
+
+An *adapter* is the user's code between a model and the system under test. It starts the system, has
+a method for each action that can be requested, and reports the system's variables. An *input* is
+such a method, under the name of its first action. Alternatively *the code leads*: the adapter lists
+the events that can happen, and says which steps of the model each one amounted to.
+"""
 
 from __future__ import annotations
 

@@ -131,6 +131,8 @@ class PythonAdapter:
         call = partial(getattr(self._system, name), *values)
         activity = None if watch is None else Activity(watch)
         work = Work(call, partial(self._reply, name), activity)
+        # This selects the thread. Watched calls may be paused, so each caller has its own, and ""
+        # is for calls without a caller. None is the thread of `__init__` and `observe`.
         caller = None if watch is None else input_.caller or ""
         # A plain method that waits in the loop would keep all other calls from running.
         if inspect.iscoroutinefunction(call) or (self._is_async and watch is None):

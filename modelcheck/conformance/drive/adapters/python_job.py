@@ -88,7 +88,10 @@ class PythonJob(Job):
     aborts: tuple[type[BaseException], ...] = ()
 
     def wait(self, seconds: float | None, until: Callable[[], object] = lambda: False) -> bool:
-        """See `Job`."""
+        """Wait for the call to end or for `until`, and return true if it has ended.
+
+        If `seconds` is None, the timeout applies, and reaching it raises AdapterFailure.
+        """
         work = self.work
         limit = self.timeout if seconds is None else seconds
         if self.threads.wait(limit, lambda: work.is_done or until()) or seconds is not None:
@@ -123,12 +126,12 @@ class PythonJob(Job):
         raise AdapterFailure(diagnostic, aborted=isinstance(error, self.aborts)) from error
 
     def stack(self, thread: int | None) -> tuple[CodeLine, ...]:
-        """See `Job`."""
+        """Return the lines at which the call is held, also in its helpers and in `thread`."""
         helpers = () if self.work.activity is None else self.work.activity.frames()
         return interesting_lines([*self.work.frames(), *helpers, *thread_frames(thread)])
 
     def interrupt(self, interruption: Interruption) -> None:
-        """See `Job`."""
+        """Cancel the call's task on a kill or a cancellation. A kill also loses file buffers."""
         is_kill = interruption is Interruption.KILL
         if is_kill and (activity := self.work.activity) is not None:
             activity.watch.at_death.callback(forget_buffers, activity.watch)
@@ -146,7 +149,7 @@ class PythonJob(Job):
         return self.work.activity
 
     def waits_for_own_lock(self, *, has_sent: bool) -> bool:
-        """See `Job`."""
+        """Return true if a blocked call seems to wait for a lock, judging by its line of code."""
         for frame in reversed(self.work.frames()):
             file = frame.f_code.co_filename
             if is_installed(file) or interesting_lines([frame]):

@@ -1,4 +1,13 @@
-"""Follows a system that leads: each event amounts to the steps that the adapter names."""
+"""Follows a system that leads: each event amounts to the steps that the adapter names.
+
+For the delivery of a message, the adapter may return `[must_take("receive"), may_take("reply")]`.
+Each of these is a *claim*. The follower starts from the *candidates*, the states in which the
+system may be, and applies the claims in turn, which gives a *layer* of states for each. The states
+of the last layer that agree with the observed variables (the `facts`) are the new candidates.
+
+If there are none, the result is a `Deviation`. It proves nothing if it has *obstacles*, such as a
+bound of the check that has stopped a step.
+"""
 
 from __future__ import annotations
 
@@ -245,7 +254,10 @@ class _WithoutLimits(WidenedCheck):
 
 
 def _merged(runs: Sequence[History]) -> History:
-    """Combine runs to one state. The system is given the benefit of the doubt, but no credit."""
+    """Combine runs that end in the same state, any of which the system may have made.
+
+    The result has a violation, or counts an action as taken, only if all of them do.
+    """
     if len(runs) == 1:
         return runs[0]
     return min(runs, key=lambda run: bool(run.violated))._replace(

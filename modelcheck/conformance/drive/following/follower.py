@@ -2,6 +2,10 @@
 
 The system may be in several states of the model, because observations leave variables open, calls
 overlap, or it takes steps by itself. A follower keeps them all, each with a run that leads there.
+
+These states are the *candidates*. They are updated after each *entry* of the schedule, which is a
+call that the driver has planned (`RequestFollower`) or an event that the adapter has listed
+(`EventFollower`). The *facts* are the values of variables that the adapter then reports.
 """
 
 from __future__ import annotations
@@ -99,7 +103,14 @@ class Deviation(NamedTuple):
     obstacles  if not empty, states may be missing among the candidates, so this proves nothing
     may_pass   true if a fair step that is under way may still put things right
 
-    The other fields say what is wrong, if it is not just the observation.
+    The other fields say what is wrong, if it is not just the observation:
+
+    unused     the steps to suspect of having been taken although they were disabled
+    overdue    a fair step that the system should have taken by itself
+    disabled   a step that an event must take and cannot, with its text
+    reply      a reply that differs from the model's
+    failure    an exception, a timeout or an exit of the adapter
+    violated   the name of a property that the run violates
     """
 
     closest: History

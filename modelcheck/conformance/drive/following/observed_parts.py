@@ -1,4 +1,8 @@
-"""Finds the variables, entries of maps and fields that `observe` has left out."""
+"""Finds the variables, entries of maps and fields that `observe` has left out.
+
+`observe` is the adapter's method that reports the system's variables after each step. What it
+leaves out, or gives as "?", is not compared with the model, so the result has to name it.
+"""
 
 from __future__ import annotations
 
@@ -83,6 +87,7 @@ class ObservedParts:
                 )
 
     def _named_parts(self, name: str, place: Place, known: set[bool]) -> list[str]:
+        """Name the parts that were never known (`{False}`), or only sometimes (`{False, True}`)."""
         parts = [name + part for part, seen in self._parts[place].items() if seen == known]
         return parts if len(parts) <= _MOST_NAMED else [f"{name} in part"]
 

@@ -1,5 +1,10 @@
 """Follows a system that the driver leads: each call is taken or rejected, as the model says.
 
+The *candidates* are the states of the model in which the system may be, each with a run that leads
+there. After a call, they are advanced by its steps, with any *own steps* (those that the system
+takes unasked) before and after. If the call was paused while others were made, that is done for
+every order of their steps. The states that agree with the observed variables, the `facts`, remain.
+
 Observations during a pause may show half of the paused call, which no state of the model has. So
 they are used for one conclusion only: a call that was seen to change something was not rejected.
 """
@@ -46,6 +51,7 @@ class RequestFollower(Follower):
         self._other_check = other_check
         inputs = graph.interface.inputs
         shared = {name for pair in inputs.items() if pair[0] != pair[1] for name in pair}
+        # The actions that the system chooses: those without a method, and those that share one.
         self._picked = graph.interface.by_itself.difference(inputs) | shared
 
     def advance(
@@ -112,6 +118,8 @@ class RequestFollower(Follower):
         if call.input.action not in graph.interface.inputs.values():
             return before  # this is another check, which lacks the action
         compares = compares and call.ending is Ending.RETURNED
+        # `idle` gets the runs in which the step does nothing although the call was seen to change
+        # something. They remain only if they agree with that change, perhaps after own steps.
         effective: Candidates = {}
         idle: Candidates = {}
         for state, run in before.items():

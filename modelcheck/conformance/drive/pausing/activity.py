@@ -1,4 +1,9 @@
-"""The threads and tasks of a Python call, and the hook at each `await` that suspends it."""
+"""The threads and tasks of a Python call, and the hook at each `await` that suspends it.
+
+To find races, `drive` pauses a call at its *contacts*: the points at which another call could come
+between. The end of an `await` is one. `Activity.gated` reports it to the call's `Watch`, which
+returns a *gate* if the call is to be held there: a future that is done when it may go on.
+"""
 
 from __future__ import annotations
 
@@ -91,6 +96,8 @@ class Activity:
                 replies = watch.replies
                 error = yield from _suspended(future)
                 del future  # it holds the result
+                # Exactly one reply has come through the proxy during this `await`, and no other
+                # task of the call has counted it. That reply was a contact already.
                 is_answered = replies + 1 == watch.replies != self._replies_seen
                 self._replies_seen = watch.replies
                 shape = " ".join(str(each.f_lineno) for each in awaiting_frames(coroutine))
@@ -107,7 +114,7 @@ class Activity:
             raise asyncio.CancelledError from None
 
     def _behind(self, gate: Future[None] | None) -> Generator[Any, None, BaseException | None]:
-        """Wait while the call is held. If a task is cancelled meanwhile, hold that back."""
+        """Wait while the call is held. Return any cancellation meanwhile, to be raised later."""
         error = None
         while gate := gate or ((hold := self.watch.hold) and hold.gate):
             try:

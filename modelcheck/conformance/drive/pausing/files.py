@@ -1,4 +1,9 @@
-"""Contacts at the file system, and at the start of a process: before each operation."""
+"""Hooks that let `drive` pause or kill a call before a file operation or the start of a process.
+
+Such a point is a *contact*. During a test, `open` and the functions of `os` are replaced by
+versions that first call `contact`. That blocks while the call is paused, and raises `Killed` if the
+call's process is meant to have died. A `Watch` holds this state for one call.
+"""
 
 from __future__ import annotations
 
@@ -190,6 +195,7 @@ def _is_file(operand: object) -> bool:
 
 
 def _reach(kind: Contact, name: str, *operands: Any) -> None:
+    """Report the contact before the operation `name`, unless it is on a pipe or the like."""
     files = [each.fileno() if hasattr(each, "fileno") else each for each in operands]
     if not all(map(_is_file, files)):
         return

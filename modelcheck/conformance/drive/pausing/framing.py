@@ -1,4 +1,7 @@
-"""Cuts what a client sends into requests, so that contacts do not depend on how TCP splits it."""
+"""Cuts the bytes that a client sends through the proxy into requests.
+
+A call can be paused before each request, and these points must not depend on how TCP splits data.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""The points at which a call can be stopped, and the ways to stop it."""
+"""The points at which a call can be stopped, and the ways to stop it.
+
+To find races, `drive` stops a call of the system under test at a *contact*: a point at which it
+touches the outside, or at which another call could run. A stop is either a pause, during which
+other calls are made, or an interruption.
+"""
 
 from __future__ import annotations
 
@@ -41,6 +46,7 @@ class Contact(Enum):
     BLOCKING = "hooks that block the event loop"
 
 
+# The contacts at which each interruption is possible. None stands for a pause.
 _CONTACTS = {
     # To stop at ANSWERED is to stop at its reply again, and at BLOCKING no other call could run.
     None: frozenset(Contact) - {Contact.ANSWERED, Contact.BLOCKING},

@@ -1,4 +1,15 @@
-"""The little of PostgreSQL's wire protocol that tells statements from the rest of a session."""
+"""The little of PostgreSQL's wire protocol that tells statements from the rest of a session.
+
+A client opens with a start-up message: a length of 4 bytes, a version of 4, and its parameters.
+Each later message is a type byte, a length of 4 bytes that counts itself, and a body. These types
+matter here; the strings in their bodies end with a zero byte:
+
+    Q  Query         the SQL to run
+    P  Parse         the name of a prepared statement, and its SQL
+    B  Bind          the name of a portal, and that of the prepared statement
+    E  Execute       runs what was bound
+    F  FunctionCall
+"""
 
 from __future__ import annotations
 
@@ -34,6 +45,7 @@ def opening_length(data: bytes) -> int | None:
     """
     headers = (b"\0\0\0\xff" + each + b"\0\0" for each in (_VERSION_3, _SPECIAL_REQUEST))
     for header in headers:
+        # Fill up a partial header with valid bytes, to test whether it can still become one.
         completed = data + header[len(data) :]
         length = int.from_bytes(completed[:4])
         if _HEADER_BYTES <= length <= _LONGEST_START_UP and completed[4:6] == header[4:6]:

@@ -1,4 +1,9 @@
-"""A TCP proxy on a free port of 127.0.0.1, which links each connection to the real server."""
+"""A TCP proxy on a free port of 127.0.0.1, which links each connection to the real server.
+
+The code under test connects to the proxy, so that `drive` can pause a call before a request or a
+reply is passed on. The proxy reports both to the `Watch` of the running call, whose methods block
+for as long as the call is paused, and may cut the connection to simulate its loss.
+"""
 
 from __future__ import annotations
 
@@ -32,6 +37,7 @@ class _Link:
         self._client = client
         self._sockets = [client]
         self._watch = watch
+        # The request that awaits its reply, with its watch and that watch's count of replies then.
         self._unanswered: tuple[Watch, ServerRequest, int] | None = None
         self._is_passing = False
         self._is_cut = False
@@ -41,7 +47,7 @@ class _Link:
     @property
     def is_idle(self) -> bool:
         """True if the server has got all that the client has sent, and has begun to answer it."""
-        # In this order, data cannot slip from one test's reach to that of an earlier one.
+        # The three are tested in the order in which data moves, so it cannot slip between them.
         is_busy = _is_readable(self._client) or self._is_passing or self._unanswered is not None
         return not is_busy or self._server_has_closed.is_set()
 

@@ -1,4 +1,9 @@
-"""Contacts at SQLite: before each statement and each commit."""
+"""Hooks that let `drive` pause or kill a call before each SQLite statement and each commit.
+
+Such a point is a *contact*. During a test, `sqlite3.connect` returns a subclass whose methods first
+call `contact`. That blocks while the call is paused, and raises `Killed` if the call's process is
+meant to have died. `current_watch()` is None unless a call is running that may be stopped.
+"""
 
 from __future__ import annotations
 
@@ -132,9 +137,8 @@ class PausingConnection(sqlite3.Connection):
     def __exit__(self, kind: Any, error: Any, traceback: Any, /) -> Any:
         if kind is None and self.in_transaction:
             try:
-                PausingConnection.commit(
-                    self
-                )  # the original would commit without calling the method
+                # The original would commit without calling the method.
+                PausingConnection.commit(self)
             except BaseException:
                 self.rollback()
                 raise
@@ -147,10 +151,12 @@ def _reach(connection: sqlite3.Connection, sql: object) -> None:
         return
     request = statement(str(sql))
     if watch := contact(Contact.SQLITE, request.shape, lambda: f"before {request.show()}"):
-        watch.at_death.callback(_roll_back, ref(connection))  # to drop it must still close it
+        # The reference is weak, so that a connection is still closed when the code drops it.
+        watch.at_death.callback(_roll_back, ref(connection))
 
 
 def _roll_back(reference: ref[sqlite3.Connection]) -> None:
+    """Undo the open transaction of a killed call, as the death of its process would."""
     with suppress(sqlite3.Error):  # it is closed
         if (connection := reference()) is not None:
             connection.rollback()

@@ -1,4 +1,10 @@
-"""How the hooks, `modelcheck.pause` and `modelcheck.through` find the call that is running."""
+"""How the hooks, `modelcheck.pause` and `modelcheck.through` find the call that is running.
+
+The *hooks* are the replaced functions of `os` and `sqlite3`, and the like. They run deep inside the
+code under test, so they need a global: the `Stage` of the current test. It has the `Watch` of the
+running call, which is told of each *contact* (a point at which the call can be stopped), and
+decides whether to hold the call there.
+"""
 
 from __future__ import annotations
 
@@ -88,7 +94,11 @@ def current_watch() -> Watch | None:
 
 
 def contact(kind: Contact, shape: str, describe: Callable[[], str]) -> Watch | None:
-    """Block the thread while its call is paused here, and return its watch. Raises Killed."""
+    """Block the thread while its call is paused here, and return its watch. Raises Killed.
+
+    shape     identifies the contact from run to run, such as a statement without its values
+    describe  returns a phrase for a report; it is called only if the call is stopped here
+    """
     stage = _stage
     if stage is None or (watch := stage.watch) is None or not stage.is_in_system:
         return None

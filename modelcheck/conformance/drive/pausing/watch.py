@@ -1,4 +1,10 @@
-"""Records the contacts of one call, holds the call at its stops, and interrupts it there."""
+"""Records the contacts of one call, holds the call at its stops, and interrupts it there.
+
+A *contact* is a point at which the call touches the outside, such as a request to a server. A
+*stop* is a contact at which the driver wants it paused or interrupted. A hook or the proxy reports
+each contact with `arrive`. At a stop, that sets `hold`, wakes the driver, and returns a future (the
+*gate*) to wait for. The driver makes its other calls, and opens the gate with `resume`.
+"""
 
 from __future__ import annotations
 

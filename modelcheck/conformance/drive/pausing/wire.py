@@ -1,4 +1,8 @@
-"""Describes a request: its shape for the driver, and its text without secrets for a person."""
+"""Describes a request: its shape for the driver, and its text without secrets for a person.
+
+The *shape* is the request without the values that vary, so that the driver recognizes it in another
+run: `DELETE FROM t WHERE id = ?` for SQL, the command for Redis, the method for HTTP.
+"""
 
 from __future__ import annotations
 

@@ -3,6 +3,9 @@
 A condition is any Boolean expression that a step evaluates. It *decides* a step if the step has
 another outcome when the condition is replaced by its opposite value. Only such a step can tell a
 system that ignores the condition from one that does not, wherever the model has written it.
+
+A *mutant* is the action with such a replacement. Outcomes are cached by the action's *footprint*,
+the entries of the state that it may read or write.
 """
 
 from __future__ import annotations
@@ -129,6 +132,7 @@ class Mutator:
         self._footprint = Footprint(semantics.model, [action])
         self._cases: dict[Hashable, _Case] = {}
         self._update_statements = updates
+        # The places that come from one expression in the source, which are also replaced together.
         copies: dict[tuple[Span | int, type], set[int]] = {}
         for place, each in enumerate(self._conditions):
             copies.setdefault((each.span or place, type(each)), set()).add(place)

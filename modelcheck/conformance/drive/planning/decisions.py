@@ -1,7 +1,14 @@
 """The coverage criterion for conditions: each one decides a step, once as true and once as false.
 
-A step achieves the goal of a mutant (see `conditions.py`) if the mutant would have done something
-that the model does not allow. A condition that decides no reachable step has no goal.
+A *mutant* is an action in which one condition is replaced by a constant. It stands for a system
+that gets the condition wrong. A step achieves the goal of a mutant if the mutant would have done
+something that the model does not allow. For `if t > fence` replaced by true, that takes a step with
+`t <= fence` in which the branch would change something. A condition that decides no reachable step
+has no goal.
+
+A step, or *edge*, is an *input* (a call of an adapter's method) in one state. Several actions may
+share the method. The system is observed once it has *settled*: after the fair steps that it takes
+by itself.
 """
 
 from __future__ import annotations
@@ -21,7 +28,13 @@ from modelcheck.reference.replay import selector
 
 
 class Sign(IntEnum):
-    """How a mutant differs from the model in a step. A higher one is better evidence."""
+    """How a mutant differs from the model in a step. A higher one is better evidence.
+
+    NONE           it does not differ
+    UNOBSERVED     only in variables that the adapter has never reported
+    RUNTIME_ERROR  it has a runtime error
+    OBSERVED       in its reply, or in a variable that the adapter reports
+    """
 
     NONE = 0
     UNOBSERVED = 1
@@ -53,7 +66,11 @@ class Decisions(Criterion):
     name = "conditions"
 
     def __init__(self, graph: InputGraph, observed: Collection[tuple[int, int | None]]) -> None:
-        """Create the criterion. `observed` is that of `ObservedParts`, which may still grow."""
+        """Create the criterion.
+
+        observed  the variables that the adapter has reported, each as its position in the state and
+                  its member, if it belongs to an `each` group. The collection may still grow
+        """
         super().__init__(graph)
         self._observed = observed
         self._positions = [

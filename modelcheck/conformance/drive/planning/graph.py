@@ -3,6 +3,10 @@
 An *input* is a call of one of the adapter's methods with arguments. If none of the method's actions
 is enabled, the input must be *rejected*: the state stays as it is. *Own steps* are those that the
 system takes by itself. The graph is built lazily, so the model may be too large to explore.
+
+A *move* is one action with its arguments, tried in one state; its `after` is None if it cannot be
+taken. A method may stand for a sequence of actions, and `position` then counts its steps from 0. A
+state is *settled* if the system has no fair own step left that the driver has to wait for.
 """
 
 from __future__ import annotations
@@ -273,6 +277,7 @@ class InputGraph:
         return first is False and False in self._when_truths(move)
 
     def _is_predictable(self, moves: list[Move]) -> bool:
+        """Return true if an input with these moves may be given: see `edges` for the exceptions."""
         stopped = [move for move in moves if move.after is None]
         if not all(map(self._is_disabled, stopped)):
             self._note_limits(stopped)

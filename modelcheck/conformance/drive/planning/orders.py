@@ -2,6 +2,9 @@
 
 The steps of a paused call come before, between or after those of the others. An interrupted call
 takes any prefix of its steps; if it has only one, it takes effect in full or not at all.
+
+If `a` has the steps a1 and a2, and `b` is called while it is paused, the orders are (a1, a2, b),
+(a1, b, a2) and (b, a1, a2). Two more have only a1 and b, for the case that a1 is disabled.
 """
 
 from __future__ import annotations
@@ -63,6 +66,7 @@ def _courses(interface: Interface, calls: Sequence[CallRecord]) -> list[Order]:
 
 
 def _courses_of_call(interface: Interface, call: CallRecord) -> list[Order]:
+    """List the sequences of steps that one call may have taken, given how it has ended."""
     later = len(interface.later_steps(call.input.action))
     steps = (
         CallStep(call, 0, True if later else None),
@@ -77,6 +81,7 @@ def _courses_of_call(interface: Interface, call: CallRecord) -> list[Order]:
 
 
 def _merges(one: Order, other: Order) -> Iterator[Order]:
+    """Yield all interleavings of two sequences."""
     if not one or not other:
         yield one + other
         return

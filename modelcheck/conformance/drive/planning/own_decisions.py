@@ -2,6 +2,12 @@
 
 Such a step cannot be requested, but a request can lead to a state in which a condition decides it.
 The system must then take the step if it is fair and enabled, and must not if it is disabled.
+
+These are called *own steps*. As in the base class, there is a goal for each *mutant*: an action
+with one condition replaced by a constant. Here the mutants are executed in the states that the
+system passes through after a request (an `edge`), while it takes its fair own steps. Their `wrong`
+outcome is compared with the `right` one, the state `edge.expected` in which the model comes to
+rest, and a `Sign` says how visible the difference is.
 """
 
 from __future__ import annotations
@@ -67,7 +73,10 @@ class OwnDecisions(Decisions):
         return [node for node in closure if edge.expected in graph.fair_closure(node)]
 
     def _compute_attempts_in(self, node: Node) -> dict[Mutant, list[ActionAttempt]]:
-        """Execute the own actions whose outcome the system cannot choose, by their mutants."""
+        """Execute the own actions in a state, and group these attempts by their mutants.
+
+        Only disabled steps and fair ones count. The system is free to leave out any other.
+        """
         graph = self.graph
         state = self.graph.states[node]
         found: dict[Mutant, list[ActionAttempt]] = {}

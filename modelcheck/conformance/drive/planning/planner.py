@@ -1,4 +1,13 @@
-"""Finds the goals of one coverage criterion, and the cheapest paths to those that are open."""
+"""Finds the goals of one coverage criterion, and the cheapest paths to those that are open.
+
+A *goal* is a situation to test, such as one outcome of a guard. The criterion says which goals a
+step achieves. That may depend on its *memory* of the run so far, such as whether a fault has
+happened, so the search is over *positions*: pairs of a state and a memory.
+
+A *survey* visits the reachable positions and collects the goals. A goal is *open* until the system
+has reached it, or it was tried too often. If the system takes another allowed step than the planned
+one, the graph gets a new `version`, and the survey is repeated once its paths are used up.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""The sequences of contacts that ordinary calls were seen to make, and where."""
+"""Records the routes that calls were seen to take through the code, and how to get there again.
+
+A *contact* is a point at which a call touches the outside, such as an SQL statement. A *route* is
+the sequence of a call's contacts: a `put` may have the routes SELECT, INSERT and SELECT, UPDATE.
+The model does not show this difference, but each route may have races of its own.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +28,7 @@ class Sighting(NamedTuple):
 
 
 class Routes:
-    """Coverage is a property of the code: each route of each action has to be raced.
+    """The routes of the calls that ran alone. Each one has to be tested with overlapping calls.
 
     sightings  for each action and route that has a contact, the shortest run that has shown it
     countless  the actions with further routes that were not kept, as an ordered set

@@ -2,6 +2,10 @@
 
 A vote that is counted twice, or a record that is not written to disk, changes nothing that the
 model can see at once. It shows some steps later, and only after particular earlier steps.
+
+A step, or *edge*, is a call in one state of the model. Its `kind` is a number for its actions, the
+truth of their conditions and the variables that change. It is `decisive` if it is enabled, or if a
+single false condition disables it; any other step says little about a guard.
 """
 
 from __future__ import annotations
@@ -20,8 +24,10 @@ class Walker:
 
     def __init__(self, random: Random) -> None:
         self._random = random
+        # The kinds of the enabled steps of this run.
         self._earlier: set[int] = set()
         self._last: InputEdge | None = None
+        # For each kind, those that have come anywhere before it in some run.
         self._preceded_by: dict[int, set[int]] = {}
         self._adjacent: set[Hashable] = set()
         self._transitions: set[Hashable] = set()
@@ -66,5 +72,9 @@ class Walker:
         return len(self._earlier.difference(self._preceded_by.get(edge.kind, ())))
 
     def _adjacency(self, edge: InputEdge) -> Hashable:
+        """Return a key of both kinds, of the last enabled step and of this one.
+
+        It also says whether their arguments share a member of a sort, such as the same client.
+        """
         last = self._last
         return last and (last.kind, bool(last.members & edge.members)), edge.kind

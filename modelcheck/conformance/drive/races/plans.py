@@ -1,4 +1,16 @@
-"""Chooses the overlaps to test: one for each combination of kinds of step and routes."""
+"""Chooses the overlaps to test: one for each combination of kinds of step and routes.
+
+In an *overlap*, a call is stopped at a *contact* with the outside, such as an SQL statement. It is
+either interrupted there, or paused while other calls are made; a `Phase` says which. A *plan* is an
+overlap with the calls that lead to its state.
+
+There are too many overlaps to run them all, so similar ones share a key, their *goal*, and a group
+keeps the first plan for each key. Calls are similar if they have
+
+- the same *kind* in the model: the same actions, truth of conditions and changed variables, and
+- the same *route* in the code: the same sequence of contacts. A route is None if the call was never
+  made in that state, and `()` if it had no contact.
+"""
 
 from __future__ import annotations
 
@@ -87,6 +99,8 @@ class Plans:
         self.fatal_faults: dict[str, None] = {}
         self._graph = graph
         self._routes = routes
+        # These three are by (goal, route of the stopped call). A guess is a plan for which a route
+        # is unknown; it is used only if no plan with known routes turns up.
         self._guesses: dict[tuple[Hashable, Route | None], tuple[_Group, Plan]] = {}
         self._planned: set[Hashable] = set()
         self._wanted: dict[tuple[Hashable, Route | None], str] = {}

@@ -3,6 +3,13 @@
 The idea is that of Line-Up (Burckhardt, Dern, Musuvathi and Tan, PLDI 2010). A state is what
 `observe` returns, or else the replies to a fixed series of later calls. A bug that serial runs have
 too cannot show.
+
+1. Serial runs find a few distinct states, each with a *prefix*: the calls that lead there.
+2. In these states a call is stopped at each of its *contacts* with the outside, such as SQL
+   statements. It is interrupted there, or paused while other calls are made.
+3. The replies and the final state are compared with those of each serial order of the same calls.
+4. If none fits, the runs are repeated to rule out chance, and that set of operations is *closed*:
+   it is reported, and not tried again.
 """
 
 from __future__ import annotations
@@ -313,6 +320,7 @@ class SerialSearch(Racer):
             yield RejectedOrder(tuple(each.input.text for each in calls), next(reasons, ""))
 
     def _confirmed(self, plan: Plan, found: _Transcript, pair: str) -> FailedRun | Gap:
+        """Repeat a run that no order explains. Return the race, or a gap if results vary."""
         record = found.records[-1]
         # A reply with few random values may well be the same in one repetition.
         for order in list(orders(self.system.interface, record)) * _REPETITIONS:

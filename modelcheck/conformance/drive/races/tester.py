@@ -1,4 +1,13 @@
-"""Runs the overlaps that are planned from a model, and says what was left untested."""
+"""Runs the overlaps that are planned from a model, and says what was left untested.
+
+A *plan* leads the system to a state, and stops a call there at a *contact* with the outside, such
+as an SQL statement: the call is interrupted, or paused while others are made. To *race* a plan is
+to run it once for each contact. The model decides whether each run is correct.
+
+A *route* is the sequence of a call's contacts, and a *sighting* is a run in which a call that ran
+alone took that route. Every route that was seen has to be raced. If the plans from the model miss
+one, further plans are made from its sighting.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +46,10 @@ class OverlapTester(Racer):
         self._plans = Plans(session.graph, session.routes)
         self._planned_starts = 0
         self._sources: dict[Plan, Node] = {}
+        # For each plan that was run, whether its call was stopped at all.
         self._done: dict[Plan, bool] = {}
+        # Pairs of an action and a route: those that were raced, those that were planned from their
+        # sighting, and those of the latter that the call did not take again.
         self._raced: set[tuple[str, Route | None]] = set()
         self._sighted: set[tuple[str, Route]] = set()
         self._vanished: set[tuple[str, Route | None]] = set()

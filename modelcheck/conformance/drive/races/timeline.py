@@ -1,4 +1,14 @@
-"""Tells what happened in a run with overlapping calls, and why no order of them explains it."""
+"""Tells what happened in a run with overlapping calls, and why no order of them explains it.
+
+A call's `stops` are the points at which it was paused or interrupted, each with the `others` that
+were called there. The timeline lists these as they happened:
+
+    release(c1) is paused before it sends `DEL lock`
+    acquire(c2) returns true
+    release(c1) continues
+
+An *order* is a sequence in which the steps of these calls may have taken effect in the model.
+"""
 
 from __future__ import annotations
 
@@ -101,7 +111,11 @@ def _name(graph: InputGraph, part: CallStep) -> str:
 def _objection(
     follower: RequestFollower, before: Candidates, order: Order, facts: Sequence[Fact], entry: int
 ) -> str:
-    """Return "" for an order that presumes a step to be enabled, or disabled, and is wrong."""
+    """Say what rules an order out: an observed change, a reply, or the final `facts`.
+
+    Return "" if the model itself has no such order, because the order presumes a step to be
+    enabled, or disabled, that is not.
+    """
     candidates = follower.with_own_steps(before, entry)
     for part in order:
         if not (possible := follower.after_part(candidates, part, entry, compares=False)):
