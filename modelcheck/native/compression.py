@@ -70,6 +70,7 @@ def stored_state(model: Model, layout: StateLayout, least_words: int) -> Compres
     """
     if not max(STORED_WORDS, least_words) <= layout.words <= _MOST_WORDS:
         return None
+    # A part is a list of bit ranges. Clusters of parts go, widest first, to the narrowest group.
     groups: list[list[list[Bits]]] = [[] for _ in range(GROUPS)]
     for cluster in sorted(_clusters(model, layout), key=lambda parts: -sum(map(_width, parts))):
         min(groups, key=lambda parts: sum(map(_width, parts))).extend(cluster)
@@ -190,6 +191,10 @@ def _compressed(f: FunctionBuilder, part: CompressionNode, old: str) -> list[Ope
 
 
 def _number(f: FunctionBuilder, part: CompressionNode, old: Operand, later: str) -> Operand:
+    """Emit the number of a part's value: `old` if its bits are unchanged, else from a lookup.
+
+    later  the operands with which the kernel may queue the lookup, or two null pointers
+    """
     masks = defaultdict[int, int](int)
     for each in part.below():
         if isinstance(each, Bits):

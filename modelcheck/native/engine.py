@@ -2,6 +2,12 @@
 
 Invariants, step properties, `reachable`, deadlock and runtime errors are checked while the search
 runs. Properties of the whole state graph, such as liveness, are left to `native/graph/`.
+
+The compiled code reports each finding as a numbered *event*. The search returns only `first_hit`:
+for each event, the depth whose expansion first saw it, or NEVER. That gives the verdict and the
+length of a shortest trace. The trace itself is rebuilt from the stored states, if it is wanted. A
+safety property without a violation holds only if `why_open`, the reason why the search is
+incomplete, is None.
 """
 
 from __future__ import annotations

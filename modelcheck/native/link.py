@@ -1,4 +1,9 @@
-"""Links a model's generated code with a file of the C kernel, and compiles them."""
+"""Links a model's generated code with a file of the C kernel, and compiles them.
+
+The two call each other: the kernel calls the model's `@step`, which passes each successor to the
+kernel's `@emit`. The kernel reads sizes, such as the width of a state, from constants that are
+defined here from a `KernelShape`, so that LLVM can specialise it for the model.
+"""
 
 from __future__ import annotations
 
@@ -19,6 +24,7 @@ _OF_STORED_STATES = ("STORED_WORDS", "SEGMENT_BITS", "SAME_HASH")
 def text_for_kernel(module: Module, shape: KernelShape, **constants: int) -> str:
     """Return the model's IR plus the definitions that the kernel needs: constants and `arrive`."""
     lines = _definitions(shape.constants | constants)
+    # `@arrive` is a hook that completes each new state. Even if unused, it must be defined.
     if not shape.arrives:
         lines.append("define void @arrive(ptr %s) { ret void }")
     return "\n".join([*lines, _OF_KERNEL, module.text()])

@@ -1,19 +1,24 @@
-"""The format of the record that machine code in detailed mode writes for each step or failure.
+"""The format of the record in which machine code describes one step or one runtime error.
 
-A record is an array of words with these fields:
+The code of a search only counts steps. To build traces, the model is compiled again in *detailed
+mode*, in which it fills in a record for each. A record is an array of 64-bit words:
 
-WHAT      the kind of record: TAKEN, NOT_TAKEN and so on
+WHAT      what has happened: see below
 INDEX     the number of the action, or of the property
-KIND      the kind of failure, as a position in ERROR_KINDS; -1 if there is none
-SITE      the number of the failure's `ErrorSite`
+KIND      the kind of runtime error, as a position in ERROR_KINDS; -1 if there is none
+SITE      the number of the `ErrorSite`, which has the error's source location and message
 PROCESS   the process that acts, as a position in `processes`
 BOUND     the number of arguments that have been bound
 RESULT    0 if the step did not return, 1 if it returned without a value, 2 with a value
 PROPERTY  the number of the step property whose evaluation failed
 ARGUMENTS the arguments, each in a whole number of words; then the result, then the values
-          that the failure's message shows
+          that the error's message shows
 
-`kernel/record.h` declares it as `struct record`.
+WHAT is TAKEN for a step with a successor, and NOT_TAKEN for a runtime error in a step's updates.
+Its other values say where else an error has occurred: in a STEP_PROPERTY, a GUARD, a
+STATE_PROPERTY, `stops when` (STOPS), the CONSTRAINT or INIT.
+
+`kernel/record.h` declares the same layout as `struct record`.
 """
 
 from __future__ import annotations
@@ -41,7 +46,11 @@ def words_of(type_: Type) -> int:
 
 
 def processes(model: Model) -> tuple[Process, ...]:
-    """List all processes that can take a step: each owner of variables, followed by its members."""
+    """List all processes that can take a step: each owner of variables, followed by its members.
+
+    An owner is a single process, a channel or an `each` group. Only a group has members: the values
+    of its `key` type.
+    """
     listed = list[Process]()
     for owner in model.owners:
         listed.append(Process(owner.name))

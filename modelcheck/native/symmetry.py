@@ -1,4 +1,9 @@
-"""Symmetry reduction: finds the sorts whose members may be permuted, and builds their group."""
+"""Symmetry reduction: finds the sorts whose members may be permuted, and builds their group.
+
+A *sort* is a type of interchangeable values, such as `Node`, and these values are its *members*.
+States that differ only by a permutation of members behave alike, so the search stores one of them.
+A `Member` is a pair of a sort and a number.
+"""
 
 from __future__ import annotations
 
@@ -115,6 +120,8 @@ class Group:
 
     def __init__(self, symmetry: Symmetry, pinned: Collection[Member], listed: int) -> None:
         self.pinned = pinned
+        # Members are permuted within cells: one for each sort, and one for each pinned member.
+        # `order` lists them cell by cell, and the cell of `order[i]` ends at position `ends[i]`.
         alone = sorted(symmetry.numbers(sort)[number] for sort, number in pinned)
         cells = [[m for m in symmetry.numbers(sort) if m not in alone] for sort in symmetry.sorts]
         cells += ([member] for member in alone)
@@ -128,6 +135,7 @@ class Group:
         fields = {"order": bytes(order), "ends": bytes(ends)}
         fields["size"] = size.to_bytes(8 * symmetry.count_words, "little")
         if size <= listed:
+            # List each permutation but the identity, as the new number of each member in turn.
             _, *others = product(*map(permutations, cells))
             pairs = (sorted(zip(order, chain(*each), strict=True)) for each in others)
             fields["list"] = bytes(new for _, new in chain(*pairs))

@@ -89,22 +89,23 @@ class ClusterSearch(BreadthFirstSearch):
         self.model = prepared.lowered.model
         self.first = 0
         self.reason: Reason | None = None
-        """See `Elsewhere`. `first` is 0 as long as all levels are on this machine."""
+        """`first` is the depth of the first level that only the parts have, or 0 before they take
+        over. `reason` says why their levels could not be copied to this machine."""
         self.records: list[LevelRecord] = []
         """One record for each level that the partitions have finished."""
-        self._handed: Counts | None = None
+        self._handed: Counts | None = None  # the counts when the cluster took over
         self._outgrown = False  # the search no longer fitted into this machine's memory
         self._ready = False  # the partitions are running, and hold all finished levels
         self._over = False  # the search has ended; the partitions only serve traces and refinements
         self._cut_short = False  # the search ended in the middle of a level
         self._lost = False  # the partitions' states are gone for good
-        self._learns = True
+        self._learns = True  # states are assigned to parts by a few sampled bits, not by all
         self._given_up_at = inf
         self._is_over: Callable[[], bool] = never
         self._names: Sequence[str] = ()
-        self._sizes: Sequence[tuple[int, int]] = ()
+        self._sizes: Sequence[tuple[int, int]] = ()  # each part's threads and bytes of memory
         self._reports: Sequence[Report] = ()
-        self._ends: list[int] = []
+        self._ends: list[int] = []  # the total of stored states after each of `records`
         self._before: Sequence[Report] = ()
         """The partitions' reports at the end of the last finished level."""
         self._set_up_at = self._starting = 0.0

@@ -1,4 +1,12 @@
-"""Instantiates liveness properties: one claim per line and choice of its bound variables."""
+"""Instantiates liveness properties: one claim per line and choice of its bound variables.
+
+A line that says "every node is eventually served" gives one claim for each node. These claims
+differ only by a renaming of interchangeable values (*members* of a sort), and so form a *family*.
+
+With symmetry reduction, a step to a stored state may rename members, and the kernel must then find
+the claim about the new names. That is the purpose of a family's table: with 3 members in all, the
+claim about members 2 and 1 is at entry 2 * 3 + 1. *Pinned* members are never renamed.
+"""
 
 from __future__ import annotations
 
@@ -108,6 +116,7 @@ def families(
         if family.table is None or not old:
             continue
         for new in product(*([(sort, m) for m in range(cardinality(sort))] for sort, _ in old)):
+            # A renaming maps different members to different members.
             if len(set(new)) == len(new):
                 position = positions[claim.first, _renamed(claim.binding, old, new)]
                 digits = (symmetry.numbers(sort)[member] for sort, member in new)

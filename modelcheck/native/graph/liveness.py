@@ -4,6 +4,11 @@ The results equal those of `reference/liveness.py`, but this scales to millions 
 obligation is violated if the states in which it is pending contain a fair component. If they
 contain none, it cannot block either, because some fair run continues from every state.
 
+A *claim*, or obligation, is one line of a property with values for its bound variables. It is
+*pending* from when it is triggered until its goal holds. A *fair component* is a strongly connected
+set of states in which a fair run can stay for ever. A violated claim *blocks* if it is pending in a
+state from which no fault-free path reaches its goal, and otherwise *livelocks*.
+
 One sweep finds where each obligation is pending, and one walk finds the fair components among all
 those states. Only an obligation that is pending in such a component needs its own walk. The
 sweep keeps the edges for the walks, as far as memory allows.

@@ -1,4 +1,13 @@
-"""Builds the loop of a livelock with the breadth-first searches of `kernel/lasso.c`."""
+"""Builds the loop of a livelock with the breadth-first searches of `kernel/lasso.c`.
+
+The liveness check has found a *fair component*: a strongly connected set of states in which a fair
+run can stay for ever. The counterexample needs one loop in it. `loop_in` joins shortest paths that
+each meet a *demand*: to treat a fairness instance (a fair action with arguments) fairly, to visit a
+state in which the goal is false, or to return to the start. This module finds those paths.
+
+A loop must return to the very same state, and not to a renaming of it. So the graph is explored
+again here, without symmetry reduction. An edge's *label* is its action with the arguments.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""The further searches of liveness, such as for the nearest state in which a goal is pending."""
+"""The further searches of liveness, such as for the nearest state in which a goal is pending.
+
+A goal is *pending* if its premise has held and the goal has not held since. That depends on the
+path, so the shortest path to a state need not be one on which the goal is pending. To find the
+beginning of a counterexample, the model is therefore searched again with that fact as an extra bit.
+"""
 
 from __future__ import annotations
 
@@ -113,6 +118,8 @@ def shortest_pending(
         pending_bit = 1 << lowered.layout.entries[-1].offset
         initial = evolve(initial, base=initial.base | pending_bit)
     pinned = store.group.pinned
+    # Event 0 is the violation of the extended model's only property: a target with the bit set.
+    # `first_hit` has the depth whose expansion has found it, or -1 for an initial state.
     explored = search_again(run, program, initial, pinned, monitor, memory, until=0)
     goal = Goal(max(0, explored.first_hit[0] + 1), checking=0)
 

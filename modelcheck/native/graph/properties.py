@@ -1,4 +1,13 @@
-"""Checks `always possible`, `refines` and liveness after the search."""
+"""Checks `always possible`, `refines` and liveness after the search.
+
+These properties take further passes over the stored states. Liveness and `always possible` need a
+complete search with all states in this machine's memory, and are undecided otherwise. The steps of
+a refinement are checked on whatever has been searched. `run.why_open` is the reason why the search
+is incomplete, or None.
+
+The passes evaluate expressions that the search did not, so they can meet further runtime errors.
+`GraphChecker.error` reports the nearer of the search's error (`early`) and theirs (`late`).
+"""
 
 from __future__ import annotations
 

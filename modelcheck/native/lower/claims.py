@@ -1,7 +1,11 @@
 """Generates the code for liveness checking: state predicates, and steps that report fairness.
 
-A predicate is compiled for fixed values of its bound names. Each step reports the fairness instance
-that takes it.
+The predicates are the goals and premises of liveness properties. Each is compiled for fixed values
+of its bound names, so a property about every one of three nodes has three goals.
+
+A *fairness instance* is a fair action together with the arguments for which fairness holds
+separately (`fairness.per`). These arguments, in whole words, are its *key*. Each step tells the
+kernel which instance it takes, and the kernel labels the edge with the action and the key.
 """
 
 from __future__ import annotations
@@ -86,7 +90,7 @@ def lower_claims(
     """Lower a model to LLVM IR, with the predicates appended to its properties as invariants.
 
     fair    make each step call `@fair`; see `kernel/components.c`
-    lender  as for `context_of`
+    lender  a search of the model whose compiled steps are called, instead of generating new ones
 
     Raises Unsupported.
     """

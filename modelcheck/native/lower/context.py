@@ -1,4 +1,12 @@
-"""The state shared by all lowering functions while they generate the code of one model."""
+"""The state shared by all lowering functions while they generate the code of one model.
+
+The same functions generate several variants of the code: for the search, for traces (`detailed`),
+for liveness (`fair`) and for random runs (`walks`). The switches of `Context` select the variant.
+
+A *fragment* is the code of one action, property or `let`, which is cached for later modules. A
+*shared* `let` would grow too much if it were inlined, and becomes a function that remembers its
+results. A *site* is a place in the code where a runtime error can occur.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +69,7 @@ class Lender:
     cell       holds the address of its best version so far
     words      the length of the states that it copies
     hit_words  the length of the array in which it reports events
-    polls      as in `Module`
+    polls      true if it may run for long, and therefore polls for cancellation
     """
 
     code: object
@@ -75,7 +83,8 @@ class Lender:
 class Context:
     """The code generator's state for one model, passed to nearly every lowering function.
 
-    model           in a fragment, only the `outline`: see `fragments.py`
+    model           the model; while a fragment is generated, only its outline
+    outline         the model without the code of its actions and state properties
     fragments       the code that this module can reuse
     level           the optimisation level; at 0 only very small loops are unrolled
     detailed        the code writes a record of each step and failure: see `native/record.py`
@@ -91,10 +100,13 @@ class Context:
     histories       None if the model has no consistency claim about its calls
     depth           the nesting depth of the `let`s that are being inlined
     shared          the `let`s that are called instead of inlined
-    has_markers     true once the code has the number of a marker, which only `histories` knows
+    has_markers     true once the code uses the number that `histories` has given to a `call`,
+                    `return`, `abandon` or renaming; such code cannot be cached
     first_site      the number of the first of `sites`
 
-    The remaining fields are collected for `Program`.
+    `sites` and `may_meet` collect the sites, and the kinds of error that checking or mapping a
+    state can raise. The `_words` fields are the sizes of a record's sections: an action's
+    arguments, its result, and the values that an error message quotes.
     """
 
     model: Model

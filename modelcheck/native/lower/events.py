@@ -1,4 +1,10 @@
-"""Numbers the events that machine code reports: violations, errors, deadlock and coverage."""
+"""Numbers the events that machine code reports: violations, errors, deadlock and coverage.
+
+An event is a fact that was seen at least once. The code reports it by setting the event's byte in
+the array `hits`. Runtime errors take blocks of four events, one for each kind in ERROR_KINDS. The
+coverage events show whether a line of a property holds only vacuously, as an implication does whose
+premise is never true.
+"""
 
 from __future__ import annotations
 
@@ -63,6 +69,7 @@ class Events:
     def _line_coverage(
         self, number: int, index: int, line: VacuityTest, was_hit: Callable[[int], bool]
     ) -> Coverage:
+        """Combine a line's three events. A test that the line does not need is None in `line`."""
         event = self.of_line(number, index)
         chosen = line.chosen is None or was_hit(event)
         if line.triggered is not None:

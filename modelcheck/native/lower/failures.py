@@ -1,4 +1,9 @@
-"""Emits the checks for runtime errors in expressions: `range`, `capacity` and `undefined`."""
+"""Emits the checks for runtime errors in expressions: `range`, `capacity` and `undefined`.
+
+A failed check calls `scope.fail`, which emits whatever the surrounding code does about an error.
+Machine code builds no message. It only saves the values that the message will quote (`shown`), and
+Python later passes them to the check's `describe` callback.
+"""
 
 from __future__ import annotations
 

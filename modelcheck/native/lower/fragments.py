@@ -4,6 +4,10 @@ The checks of a file, its mutants and its versions differ in a few declarations,
 code is the same. Reusing the wrong code would give a wrong verdict. That is ruled out by
 construction: a fragment is written by a plain function, in a new `Context` that holds only what is
 in the fragment's key. Whether it was written or found, it is then added to the module in one way.
+
+The *key* is a digest of that function's name and arguments, the state layout, the numbering of
+events, the `_OPTIONS`, and the model's *outline*: the model without the code of its actions and
+state properties. So editing one guard leaves the keys of the other actions unchanged.
 """
 
 from __future__ import annotations

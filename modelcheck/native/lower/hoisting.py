@@ -3,6 +3,9 @@
 A guard is evaluated as soon as its names are bound. It must not move ahead of anything that may
 fail, because it could then hide a runtime error that the reference engine reports. So it stays
 after guards, domains and `where` filters that may fail, and does not move if it may fail itself.
+
+In an action with the parameters `a` and `b`, a guard that reads only `a` is thus tested once for
+each `a`, and not once for each pair.
 """
 
 from __future__ import annotations

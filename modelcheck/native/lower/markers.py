@@ -2,6 +2,14 @@
 
 A state holds the number of its history. Each of these statements updates that number in the
 successor, in source order.
+
+A *history* holds the calls and returns so far, as consistency claims such as linearizability need
+them. Python numbers the histories. The generated code calls `@history` with the old number, a
+*marker* (which describes the statement and the types of its values) and the values. The result is:
+
+    negative   a runtime error, whose position in ERROR_KINDS is `~result % len(ERROR_KINDS)`
+    otherwise  the new number in the low `BITS` bits; for a `return`, the bits above hold the
+               position of the claim whose object has returned
 """
 
 from __future__ import annotations
@@ -99,8 +107,10 @@ def _caller(c: Context, term: Term, scope: Scope) -> Value:
 def _keep_result(
     c: Context, value: Value | None, statement: ReturnOperation, scope: Scope, step: StepWrites
 ) -> None:
+    """Emit code that saves the step's first result. A second is an error unless `one_of_many`."""
     f = c.f
     assert step.result is not None
+    # The second cell is 0 before any `return`, 1 after one without a value, and 2 with a value.
     kept, times = step.result
     number = f.load(times)
     first = f.label("first")
@@ -159,6 +169,7 @@ def _follow(
 def _fail(
     c: Context, histories: Histories, answer: Operand, span: Span | None, scope: Scope
 ) -> None:
+    """Emit a branch to the runtime error that a negative result of `@history` stands for."""
     f = c.f
 
     def describe(shown: Sequence[Any]) -> Failure:

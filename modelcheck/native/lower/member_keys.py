@@ -1,8 +1,21 @@
 """Generates the functions that compute the keys by which `kernel/symmetry.c` sorts members.
 
-`own` is exact: if two members have equal keys, exchanging them changes none of the variables that
-it covers. `links` hashes all other variables. Neither may depend on the names of members.
-`own_of_main` is like `own`, for one sort that has no links once the other sorts have been renamed.
+A *sort* is a type of interchangeable values, such as `Node`, and these values are its *members*.
+Symmetry reduction finds a state's representative by ordering the members by what the state says
+about them. That is summed up in a 64-bit *key* for each member, which must not depend on the names
+of members. The data that a renaming can change is of three kinds:
+
+    column  a bit field for each member, such as each node's term, or its bit in a set of nodes; the
+            field is copied into the low bits of the key
+    single  a value that names at most one member, such as an optional leader; it sets one of the
+            high bits of that member's key
+    link    anything else, such as each node's vote for another, and whatever no longer fits
+
+`@own` builds keys from columns and singles. It is exact: if two members have equal keys, exchanging
+them changes none of that data. `@links` adds a hash of the links, in which each member is replaced
+by its *colour*: a number for the class of members that the kernel cannot yet tell apart.
+
+`@own_of_main` is like `@own`, for a sort that has no links once the other sorts have been renamed.
 """
 
 from __future__ import annotations
@@ -181,6 +194,7 @@ def _columns(symmetry: Symmetry, type_: Type, offset: int) -> list[_Column] | No
     for index, value in enumerate(values_of(type_.element)):
         for sort, number in symmetry.members_in(type_.element, value):
             if number == 0:  # the rank of a record is linear in each of its fields
+                # The same element with member 1 in place of member 0 gives the stride.
                 other = renamed(type_.element, value, lambda m: m[1] + (m[0] in symmetry.sorts))
                 columns.append(_Column(sort, offset + index, rank(type_.element, other) - index, 1))
     return columns

@@ -10,7 +10,12 @@
     i64  @choice.N(ptr out)            writes all initial values of variable N, and returns their
                                        number; `out` may be null
 
-In detailed mode, functions that report events also take `ptr rec`, and pass records to the kernel.
+`s` is a packed state. `hits` has a byte for each *event*, such as the violation of a property,
+which the code sets when it sees the event. The *equations* are the lines `variable == value` of
+`init`, from which initial values are computed instead of enumerated.
+
+Code for traces is generated in *detailed mode*. There, functions that report events also take
+`ptr rec`, in which they describe each step or runtime error to the kernel.
 """
 
 from __future__ import annotations
@@ -138,7 +143,8 @@ def context_of(
 
     lender  a search of the same actions and variables, whose steps the code will call
     """
-    # A probe tells overflows from the errors of the protocol by their traces.
+    # A probe is a search that only looks for overflows of inferred bounds. It recognises them by
+    # their traces, so it needs no events for them.
     events = Events(model.properties, () if model.probed else model.inferred)
     outline = outline_of(model)
     layout = layout_of(model)
@@ -253,6 +259,11 @@ def _check_properties_function(c: Context, write_check: CheckWriter) -> None:
 def _check_failure_handler(
     c: Context, what: int, number: int, end: str, *, unclear: bool
 ) -> Callable[[ErrorSite, Sequence[Value]], None]:
+    """Return a handler that reports a runtime error in checking a state, and jumps to `end`.
+
+    unclear  also report that property `number` is undefined in some state
+    """
+
     def fail(site: ErrorSite, shown: Sequence[Value]) -> None:
         c.may_meet.add(site.kind)
         kind = report_failure(c, site, shown, c.events.checking)
@@ -344,6 +355,10 @@ def _accept_function(c: Context) -> None:
 
 
 def _solve(c: Context, equation: Equation, copy: Operand) -> None:
+    """Emit code that sets one copy of a variable to the value that its equation gives it.
+
+    If that is undefined or does not fit, the variable gets the least value of its type.
+    """
     entry = c.layout.entries[equation.variable.position]
     key = equation.variable.owner.key
     weight = c.weights.of(equation.value)
@@ -362,6 +377,7 @@ def _solve(c: Context, equation: Equation, copy: Operand) -> None:
 
 
 def _first(c: Context) -> tuple[int, ...]:
+    """Generate `@first` and each `@choice.N`; return the positions N of those variables."""
     f = c.f = FunctionBuilder(c.module, "void @first(ptr noalias %out)")
     choices: list[int] = []
     for variable, first in zip(c.model.variables, c.model.initial, strict=True):

@@ -98,7 +98,8 @@ class _Writer:
     def _split(self, term: Term, least: Operand, instances: int, scope: Scope) -> None:
         """Emit the tests of an expression's parts.
 
-        least      the prefix that determines the names in scope, and that the expression is reached
+        least      the length of the prefix on which the enclosing loops and the earlier lines that
+                   may fail depend; no shorter prefix may be rejected here
         instances  how often the enclosing loops run, at most
         """
         match term:
@@ -140,6 +141,7 @@ class _Writer:
     # --- what an expression reads ---
 
     def _deciding_all(self, part: object) -> int:
+        """Return the prefix that determines every copy of the variables that `part` reads."""
         return max((self.deciding.get(each, 0) for each in variables_read(part)), default=0)
 
     def _deciding(self, part: object, scope: Scope, least: Operand) -> Operand:

@@ -1,6 +1,13 @@
 """Emits code that permutes the members in values and states, for symmetry reduction.
 
 The permutation is `ptr %names`, which has one byte for each member: its new number.
+
+*Members* are the values of a sort, which is a type of interchangeable values such as `Node`. In
+`%names` the members of all symmetric sorts are numbered consecutively.
+
+A permutation changes both values and positions. If it exchanges n1 and n2, a vote for n1 becomes a
+vote for n2, and the two nodes also exchange their entries in maps, their bits in sets, and their
+copies of the variables of an `each` group. Sorted lists are sorted again.
 """
 
 from __future__ import annotations
@@ -238,6 +245,7 @@ def _or_into(c: Context, base: str, whole: Type, at: Operand, code: Operand, bit
     index, shift = (0, at) if is_small(whole) else (f.lshr(at, 6), f.and_(at, 63))
     parts = [f.shl(code, shift)]
     if not is_small(whole) and WORD % bits:
+        # The bits that spill into the next word. Two shifts, because one by 64 is undefined.
         parts.append(f.lshr(f.lshr(code, 1), f.sub(63, shift)))
     for number, part in enumerate(parts):
         place = f.word(base, f.add(index, number))

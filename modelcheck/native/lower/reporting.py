@@ -1,4 +1,22 @@
-"""Emits the code that reports to the kernel: events in `hits`, and records in detailed mode."""
+"""Emits the code with which a compiled model tells the C kernel what it has found.
+
+There are two ways to report:
+
+An *event* is a numbered fact, such as "property 2 is violated" or "a guard had a range error". The
+code reports it by setting byte number `event` of the array `%hits`. `c.events` assigns the numbers.
+
+A *record* describes one step or runtime error fully enough for a trace. Only code that is compiled
+for traces (*detailed mode*, `c.detailed`) writes records. It fills in the word array `%rec`, and
+passes it to the kernel's function `@note`. The array has four sections:
+
+    fixed fields   `record.ARGUMENTS` words, such as WHAT, INDEX, KIND and SITE
+    arguments      `c.argument_words` words for the arguments of the action
+    result         `c.result_words` words for the value that it returns
+    payload        up to `c.payload_words` words for the values that an error message quotes
+
+A *site* is a place in the code where a runtime error can occur. The record has only its number, by
+which Python finds the source location and the wording of the message.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +35,8 @@ from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.scope import ErrorSite, Memory, OneOf, Value, Word
 
 _TRIGGERED = 1
-"""The offset of "its premise was true" among the three coverage events of a line."""
+"""Each line of a property has three coverage events, which show if it holds only vacuously. This is
+the offset of the one that says "its premise was true"."""
 
 
 def report_event(c: Context, goal: Operand, value: int = 1) -> None:
@@ -28,7 +47,10 @@ def report_event(c: Context, goal: Operand, value: int = 1) -> None:
 
 
 def report_return(c: Context, claim: int) -> None:
-    """Emit the coverage event that an operation of a claim's object has returned."""
+    """Emit the event that a consistency claim is not vacuous, because an operation has returned.
+
+    claim  the position of the claim, such as linearizability, among the model's consistency claims
+    """
     assert c.model.history is not None
     name = c.model.history.claims[claim].name
     for number, each in enumerate(c.model.properties):
@@ -37,13 +59,16 @@ def report_return(c: Context, claim: int) -> None:
 
 
 def report_exceeded(c: Context, type_: Type | None) -> None:
-    """Emit the event that a value does not fit a type, if that has an inferred bound.
+    """Emit the event that a value does not fit a type, if the type's bound is inferred.
 
-    A bound that is no longer moderate has no event: whether it is raised depends on the trace.
+    A bound is inferred if the file does not state it. The event lets the caller search again with a
+    larger bound, without building a trace. From the size `MODERATE` on there is no event: such a
+    bound is raised only if a short run exceeds it, so the trace is needed.
     """
     if not isinstance(type_, Range | Set | Bag | Seq) or type_.inferred not in c.events.bounds:
         return
     assert type_.inferred is not None
+    # An inferred range of size n is -n..n - 1.
     size = -type_.low if isinstance(type_, Range) else type_.bound
     if size is not None and size < MODERATE[type_.inferred.kind]:
         report_event(c, c.events.exceeded + c.events.bounds.index(type_.inferred))
@@ -65,6 +90,7 @@ def record_failure(c: Context, site: ErrorSite, shown: Sequence[Value]) -> None:
     if not c.detailed:
         report_exceeded(c, site.exceeded)
         return
+    # If the source location is known only at run time, each candidate gets a site of its own.
     if isinstance(site.span, OneOf):
         for number, span in enumerate(site.span.spans):
             here = c.f.icmp("eq", site.span.number, number)
@@ -89,13 +115,19 @@ def report_failure(c: Context, site: ErrorSite, shown: Sequence[Value], events: 
 
 
 def emit_record(c: Context, what: int, index: int, kind: Operand) -> None:
-    """Emit code that completes the record and passes it to the kernel, in detailed mode only."""
+    """Emit code that completes the record and passes it to the kernel, in detailed mode only.
+
+    what   what has happened, such as `record.TAKEN` or `record.GUARD`
+    index  the position of the action or property
+    kind   the position of the runtime error in ERROR_KINDS, or -1
+    """
     if not c.detailed:
         return
     f = c.f
     set_record(c, record.WHAT, what)
     set_record(c, record.INDEX, index)
     set_record(c, record.KIND, kind)
+    # The cell `%at` holds the address of the successor. `@note` returns where to build the next.
     cur = f.load_pointer("%at")
     f.store_pointer(f.value(f"call ptr @note(ptr %ctx, ptr %rec, ptr {cur}, ptr %s)", "cur"), "%at")
 

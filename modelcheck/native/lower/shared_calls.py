@@ -1,6 +1,7 @@
 """Compiles a shared `let` to an LLVM function that remembers its latest results.
 
-`analysis/shared_calls.py` decides which functions are shared. Each becomes two LLVM functions:
+A `let` is *shared* if inlining would multiply its size, as in a chain of `let`s that each call the
+one before twice (`analysis/shared_calls.py` decides that). Each becomes two LLVM functions:
 
     void @body.N(ptr s, ptr arguments, ptr outcome, ptr memo)       evaluates the body
     ptr  @let.N(ptr s, ptr arguments, ptr memo)                     returns the outcome, which it

@@ -5,8 +5,14 @@
 builds every successor of the state at `s` in place, the first at `cur`. It calls `@emit` for each,
 which returns the address at which to build the next.
 
-In detailed mode the function also takes a record, and calls `@note` instead, for every step and
-every failure.
+The cell `%at` holds that address. `hits` has a byte for each event, such as a deadlock. `counts`
+has the number of enabled instances of each action, and then the counts of states at a `limit`.
+
+In *detailed mode*, which is for traces, the function also takes a record. It describes every step
+and every runtime error there, and calls `@note` instead.
+
+If a search *lends* its steps to the passes that follow it, they go into a function with run-time
+switches (tested by `lending.is_on`), and `@step` only calls that.
 """
 
 from __future__ import annotations
@@ -88,6 +94,7 @@ def _steps(c: Context, heading: str) -> None:
     f = c.f = FunctionBuilder(c.module, heading)
     f.line("%at = alloca ptr, align 8")
     f.store_pointer("%cur", "%at")
+    # Cleared when an action other than a fault changes more than ghosts, or has a runtime error.
     rests = f.cell(1, "rests")
     c.at_limits = tuple(f.cell(0, "limit") for _ in range(c.model.limit_counts))
     for number, action in enumerate(c.model.actions):
@@ -241,7 +248,12 @@ def _report_action(c: Context, number: int, action: Action, arguments: Sequence[
 
 
 class _Writer:
-    """Emits the code of one action into `@step`."""
+    """Emits the code of one action into `@step`.
+
+    counter  where the state counts the steps of a bounded fault; None for other actions
+    rests    a cell that stays 1 while the state may be a deadlock
+    enabled  a cell that counts the action's enabled instances
+    """
 
     def __init__(
         self,
@@ -258,6 +270,7 @@ class _Writer:
         self.counter = counter
         self.rests = rests
         self.enabled = enabled
+        # Only the guards before the first `limit` may move out of the parameter loops.
         whens = tuple(takewhile(lambda g: not (isinstance(g, Guard) and g.limit), action.guards))
         self.early = hoist_guards(action, whens)
         self.guards = (*self.early.rest, *action.guards[len(whens) :])
@@ -277,6 +290,7 @@ class _Writer:
     # --- parameters and guards ---
 
     def _choose(self, depth: int, scope: Scope, arguments: list[Value]) -> None:
+        """Emit the loop over parameter number `depth`, given the arguments before it."""
         c = self.c
         f = self.c.f
         binders = self.action.binders
@@ -307,7 +321,12 @@ class _Writer:
         f.begin(after)
 
     def _skip_twins(self, value: Value, skip: str) -> None:
-        """Emit code that lets one of several interchangeable members take the steps for all."""
+        """Emit code that lets one of several interchangeable members take the steps for all.
+
+        Members are twins if exchanging them leaves the state unchanged. After the counters in
+        `%counts`, the kernel passes the size of each class of twins for one of its members, and 0
+        for the others.
+        """
         c = self.c
         f = self.c.f
         self.times = 1
@@ -359,6 +378,7 @@ class _Writer:
                     reached = f.label("limit")
                     branch_on(c, condition, scope, holds, reached)
                     f.begin(reached)
+                    # Cell 0 stands for any limit, and the others for one limit each.
                     for number in (0, 1 + c.model.limits.index(limit)):
                         f.store(1, c.at_limits[number])
                     f.jump(skip)
@@ -376,6 +396,7 @@ class _Writer:
     # --- updates ---
 
     def _enabled(self, scope: Scope, arguments: list[Value]) -> None:
+        """Emit one step whose guards hold: copy the state, update the copy, and report it."""
         c = self.c
         f = self.c.f
         f.store(f.add(f.load(self.enabled), self.times), self.enabled)
@@ -394,6 +415,7 @@ class _Writer:
         copy_state(c, out)
         mark = f.mark()
         inner = evolve(scope, fail=fail)
+        # `lose` takes effect before all updates. If it is not written first, it needs its own pass.
         if not self.plan.loses_first:
             stop = f.label("lost")
             quiet = evolve(scope, fail=lambda site, shown: f.jump(stop))
@@ -484,6 +506,7 @@ class _Writer:
         result = None
         if step.result is not None:
             kept, times = step.result
+            # The cell is 2 if the step has returned a value, as the field RESULT of a record is.
             result = (kept.get(), f.icmp("eq", f.load(times), 2))
         self._put_process(arguments, step)
         self._put_result(step)
@@ -534,6 +557,11 @@ class _Writer:
         out: str,
         result: tuple[Value, Flag] | None,
     ) -> None:
+        """Emit the call that checks one step property on this step.
+
+        event   the property's pattern for this action, which names arguments; None if it has none
+        result  the returned value, and a flag that is true if there is one
+        """
         c = self.c
         f = self.c.f
         if each.reads_result and result is None:

@@ -2,6 +2,10 @@
 
 The fragments of similar modules share one cache entry, because a file for each would cost as much
 as lowering it. Each is found by its own key, so the choice of the entry affects only the speed.
+
+A *fragment* is the code of one action, property or `let`, and its *key* is a digest of all that the
+code depends on. A *site* is a place in it where a runtime error can occur. A site's number has the
+start of the key in its high bits, and its index within the fragment in the low `_SITE_BITS`.
 """
 
 from __future__ import annotations
@@ -32,7 +36,8 @@ class Fragment:
     blocks       the code for the function that is being generated, if it has any
     definitions  the functions, tables and declarations that it has added
 
-    The other fields are as in `Context`.
+    `may_meet` has the kinds of runtime error that it can raise while a state is checked, and
+    `payload_words` is the space that it needs for the values that an error message quotes.
     """
 
     result: Any
@@ -80,6 +85,7 @@ class StoredFragments:
         Sites hold closures and source positions, so they are not stored. Few searches need them.
         """
         index = number % (1 << _SITE_BITS)
+        # Lower the fragments that came from the cache, one by one, until one has added the site.
         while number - index not in self._sites:
             self._skipped[0]()
             del self._skipped[0]

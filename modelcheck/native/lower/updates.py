@@ -7,6 +7,10 @@ If a step has several runtime errors, it reports the same one as the reference e
 evaluation ends the step immediately. Next comes the first update with a missing target or a
 conflicting write, and last the first value that does not fit. So errors of these two classes are
 only recorded when they occur, and the one with the highest priority is reported.
+
+A *chain* identifies a statement by its index in each enclosing block. `step.plan.together` has the
+chains of the updates that may conflict. These wait in stack cells or, if a loop may write their
+variable repeatedly, in a table. A *slot* is the position of a member in its `each` group.
 """
 
 from __future__ import annotations
@@ -240,6 +244,7 @@ def _write(
     place = statement.place
     span = statement.span
     repeated = place.variable.position in step.plan.repeated
+    # `seen` is set in the dry run that sizes the tables, which needs no other updates.
     if step.seen is not None and not repeated:
         return
     member = slot = None
@@ -277,6 +282,10 @@ def _write(
 
 
 def _next_order(c: Context, step: StepWrites) -> Operand:
+    """Emit the sequence number of the next update, which decides the priority of its errors.
+
+    Outside loops it is a constant. Inside, a run-time clock counts on in the low `PASSES` bits.
+    """
     f = c.f
     step.orders += 1
     if not step.looping:

@@ -2,6 +2,10 @@
 
 A value may have a different type than the place it is written to. `coerce` re-encodes it and checks
 its bounds, component by component, in the same order as the reference engine.
+
+A lowered value is a `Word` in a register or, above 64 bits, a `Memory`. A set is a *bit set*, with
+one bit at the *rank* of each element (its position among the values of its type), or else a sorted
+list. The *canonical order* is lexicographic, and compares sets as sorted lists.
 """
 
 from __future__ import annotations
@@ -272,6 +276,7 @@ def _bit_set_before(c: Context, a: Value, b: Value) -> Flag:
     at = over_words(c, words, 0, first)
     left, right = word_of(c, a, at), word_of(c, b, at)
     different = f.xor(left, right)
+    # `x & -x` is the lowest set bit: here the least element that only one of the sets has.
     least = f.and_(different, f.sub(0, different))
     has = f.icmp("ne", f.and_(left, least), 0)
 

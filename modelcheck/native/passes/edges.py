@@ -2,6 +2,9 @@
 
 Without it, each pass computes a state's successors and their representatives, and looks them up.
 The edges are only a cache: any state may be missing, and all are discarded if memory gets short.
+
+The kernel writes each state's list of edges into a *pool*, of which threads take a chunk at a time.
+The table `lists` says for each state where its list is.
 """
 
 from __future__ import annotations

@@ -1,4 +1,10 @@
-"""Checks `always possible P`: from every stored state, some fault-free path leads to P."""
+"""Checks `always possible P`: from every stored state, some fault-free path leads to P.
+
+This is backward reachability without stored edges. A set begins with the states that satisfy P. A
+*sweep* goes over all stored states, and adds those with a successor in the set. If a few sweeps do
+not reach a fixed point, a depth-first search settles the rest. The states that remain outside the
+set are *dead ends*, and violate the property.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,11 @@
-"""Checks `refines` on the stored states: each mapped step must be one of the abstract model."""
+"""Checks `refines` on the stored states: each mapped step must be one of the abstract model.
+
+The refinement mapping turns each state into a state of the abstract model. Three things violate the
+refinement: an initial state whose image is not initial, a state whose image does not fit the
+abstract types (`misfit`), and a step whose image is neither an abstract step nor unchanged
+(`no_step`). The C kernel does the work, with one struct for each thread (`places`). Levels that are
+`elsewhere` are checked by the machines of a cluster that hold them.
+"""
 
 from __future__ import annotations
 
@@ -174,6 +181,8 @@ class RefinementChecker:
                 if (index - first) % _BETWEEN_LOOKS_AT_THE_CLOCK == 0:
                     passes.monitor.check()
                 state = state_words(store.state(index), store.shape.words)
+                # 0 is success, 1 a misfit, and anything else a runtime error, which `level`
+                # reports.
                 answer = map_state(place.c.address, ctypes.addressof(state))
                 if answer == 1:
                     return index

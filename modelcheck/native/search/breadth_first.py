@@ -3,6 +3,12 @@
 A level is the set of states at one depth, and is expanded as a whole. States are checked when they
 are discovered, and steps while their level is expanded. Between levels the search tests whether it
 may stop. The kernel handles many small levels in one call; a large level is divided among threads.
+
+The model's code reports what it finds as numbered *events*, such as the violation of a property.
+The search only notes the level at which each was first seen, and traces are rebuilt from that
+later. A state is *inside* if it satisfies the model's constraint; the others are stored and
+checked, but not expanded. The *arena* is the array of stored states, and an attribute `c` is a
+struct shared with the C kernel. `cut` lists the limits that have stopped the search.
 """
 
 from __future__ import annotations

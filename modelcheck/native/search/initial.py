@@ -1,4 +1,10 @@
-"""Describes the candidate initial states, and builds the tables that the kernel enumerates."""
+"""Describes the candidate initial states, and builds the tables that the kernel enumerates.
+
+The kernel counts through the candidates like an odometer, with one *digit* for each `Choice`, and
+keeps those that satisfy `init`. With symmetry reduction it skips a candidate if exchanging two
+interchangeable members, such as two nodes, gives an earlier one. Members that are *pinned* are
+never exchanged.
+"""
 
 from __future__ import annotations
 

@@ -3,6 +3,9 @@
 States are counted in the order in which their levels were finished, so a level is an interval of
 counts. *Pieces* map counts to indices in the arena. A search with one thread has a single piece;
 with several threads there are a few for each large level.
+
+The *arena* is the array of stored states. Each thread fills blocks of its own, which leaves gaps.
+With the pieces (count 0, index 0) and (count 10, index 1024), state number 12 is at index 1026.
 """
 
 from __future__ import annotations
@@ -21,7 +24,9 @@ class Levels:
     """The sizes and arena positions of a breadth-first search's finished levels."""
 
     def __init__(self) -> None:
+        # Level d has the states numbered from `_bounds[d]` to below `_bounds[d + 1]`.
         self._bounds = array("Q", [0])
+        # Both stay 0 unless the search stops within a level: see `cut`.
         self._all = self._expanded = 0
         self._piece_counts = array("Q")
         self._piece_starts = array("Q")

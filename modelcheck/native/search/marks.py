@@ -1,6 +1,18 @@
 """Marks the states of a level that lie on a shortest path to a goal, for building a trace.
 
-See `native/search/trace.py`.
+The search keeps no predecessors, only its *levels*: the states at each depth. So `trace.py` goes
+backwards from the goal's level, and has a state marked if it meets the goal or has a step to a
+marked state of the next level. The kernel does the work, on ranges of the array of stored states
+(the *arena*).
+
+To choose among shortest paths, a marked state has a *row* of `columns + 1` costs for the rest of
+the path, in which a context switch costs more than any number of faults:
+
+    0            the least cost over all processes
+    1 + p        the cost if process p acts next
+    columns - 1  the same for *collective* actions, which count as one extra process because the
+                 process that takes them may depend on the order of members
+    columns      the cost if the path ends here
 """
 
 from __future__ import annotations

@@ -1,6 +1,9 @@
 """Serialises states into machine-independent packets: see `native/kernel/packet.c`.
 
 A packet has at most 512 KiB of states. Packing takes each thread 2 MiB, which no budget counts.
+
+Packets carry states to checkpoints and between the machines of a cluster. To *absorb* a packet is
+to unpack it and insert its states into a store.
 """
 
 from __future__ import annotations

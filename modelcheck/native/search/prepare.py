@@ -1,4 +1,14 @@
-"""Compiles a model for the native search, and computes its candidate initial states."""
+"""Compiles a model for the native search, and computes its candidate initial states.
+
+`prepare` lowers the model to LLVM IR, and links it with the search kernel, which is written in C.
+The kernel is specialised by constants, such as the width of a state: these are its *shape*. The
+code is not optimised, so that the search can start at once. If the search runs for long,
+`TieredCode` has the model lowered again for a higher optimisation level, and switches to that code.
+
+`combinations` runs the compiled code to list each variable's initial values. The *candidates* are
+all combinations of them: two variables with three values each give nine. The search keeps those
+that satisfy `init`.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +52,8 @@ class Prepared:
     lowered  the model's LLVM IR, with the tables needed to decode its output
     program  the machine code, linked with the search kernel
     seconds  the time that compiling took
-    lender   the code of the steps, for the passes after the search; None if they need their own
+    lender   lets later checks, such as liveness, call this search's successor function instead of
+             compiling their own; None if the code was not generated for that
     """
 
     lowered: Lowered
@@ -52,13 +63,18 @@ class Prepared:
 
     @property
     def digest(self) -> str:
-        """A machine-independent hash that is equal only for searches with bit-identical levels."""
+        """A machine-independent hash that is equal only if two searches store the same states.
+
+        It names the search's checkpoint. `tuning.listed` is included because it affects which state
+        symmetry reduction chooses as a representative.
+        """
         inputs = self.lowered.module.text(), self.program.shape.tuning.listed
         return model_digest(self.lowered.model) + sha256(repr(inputs).encode()).hexdigest()[:16]
 
 
 def model_digest(model: Model) -> str:
     """Return the start of `Prepared.digest` that all searches of a model have in common."""
+    # What a trace displays has no effect on the states.
     inputs = code_digest(), digest(evolve(model, shown=(), shows_private=False))
     return sha256(repr(inputs).encode()).hexdigest()[:24]
 
@@ -73,7 +89,11 @@ def text_of(model: Model) -> str:
 def shape_of(
     lowered: Lowered, tuning: Tuning | None = None, *, arrives: bool = False
 ) -> KernelShape:
-    """Return the sizes and options for which the kernel is specialised for a lowered model."""
+    """Return the sizes and options for which the kernel is specialised for a lowered model.
+
+    arrives  true if the code defines `@arrive`, a hook with which the kernel must complete each new
+             state. Liveness uses it to maintain an extra bit that says if a goal is pending
+    """
     layout = lowered.layout
     model = lowered.model
     return KernelShape(
@@ -111,7 +131,7 @@ def prepare_code(
 ) -> Prepared:
     """Compile a search from the IR that `write` generates for a given optimisation level.
 
-    Raises Unsupported.
+    `arrives` is as for `shape_of`. Raises Unsupported.
     """
     began = time.perf_counter()
     lowered = write(AT_ONCE)
@@ -133,6 +153,7 @@ def prepare_code(
 def combinations(lowered: Lowered, native: Native) -> Combinations:
     """Compute the candidate initial states, which `init` then filters. Raises OutOfTime."""
     layout = lowered.layout
+    # `@first` writes the variables that have a single initial value. Buffers need a spare word.
     base = (ctypes.c_uint64 * (layout.words + 1))()
     stoppable(native.function("first", 1), polls=lowered.module.polls)(ctypes.addressof(base))
     code = int.from_bytes(bytes(base)[: layout.words * 8], "little")
@@ -141,8 +162,11 @@ def combinations(lowered: Lowered, native: Native) -> Combinations:
     for position in lowered.choices:
         entry = layout.entries[position]
         values = _values(lowered, native, position)
+        # A variable of an `each` group has one copy of `stride` bits for each member of the group.
         for copy in range(1 if entry.copies is None else entry.copies):
             offset = entry.offset + copy * entry.stride
+            # A variable without bits needs no choice, unless it has no initial value at all: that
+            # empty choice leaves no candidate.
             if entry.stride or not values:
                 choices.append(Choice(offset, max(1, entry.stride), values))
                 by_position[position] = values
@@ -154,6 +178,7 @@ def _values(lowered: Lowered, native: Native, position: int) -> Sequence[int]:
     type_ = lowered.layout.entries[position].type
     function = stoppable(native.function(f"choice.{position}", 1), polls=lowered.module.polls)
     words = record.words_of(type_)
+    # With a null pointer, the function only counts the values.
     count = function(0)
     buffer = (ctypes.c_uint64 * (count * words + 1))()
     function(ctypes.addressof(buffer))

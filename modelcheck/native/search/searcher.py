@@ -1,4 +1,12 @@
-"""The base of local and distributed searches: runs the kernel in threads over a state store."""
+"""The base of local and distributed searches: runs the kernel in threads over a state store.
+
+The kernel is C code, with which Python shares structs (the attributes `c`). It allocates no memory.
+A call returns when it is done, when the store must grow, or when Python has set the flag `stop`,
+for instance to switch to optimised code. `_run` deals with the cause and repeats the call.
+Meanwhile the waiting thread calls `_tick`, which watches time and memory.
+
+A *level* is the set of states at one depth, and the *arena* is the array of all stored states.
+"""
 
 from __future__ import annotations
 
@@ -74,6 +82,7 @@ class Searcher:
     A subclass decides which levels to expand and when to stop.
 
     budget  the bytes allowed for the store and for what `beside` reports, together
+    beside  returns the bytes that are in use outside the store
     cut     the limits that were reached
     """
 
@@ -164,6 +173,8 @@ class Searcher:
         """Add the given counters of the first thread to those of the other threads."""
         symmetry = self.program.shape.symmetry
         (first, *others) = self._store.workers
+        # A thread has the counters of `Counts.enabled`, and then two for the states outside and
+        # inside the constraint, which only symmetry reduction needs. Each has `size` words.
         size = symmetry.count_words
         rows = [of_first, *(each.counts for each in others)]
         starts = range(0, len(of_first), size)

@@ -3,6 +3,14 @@
 The search only counts steps. This module identifies each step's action, arguments and process, and
 the reason for a failure. It is used for traces, and by tests that compare engines step by step. The
 cost is Python work in proportion to the size of a state's successors.
+
+For this the model is compiled in *detailed mode*, in which it writes a record for each step and
+runtime error. The kernel collects them in a list, whose entries have three parts:
+
+    the record     fixed fields such as `record.WHAT`; then the action's arguments, its result, and
+                   the values that an error message quotes
+    the successor  packed
+    violations     a byte for each property: its first false line, from 1, or else 0
 """
 
 from __future__ import annotations
@@ -313,6 +321,7 @@ class Stepper:
         return self._decode_arguments(number, words[record.BOUND], *own)
 
     def _result(self, number: int, words: Sequence[int]) -> tuple[Value, ...]:
+        # 0 means that the step has not returned, and 1 that it has returned without a value.
         if words[record.RESULT] != 2:
             return ()
         at = record.ARGUMENTS + self.program.argument_words

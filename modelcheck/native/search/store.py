@@ -1,5 +1,13 @@
 """The native search's state store: allocates and grows the arena and the hash table.
 
+The *arena* is an array of states, allocated in *segments* so that no state moves when it grows.
+Each thread reserves a *block* of indices at a time. The hash table finds a state in the arena, and
+its size is counted in cache *lines*. Wide states are stored as numbers of their parts, which
+*dictionaries* decode. The C kernel does all insertions, through the structs named `c`.
+
+Once a search has moved to disk, the store holds *candidates*: successors that have not yet been
+compared with the states in the file.
+
 Invariants:
 
 (1) Memory is counted before it is taken, and the peak while growing is what counts.

@@ -37,6 +37,7 @@ from modelcheck.native.threads import stoppable
 from modelcheck.results.trace import Step, Trace
 
 CHANGE: int = 1 << C.CHANGE_BIT
+"""The cost of a context switch. A fault costs 1."""
 NO_PATH: int = 1 << C.NO_PATH_BIT
 
 _LEAST_BYTES = 1 << 28
@@ -99,6 +100,7 @@ class Backtracker:
         elsewhere = self.explored.elsewhere
         memory = max(self.marker.store.budget - self.marker.store.bytes, _LEAST_BYTES)
         for each in [states, steps, *map(Goal, range(goal.steps - 2, -1, -1))][: goal.steps + 1]:
+            # No goal lies in this level, and the next has no marked state to step to.
             if each == Goal(each.steps) and not found[-1].count:
                 found.append(Marked())
             elif elsewhere is not None and each.steps >= elsewhere.first:
@@ -110,11 +112,13 @@ class Backtracker:
                 memory -= found[-1].bytes
             else:
                 found.append(self.marker.mark(each, found[-1]))
+        # In reverse, and without the empty entry with which the list began.
         return found[:0:-1]
 
     # --- forwards ---
 
     def _walk(self, goal: Goal, marked: list[Marked]) -> ShortestPath:
+        """Build the trace from an initial state, by steps that keep the total cost at its least."""
         first = marked[0]
         # The initial states lie in the arena in their order.
         costs = [self._rest(self._costs(first, row), None) for row in range(first.count)]
@@ -200,12 +204,16 @@ class Backtracker:
         return bool(stoppable(goal.step.function, polls=True)(goal.step.data, *places))
 
     def _actor(self, seen: StepRecord) -> int:
+        """Return the number of a step's process; an extra one if member order may matter."""
         return (
             self.columns - 2 if self.marker.collective[seen.number] else self._number[seen.process]
         )
 
     def _costs(self, marked: Marked, row: int) -> list[int]:
-        """Return a marked state's row of costs: the least cost, followed by the columns."""
+        """Return a marked state's row of costs: the least cost, followed by the columns.
+
+        Entry `1 + p` is the cost if process p acts next, and the last is that of ending here.
+        """
         size = self.columns + 1
         return list(marked.rows[row * size : (row + 1) * size])
 

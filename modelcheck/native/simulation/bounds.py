@@ -2,6 +2,9 @@
 
 Machine code reports both as the same event. An overflow is no error of the protocol: the bound must
 be raised or, if it is the largest, the run must end.
+
+A bound is *inferred* if the file does not state it, as for `int` or a collection without `up to`.
+The two cases are told apart by replaying the state, which gives the type that has overflowed.
 """
 
 from __future__ import annotations
@@ -32,6 +35,8 @@ class Bounds:
         self._sizes = sizes
         self._events = events
         self._replayer = replayer
+        # A bound's kind, "range" or "capacity", is also the kind of error that exceeding it causes.
+        # Each phase in which errors occur has a block of events, one for each kind.
         kinds = {each.kind for each in sizes}
         numbers = [number for number, kind in enumerate(ERROR_KINDS) if kind in kinds]
         firsts = (events.checking, events.expanding, events.stepping, events.initial)

@@ -5,6 +5,12 @@ both for the run itself and for every shorter path that replaces it.
 
 A lasso is a counterexample whatever the rest of the state space looks like. Its states are inside
 the constraint, and a fair action counts as enabled even if its step would leave the constraint.
+
+A *lasso* is a path (the stem) followed by a loop. It violates a *claim*, one line of a liveness
+property with values for its variables, if the goal stays pending and the loop is fair. The loop is
+fair if it takes each weakly fair instance that is enabled in all its states, and each strongly fair
+one that is enabled in any. An *instance* is a fair action with the arguments for which fairness
+holds separately. A step's *label* is its action's number, followed by the words of its arguments.
 """
 
 from __future__ import annotations
@@ -132,6 +138,8 @@ def lasso_of(graph: RunGraph, claim: BoundObligation, path: PackedPath) -> Lasso
     if since is None:
         return None
     last = path.states[-1]
+    # Extend the loop backwards, tracking the instances that are always enabled in it, sometimes
+    # enabled, and taken.
     always: frozenset[int] | None = None
     sometimes = set[int]()
     taken = set[int | None]()

@@ -2,6 +2,10 @@
 
 Detailed code emits a record for every step. A native filter keeps only the wanted records, so
 finding one among a million successors needs no Python loop.
+
+*Detailed code* is the model compiled for traces. A record says what has happened (its `what`, such
+as `record.TAKEN` for a step or `record.GUARD` for an error in a guard), with the action and its
+arguments. An *event* is the number of a finding, such as the violation of a property.
 """
 
 from __future__ import annotations
@@ -80,6 +84,8 @@ class Replayer:
         hit = stepper.call("expand", state, goal)
         data = as_bytes(stepper.entries)
         width = stepper.entry_words * _WORD_BYTES
+        # An entry is a record and then the successor. The kernel has replaced the record's first
+        # word by the flag of `Successor`.
         starts = range(skip, min(stepper.c.count, _MOST_SUCCESSORS) * width, width)
         return bool(hit), [(bytes(data[at : at + len(state)]), data[at - skip]) for at in starts]
 
@@ -172,6 +178,7 @@ class Replayer:
         kind: int = -1,
         hit: int = -1,
     ) -> None:
+        """Set the filter for the next call. -1 matches anything; see `culprit` and `label`."""
         c = self._filter
         c.whats = sum(1 << what for what in whats)
         c.position = position

@@ -1,4 +1,9 @@
-"""Builds the trace of a violation that a random run has met."""
+"""Builds the trace of a violation that a random run has met.
+
+A run logs only its packed states, and which successor it chose in each. Replaying it gives each
+step a *label* (the action and its arguments), which makes it a *path*. Decoding the path gives the
+*trace*. If the violation is in a step, the path ends before that step, and `with_trace` adds it.
+"""
 
 from __future__ import annotations
 
@@ -42,6 +47,9 @@ def with_trace(
     events = replayer.program.events
     trace = trace_of(replayer, path)
     last = path.states[-1]
+    # Events are numbered in this order: violated properties, runtime errors (from `checking` on),
+    # deadlock, coverage, and errors in `init` (from `initial` on). The first branch is thus for a
+    # step property, and the second for a runtime error.
     seen = None
     if event < events.checking and events.is_of_step(event):
         seen = replayer.culprit(last, (record.TAKEN,), hit=event)

@@ -17,6 +17,8 @@ _LEAVING_OUT = 1 << 25
 _FROM_FIRST = 1 << 18
 _ROUND = 1 << 11
 _ALL_ROUND = 1 << 18
+"""Budgets in units of `Replayer.work`: for deleting steps, for the search from the initial states,
+for the search from one state of the path, and for all searches of that last kind together."""
 
 
 @frozen(eq=False)

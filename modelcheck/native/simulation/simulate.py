@@ -4,6 +4,10 @@ Runs are numbered, and each series of runs is a function of the seed and its fir
 threads may execute the series in any order. The simulation ends at the earliest event, by run and
 step, that decides everything; work that threads did beyond that point is not counted. The result
 therefore does not depend on the number of threads, or on where the simulation was paused.
+
+An *event* is a numbered finding, such as a violation or a runtime error. A *series* is a block of
+consecutive runs, which one `Walker` executes. A run may start in a rare state of an earlier run of
+its series, so the path to an event can consist of several runs, its *legs*.
 """
 
 from __future__ import annotations

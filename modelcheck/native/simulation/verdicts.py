@@ -1,4 +1,12 @@
-"""Converts the events that a simulation has met to verdicts with shortened traces."""
+"""Converts the events that a simulation has met to verdicts with shortened traces.
+
+An *event* is a numbered finding. The violation of a property has the property's position as its
+number, and each kind of runtime error has one event for each phase in which it can occur. The runs
+that led to an event are repeated to get a path, which is shortened and then confirmed.
+
+Random runs are not exhaustive. So a property without an event is undecided, and only a `reachable`
+can be found to hold.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,13 @@
-"""Drives the random runs of one thread: see `kernel/walk.c`."""
+"""Drives the random runs of one thread: see `kernel/walk.c`.
+
+The kernel makes the runs, and keeps all their state in the struct `Walker.c`. It returns to Python
+when it sees a new *event* (a numbered finding, such as a violation), and can then be resumed.
+
+A run starts in a random initial state, found by drawing *candidates* (combinations of initial
+values) until one satisfies `init`. Or it *restarts* from a pool of rarely seen states that earlier
+runs of its series have reached. Its steps depend only on its start, the seed and its number. So no
+path is stored, and `retrace` repeats the runs when one is needed.
+"""
 
 from __future__ import annotations
 
@@ -241,6 +250,8 @@ class Walker:
         """The runs that lead from an initial state to the current state, in order."""
         legs = [Leg(self.c.run, self.c.step)]
         while True:
+            # Each run has two words: the run from which it restarted (negative if none), and the
+            # step.
             at = 2 * (legs[-1].run - self.c.first)
             if self._parents[at] < 0:
                 return tuple(reversed(legs))

@@ -1,4 +1,10 @@
-"""Emits the code that applies updates: finds the target, checks bounds, writes the successor."""
+"""Emits the code that applies updates: finds the target, checks bounds, writes the successor.
+
+All `+=` and `-=` of a step to one number, set or bag form a *group*, and are applied as a single
+write. So only the final value has to fit: `x += 1` with `x -= 1` is fine even if `x` is at its
+maximum. A value that does not fit is recorded as a runtime error, and the step's other updates
+still run.
+"""
 
 from __future__ import annotations
 
@@ -93,6 +99,7 @@ def apply_group(
 
 
 def _changed(c: Context, type_: Type, old: Value, group: Sequence[Update]) -> Value:
+    """Emit a number, set or bag after the group's executed changes, without checking its bounds."""
     pairs = [(w, _masked(c, w.executed, w.value)) for w in group]
     added = [value for w, value in pairs if w.operator == "+="]
     removed = [value for w, value in pairs if w.operator == "-="]

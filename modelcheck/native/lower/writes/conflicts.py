@@ -1,4 +1,9 @@
-"""Emits the checks for conflicting writes: two updates of a step with overlapping targets."""
+"""Emits the checks for conflicting writes: two updates of a step with overlapping targets.
+
+Targets overlap if they are equal or one contains the other, as `m` contains `m[k]`. Keys are known
+only at run time: `m[i] := 1` and `m[j] := 2` conflict if `i == j`. A target is given by the
+position of the member whose variable it is (`slot`), and by its path of keys, indices and fields.
+"""
 
 from __future__ import annotations
 
@@ -134,6 +139,7 @@ def writes_agree(c: Context, outer: Update, inner: Update) -> Flag:
 
 
 def _part_inside(c: Context, value: Value, key: Value | Field, no: str) -> Value:
+    """Emit `value[key]` for a map or sequence, with a jump to `no` if there is no such entry."""
     f = c.f
     assert not isinstance(key, Field)
     if isinstance(value.type, Map):

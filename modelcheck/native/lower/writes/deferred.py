@@ -1,4 +1,9 @@
-"""Represents updates, including those deferred to the end of the step because they may conflict."""
+"""Represents updates, including those deferred to the end of the step because they may conflict.
+
+Whether `m[i] := 1` and `m[j] := 2` conflict is known only when both have been evaluated, and either
+may be inside an `if`. So each saves its operands and an "executed" flag in stack cells, and the
+code at the end of the step loads them again.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +36,7 @@ class Update:
     """One `:=`, `+=` or `-=` in generated code, with its target's keys and its value evaluated.
 
     order     a sequence number, greater than that of any earlier update
-    span      its source location, or a `OneOf`
+    span      its source location, or a `OneOf` if that is selected at run time
     executed  true at run time if the update is executed
     member    the group member whose variable is written, if any
     slot      that member's position in the group

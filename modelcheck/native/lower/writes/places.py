@@ -2,6 +2,11 @@
 
 A missing target, a conflicting write and a value that does not fit are recorded while the updates
 run. The step fails with the first of them, in the order of the reference engine.
+
+Each update has an *order*: a sequence number that grows as the step runs. An error gets the order
+of its update, plus `MISFITS` for a value that does not fit, and the least number wins. The cell
+`noted` holds the least so far, or `NOTHING_NOTED`. A *cell* is a word on the generated code's
+stack.
 """
 
 from __future__ import annotations

@@ -4,6 +4,9 @@ An update that overlaps no other, not even itself in another iteration of a loop
 once. The others are deferred to the end of the step, when their targets are known.
 
 The analysis is conservative: it may report an overlap that cannot occur, but misses none.
+
+For example, `m[1]` and `m[2]` never overlap, but `m[i]` and `m[j]` may. In a loop over `n`, the
+target `m[n]` differs in each iteration, whereas `m[i]` overlaps itself.
 """
 
 from __future__ import annotations
