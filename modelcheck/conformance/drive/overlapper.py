@@ -170,13 +170,13 @@ class Overlapper:
     def _begin(self, record: CallRecord, watch: Watch) -> _Started:
         self.steps += 1
         record.points = watch.points
-        self._show(watch, record if len(self._in_progress) < 2 else None)
+        self._set_running(watch, record if len(self._in_progress) < 2 else None)
         job = self._adapter.begin(record.input, None if self.stage is None else watch)
         call = _Started(job, watch, record)
         self._in_progress.append(call)
         return call
 
-    def _show(self, watch: Watch | None, alone: CallRecord | None = None) -> None:
+    def _set_running(self, watch: Watch | None, alone: CallRecord | None = None) -> None:
         """Say which call runs from now on. `alone` is its record, unless others may run too."""
         if self.stage is not None:
             self.stage.watch = watch
@@ -225,7 +225,7 @@ class Overlapper:
     def _finish_all(self, call: _Started) -> None:
         """Let a call end, and then those that it has blocked."""
         assert call.record is not None
-        self._show(call.watch, call.record if len(self._in_progress) == 1 else None)
+        self._set_running(call.watch, call.record if len(self._in_progress) == 1 else None)
         call.watch.disarm()
         was_paused = any(each.stop.interruption is None for each in call.record.stops)
         try:
@@ -235,7 +235,7 @@ class Overlapper:
             if failure.diagnostic.id == "adapter-timeout":
                 self._suggest_deadlock(failure, call)
             raise
-        self._show(None)
+        self._set_running(None)
 
     def _suggest_deadlock(self, failure: AdapterFailure, paused: _Started) -> None:
         """Correct the help of a timeout if a call had to wait for the one that does not return."""
@@ -273,7 +273,7 @@ class Overlapper:
                 each.job.wait(None if is_patient else _POLL_SECONDS)
             each.job.stop(waits=True)
             each.watch.close()
-        self._show(None)
+        self._set_running(None)
 
     # --- stops ---
 
@@ -308,7 +308,7 @@ class Overlapper:
         if len(self._in_progress) > 1:
             call.record.points = list(call.watch.points)
             return False
-        self._show(call.watch, call.record)
+        self._set_running(call.watch, call.record)
         call.watch.resume()
         return True
 
@@ -333,7 +333,7 @@ class Overlapper:
     def _observe(self, read: Read | None, situation: Hashable) -> Sequence[Fact]:
         if read is None or len(self._in_progress) > 1:
             return ()
-        self._show(watch := Watch())
+        self._set_running(watch := Watch())
         self._in_progress.append(call := _Started(self._adapter.begin_observation(), watch, None))
         if self._waits.ends("observe", situation, watch, call.job.wait):
             return read(self._finish(call, may_abort=False))
@@ -378,7 +378,11 @@ class Overlapper:
 
     def _blocked_pairs(self) -> Iterator[Gap]:
         """Yield a gap for each pair of actions that a client keeps apart at some contact."""
-        pairs = (key[::2] for key, is_free in self._gets_to_server.items() if not is_free)
+        pairs = (
+            (paused, other)
+            for (paused, _, other), is_free in self._gets_to_server.items()
+            if not is_free
+        )
         for paused, other in dict.fromkeys(pairs):
             yield Gap(
                 f"{paused}.blocked",

@@ -42,9 +42,9 @@ def reproduce(subject: Subject, system: System, options: DriveOptions, width: in
     check, trace = _counterexample(subject.check(), name, options.seconds)
     if trace is None:
         reason = f"the search for a counterexample of `{name}` did not finish"
-        return DriveResult(check, check.name, 0, 0, 0, reason=reason)
+        return DriveResult(check, check.name, runs=0, steps=0, refusals=0, reason=reason)
     claim = check.model.property(name)
-    graph = InputGraph(check.model, system.interface, 0, (claim,))
+    graph = InputGraph(check.model, system.interface, most_edges=0, properties=(claim,))
     session = Session(system, RequestFollower(graph), options.patience)
     with session.run(graph.node(trace.states[0])) as run:
         position, obstacle = _follow(run, trace)

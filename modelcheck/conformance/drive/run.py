@@ -277,18 +277,19 @@ class SystemRun:
             is_last = time.monotonic() >= end
             if (seen := self._observe()) is None:
                 return
-            found = self.follower.advance(self.before, record, seen[1], len(self.records))
+            observation, facts = seen
+            found = self.follower.advance(self.before, record, facts, len(self.records))
             if not isinstance(found, Deviation) or not found.may_pass or is_last:
                 break
             session.has_skipped_observation |= found.overdue is None
             time.sleep(pause)
             pause = min(2 * pause, _LONGEST_PAUSE_SECONDS)
-        self.observations.append(seen[0])
-        self.facts.append(seen[1])
+        self.observations.append(observation)
+        self.facts.append(facts)
         if isinstance(found, Deviation):
             self.deviation = found
         else:
-            self._accept(found, seen[1])
+            self._accept(found, facts)
 
     def _accept(self, found: Candidates, facts: list[Fact]) -> None:
         session = self.session

@@ -129,7 +129,9 @@ class Keys:
                     return order
             elif clock == "time":
                 position = [each.called for each in history].index(fault.dequeue.called)
-                return HistoryViolation(tuple(history), position, (), (), queue_fault=fault)
+                return HistoryViolation(
+                    tuple(history), position, possible=(), states=(), queue_fault=fault
+                )
         return None
 
     def _problem_of_merging(
@@ -163,13 +165,13 @@ class Keys:
             return search.failure
         position, states = search.stuck()
         stuck = history[position]
-        own = tuple(each for each in history if each.key == stuck.key)
+        of_same_key = tuple(each for each in history if each.key == stuck.key)
         return HistoryViolation(
-            own,
-            [each.called for each in own].index(stuck.called),
-            tuple(sorted(set(self._answers(stuck, states)))),
-            tuple(sorted(states)),
-            tuple(keys) if len(keys) > 1 else (),
+            history=of_same_key,
+            position=[each.called for each in of_same_key].index(stuck.called),
+            possible=tuple(sorted(set(self._answers(stuck, states)))),
+            states=tuple(sorted(states)),
+            keys=tuple(keys) if len(keys) > 1 else (),
             has_all_states=not search.has_merged,
         )
 

@@ -120,7 +120,10 @@ class LinearizationSearch:
         """Return whether a linearization was found; None after more than `max_nodes` nodes."""
         first = self._object.first()
         states = first if self._slots is None else product(first, repeat=len(self._slots))
-        stack = [_Node(0, state, 0, 0, None) for state in islice(states, max_nodes + 1)]
+        stack = [
+            _Node(next_return=0, state=state, done=0, used=0, taken=None)
+            for state in islice(states, max_nodes + 1)
+        ]
         visited: dict[tuple[int, Hashable, int], tuple[State, list[int]]] = {}
         while stack:
             node = self._advanced(stack.pop())

@@ -111,7 +111,9 @@ class EventFollower(Follower):
             help = "give the fault a budget in the check, or do not list the event"
             raise BadValue(f"the check assumes that `{step.action}` does not happen", help)
         arguments = self.patterns.arguments(actions[step.action], step.arguments)
-        line = LogEvent("", 0, "", step.action, arguments, mode=step.mode)
+        line = LogEvent(
+            path="", number=0, text="", action=step.action, arguments=arguments, mode=step.mode
+        )
         return Claim(step.action, line, step.reply)
 
     def _start(self, facts: Sequence[Fact]) -> Candidates | Deviation:

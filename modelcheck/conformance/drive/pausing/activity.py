@@ -82,7 +82,7 @@ class Activity:
     def gated(self, coroutine: Coroutine[Any, Any, Any]) -> Generator[Any, None, Any]:
         """Step through a coroutine as a task would, and stop between two steps if need be."""
         watch = self.watch
-        error = yield from self._behind(None)
+        error = yield from self._wait_at_gate(None)
         while True:
             if watch.is_killed:
                 error = Killed()
@@ -104,7 +104,7 @@ class Activity:
                 gate = watch.arrive(
                     Contact.ANSWERED if is_answered else Contact.AWAIT, shape, self._describe
                 )
-                error = (yield from self._behind(gate)) or error
+                error = (yield from self._wait_at_gate(gate)) or error
 
     async def run_child(self, coroutine: Coroutine[Any, Any, Any]) -> Any:
         """Run a task that the call has created, as `gather` and `wait_for` do."""
@@ -113,7 +113,9 @@ class Activity:
         except Killed:
             raise asyncio.CancelledError from None
 
-    def _behind(self, gate: Future[None] | None) -> Generator[Any, None, BaseException | None]:
+    def _wait_at_gate(
+        self, gate: Future[None] | None
+    ) -> Generator[Any, None, BaseException | None]:
         """Wait while the call is held. Return any cancellation meanwhile, to be raised later."""
         error = None
         while gate := gate or ((hold := self.watch.hold) and hold.gate):

@@ -104,34 +104,36 @@ class _File(io.FileIO, metaclass=_FileType):
 
     def __init__(self, file: Any, mode: str = "r", *arguments: Any, **keywords: Any) -> None:
         if not isinstance(file, int):
-            _reach(Contact.WRITE if set(mode) & set("wax+") else Contact.READ, "open", file)
+            _report_contact(
+                Contact.WRITE if set(mode) & set("wax+") else Contact.READ, "open", file
+            )
         super().__init__(file, mode, *arguments, **keywords)
 
     def read(self, size: Any = -1, /) -> bytes:
-        _reach(Contact.READ, "read", self.name)
+        _report_contact(Contact.READ, "read", self.name)
         return super().read(size)
 
     def readall(self) -> bytes:
-        _reach(Contact.READ, "read", self.name)
+        _report_contact(Contact.READ, "read", self.name)
         return super().readall()
 
     def readinto(self, buffer: Any, /) -> int:
-        _reach(Contact.READ, "read", self.name)
+        _report_contact(Contact.READ, "read", self.name)
         return super().readinto(buffer)
 
     def seek(self, offset: int, whence: int = os.SEEK_SET, /) -> int:
         if whence == os.SEEK_END:  # that reads the size
-            _reach(Contact.READ, "seek", self.name)
+            _report_contact(Contact.READ, "seek", self.name)
         return super().seek(offset, whence)
 
     def write(self, data: Any, /) -> int:
         if (watch := current_watch()) is not None and watch.is_killed:
             return memoryview(data).nbytes
-        _reach(Contact.WRITE, "write", self.name)
+        _report_contact(Contact.WRITE, "write", self.name)
         return super().write(data)
 
     def truncate(self, size: int | None = None, /) -> int:
-        _reach(Contact.WRITE, "truncate", self.name)
+        _report_contact(Contact.WRITE, "truncate", self.name)
         return super().truncate(size)
 
 
@@ -167,7 +169,7 @@ def _operation(name: str) -> Callable[..., Any]:
         is_read = name == "open" and not flags & (os.O_WRONLY | os.O_RDWR | os.O_CREAT)
         kind = Contact.READ if name in _READS or is_read else Contact.WRITE
         try:
-            _reach(kind, name, *arguments[: 2 if name in _WITH_TWO_PATHS else 1])
+            _report_contact(kind, name, *arguments[: 2 if name in _WITH_TWO_PATHS else 1])
         except Killed:
             if (name, flags) != ("flock", _UNLOCK):  # the death of a process releases its locks
                 raise
@@ -194,7 +196,7 @@ def _is_file(operand: object) -> bool:
     return stat.S_ISREG(mode) or stat.S_ISDIR(mode)
 
 
-def _reach(kind: Contact, name: str, *operands: Any) -> None:
+def _report_contact(kind: Contact, name: str, *operands: Any) -> None:
     """Report the contact before the operation `name`, unless it is on a pipe or the like."""
     files = [each.fileno() if hasattr(each, "fileno") else each for each in operands]
     if not all(map(_is_file, files)):

@@ -112,7 +112,8 @@ class _Link:
                 unanswered = self._unanswered
                 self._unanswered = None
                 if unanswered is not None and not self._is_cut:
-                    unanswered[0].on_reply(self, *unanswered[1:])
+                    watch, request, replies_before = unanswered
+                    watch.on_reply(self, request, replies_before)
                 if not self._is_cut:
                     self._client.sendall(data)
         except OSError:

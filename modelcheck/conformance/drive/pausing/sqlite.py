@@ -67,7 +67,7 @@ class Cursor(sqlite3.Cursor):
 
     def execute(self, sql: str, parameters: Any = (), /) -> Any:
         """Execute a statement."""
-        self._reach(sql)
+        self._report_contact(sql)
         return super().execute(sql, parameters)
 
     def executemany(self, sql: str, rows: Any, /) -> Any:
@@ -75,12 +75,12 @@ class Cursor(sqlite3.Cursor):
         connection = self.connection
         commits_rows = connection.isolation_level is None and not connection.in_transaction
         if not commits_rows or current_watch() is None:
-            self._reach(sql)
+            self._report_contact(sql)
             return super().executemany(sql, rows)
         changed = 0
         super().executemany(sql, ())
         for row in rows:
-            self._reach(sql)
+            self._report_contact(sql)
             super().executemany(sql, [row])
             changed += super().rowcount
         self._rows_of_many = changed
@@ -96,7 +96,7 @@ class Cursor(sqlite3.Cursor):
         if current_watch() is None or not isinstance(sql, str):
             return super().executescript(sql)
         for number, each in enumerate(_statements(sql)):
-            self._reach(each)
+            self._report_contact(each)
             # `executescript` commits first, and outside a transaction `execute` may begin one.
             if number == 0 or not self.connection.in_transaction:
                 super().executescript(each)
@@ -104,9 +104,9 @@ class Cursor(sqlite3.Cursor):
                 super().execute(each).fetchall()
         return self
 
-    def _reach(self, sql: str) -> None:
+    def _report_contact(self, sql: str) -> None:
         self._rows_of_many = None
-        _reach(self.connection, sql)
+        _report_contact(self.connection, sql)
 
 
 class PausingConnection(sqlite3.Connection):
@@ -131,7 +131,7 @@ class PausingConnection(sqlite3.Connection):
     def commit(self) -> None:
         """Commit the transaction, if there is one."""
         if self.in_transaction:
-            _reach(self, "COMMIT")
+            _report_contact(self, "COMMIT")
         super().commit()
 
     def __exit__(self, kind: Any, error: Any, traceback: Any, /) -> Any:
@@ -146,7 +146,7 @@ class PausingConnection(sqlite3.Connection):
         return super().__exit__(kind, error, traceback)
 
 
-def _reach(connection: sqlite3.Connection, sql: object) -> None:
+def _report_contact(connection: sqlite3.Connection, sql: object) -> None:
     if current_watch() is None or not isinstance(connection, PausingConnection):
         return
     request = statement(str(sql))

@@ -235,13 +235,13 @@ class Plans:
                     yield edge, (edge.kind, has_same_caller, bool(edge.members & paused.members))
 
     def _require(
-        self, group: _Group, goal: Hashable, call: _Call, phase: Phase, other: Route | None
+        self, group: _Group, goal: Hashable, call: _Call, phase: Phase, other_route: Route | None
     ) -> None:
         """Plan a goal once for each route of both calls, or else once where these are unknown."""
         key = goal, call.route
         self._wanted[key] = call.edge.input.action
-        if call.route is not None and other is not None:
-            if self._add(group, (key, other), call, phase):
+        if call.route is not None and other_route is not None:
+            if self._add(group, (key, other_route), call, phase):
                 self._planned |= {key, (goal, None)}
             return
         is_new = key not in self._guesses and key not in self._planned

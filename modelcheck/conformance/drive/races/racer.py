@@ -102,7 +102,9 @@ class Racer(ABC):
         """Return the contacts that the call of a plan has when it is not stopped."""
         key = plan.start, plan.prefix, plan.overlap.stopped
         if key not in self._alone:
-            self._alone[key] = self._checked(plan._replace(then=()), plan.overlap.stopped).points
+            self._alone[key] = self._attempt_within_budget(
+                plan._replace(then=()), plan.overlap.stopped
+            ).points
         return self._alone[key]
 
     def race(self, plan: Plan) -> bool:
@@ -188,11 +190,11 @@ class Racer(ABC):
             assumptions += _BOUNDS
         if self.is_partial:
             assumptions.append(_PARTIAL)
-        theirs = overlapper.caveats(interface.atomic)
-        ours = list(self._gaps(tested, has_faults=has_faults))
-        named = {each.name for each in theirs.gaps}
-        gaps = (*(each for each in ours if each.name not in named), *theirs.gaps)
-        return Caveats(gaps, (*assumptions, *theirs.assumptions))
+        uncontrolled = overlapper.caveats(interface.atomic)
+        own_gaps = list(self._gaps(tested, has_faults=has_faults))
+        named = {each.name for each in uncontrolled.gaps}
+        gaps = (*(each for each in own_gaps if each.name not in named), *uncontrolled.gaps)
+        return Caveats(gaps, (*assumptions, *uncontrolled.assumptions))
 
     def _gaps(self, tested: Sequence[str], *, has_faults: bool) -> Iterator[Gap]:
         interface = self.system.interface
@@ -250,7 +252,9 @@ class Racer(ABC):
             # in `passed`, and would get every turn. So the least number to stop at rises too, but
             # more slowly than `passed` grows, so that it does not overtake the other contacts.
             stop = Breakpoint(1 + len(passed) // _STOPS_PER_NUMBER, interruption, passed=passed)
-            record = self._checked(plan, Overlap(stopped, (*earlier, Phase(stop, phase.others))))
+            record = self._attempt_within_budget(
+                plan, Overlap(stopped, (*earlier, Phase(stop, phase.others)))
+            )
             # The call ended without reaching the stop, so no eligible contact is left. This also
             # ends the loop if one of `expected` never comes again.
             if len(record.stops) <= len(earlier):
@@ -259,7 +263,7 @@ class Racer(ABC):
             self.note_last_stop(record)
             yield record
 
-    def _checked(self, plan: Plan, entry: Input | Overlap) -> CallRecord:
+    def _attempt_within_budget(self, plan: Plan, entry: Input | Overlap) -> CallRecord:
         if self.must_stop():
             raise OutOfBudget
         return self.attempt(plan, entry)

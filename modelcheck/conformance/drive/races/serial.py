@@ -364,7 +364,15 @@ class SerialSearch(Racer):
         inputs = tuple(map(str, calls_of(entries)))
         events = timeline(records, lambda call: call.reply != "None", _outcome)
         schedule = tuple(map(str, entries)) if records[-1].stops else ()
-        return FailedRun(None, None, inputs, len(inputs), None, schedule=schedule, timeline=events)
+        return FailedRun(
+            model=None,
+            trace=None,
+            inputs=inputs,
+            found_after=len(inputs),
+            reproduced=None,
+            schedule=schedule,
+            timeline=events,
+        )
 
     # --- the result ---
 
@@ -381,9 +389,9 @@ class SerialSearch(Racer):
         if self._deadline.has_expired:
             gaps.append(OUT_OF_TIME)
         if self._options.schedule is not None:
-            theirs = self.system.overlapper.caveats(frozenset())
-            assumptions = ("only the given schedule matters", *theirs.assumptions)
-            return evolve(result, gaps=(*gaps, *theirs.gaps), assumptions=assumptions)
+            call_caveats = self.system.overlapper.caveats(frozenset())
+            assumptions = ("only the given schedule matters", *call_caveats.assumptions)
+            return evolve(result, gaps=(*gaps, *call_caveats.gaps), assumptions=assumptions)
         records = [record for each in self._known.values() for record in each.records]
         operations = list(self.system.interface.inputs)
         for name in operations:
@@ -393,11 +401,13 @@ class SerialSearch(Racer):
         if len(self._prefixes) == 1 and not result.reason:
             help = "return what the caller learns from each method, or add `observe`"
             gaps.append(Gap(None, "no call was seen to change the state", help))
-        theirs = self.caveats_of_calls(operations, has_faults=False)
+        call_caveats = self.caveats_of_calls(operations, has_faults=False)
         states = f"{plural(len(self._prefixes), 'state')}, at most {_DEPTH} calls from the start"
         assumptions = ("the serial runs are correct", f"each race shows in one of {states}")
-        gaps += [] if result.reason else theirs.gaps
-        return evolve(result, gaps=tuple(gaps), assumptions=(*assumptions, *theirs.assumptions))
+        gaps += [] if result.reason else call_caveats.gaps
+        return evolve(
+            result, gaps=tuple(gaps), assumptions=(*assumptions, *call_caveats.assumptions)
+        )
 
 
 def _outcome(reply: object) -> str:

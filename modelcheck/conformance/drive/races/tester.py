@@ -85,8 +85,8 @@ class OverlapTester(Racer):
         """See `Racer`."""
         for _ in range(_ATTEMPTS):
             with self._new_run(plan.start) as run:
-                is_there = all(_give(run, each) for each in plan.prefix)
-                if not is_there or plan.source not in (None, *run.settled):
+                has_followed_prefix = all(_give(run, each) for each in plan.prefix)
+                if not has_followed_prefix or plan.source not in (None, *run.settled):
                     continue
                 self._sources[plan] = run.settled[0] if plan.source is None else plan.source
                 if not _give(run, entry):
@@ -168,7 +168,9 @@ class OverlapTester(Racer):
         inputs = dict.fromkeys(interface.inputs.values())
         requests = [name for name in inputs if name in taken and not actions[name].fault]
         self.is_partial |= any(c.covered != c.total for c in self.coverage() if not c.required)
-        theirs = self.caveats_of_calls(requests, has_faults=any(actions[n].fault for n in inputs))
+        call_caveats = self.caveats_of_calls(
+            requests, has_faults=any(actions[n].fault for n in inputs)
+        )
         lists = {
             "calls with the same first argument never overlap": plans.kept_apart,
             "no call continues after a fault that its `interrupts` name": plans.fatal_faults,
@@ -179,12 +181,15 @@ class OverlapTester(Racer):
                 action for action, _ in self._vanished - self._raced
             },
         }
-        ours = (
+        plan_assumptions = (
             f"{clause} ({', '.join(interface.name_of(name) for name in inputs if name in names)})"
             for clause, names in lists.items()
             if names
         )
-        return Caveats((*self._gaps_of_plans(), *theirs.gaps), (*theirs.assumptions, *ours))
+        return Caveats(
+            (*self._gaps_of_plans(), *call_caveats.gaps),
+            (*call_caveats.assumptions, *plan_assumptions),
+        )
 
     def _gaps_of_plans(self) -> Iterator[Gap]:
         if missed := sum(each in self.missed for each in self._required()):
