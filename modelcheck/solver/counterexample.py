@@ -118,6 +118,7 @@ def scopes(
 def _wanted(
     proof: Proof, largest: int | None = None, also: Iterable[Mapping[str, int]] = ()
 ) -> list[dict[str, int]]:
+    """List the sizes to try, the smallest first, each with all values of the Boolean parameters."""
     names = [name for name in sizable(proof) if name not in proof.truths]
     numbers = [name for name in names if name not in proof.sorts]
 
@@ -161,7 +162,8 @@ class Examples:
 
     Each finite instance is encoded once for all queries.
 
-    slots  as for `Encoding`. With it, a counterexample may be missed or be spurious
+    slots  if given, large sets and bags hold at most so many elements. That is faster, but a
+           counterexample may be missed or be spurious
     """
 
     induction: Induction
@@ -214,6 +216,10 @@ class Examples:
         options: ProofOptions,
         trying: ProofOptions,
     ) -> Example | None:
+        """Return a counterexample from the first instance that has one, or None.
+
+        trying  no instance is begun after its deadline; `options` limits the work on each
+        """
         for sizes, instance in chain(tuple(self._large), candidates):
             if trying.deadline.has_expired:
                 break

@@ -62,7 +62,7 @@ class SymbolicStep:
 class Encoding:
     """The pieces that have been encoded for the model of a proof.
 
-    strict  passed to `System`; False for sorts of any size
+    strict  whether every possible runtime error blocks a step; False for sorts of any size
     memory  keeps the pieces for later versions of the model
     slots   for a finite instance, the most elements of a listed set or bag. That is much faster
             than a table, but no verdict may rest on it: see `formulas/listing.py`
@@ -182,11 +182,14 @@ class Encoder:
         return self._piece(f"{state.name} init fails", None, build)
 
     def within_capacities(self, state: SymbolicState) -> Expr:
-        """Build `System.within_capacities` of an arbitrary state."""
+        """Build the formula that the large sets and bags of a state are within their capacities."""
         return self._piece(f"{state.name} fits", None, lambda s: s.within_capacities(state.values))
 
     def holds(self, line: Term, state: SymbolicState, assumed: bool = False) -> Expr:
-        """Build `System.holds` of one line of an invariant."""
+        """Build the formula that one line (conjunct) of an invariant is defined and true.
+
+        assumed  whether it is a hypothesis. An inexact formula is then weaker, and not stronger
+        """
         label = f"{state.name} {'assumes' if assumed else 'has'} "
         code = digest(line)
         return self._piece(
@@ -232,7 +235,7 @@ class Encoder:
         return any(after[each] is not before[each] for each in self.encoding.reads(line))
 
     def step_holds(self, each: StepProperty, line: int, step: SymbolicStep) -> Expr:
-        """Build `System.step_holds`."""
+        """Build the formula that a step obeys a step property, up to and including this line."""
         code = digest(each)
         return self._piece(
             f"{step.after.name} obeys {code[:12]} {line}",

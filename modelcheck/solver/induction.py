@@ -1,4 +1,15 @@
-"""Builds the queries of a proof by induction: one for each action and each line of a goal."""
+"""Builds the queries of a proof by induction: one for each action and each line of a goal.
+
+An *argument* is one entry of a `proof` block, such as `Safe by induction using Lemma`. A *line* is
+one conjunct of a goal or lemma. Each query asks for a violation, so "unsat" proves it:
+
+    base case       a line fails in a state fewer than k steps from an initial one
+    inductive step  all the invariants hold in k consecutive states, and a line fails after (or
+                    for a step property, in) a further step of the action
+
+Plain induction has k = 1. A query about a line of an invariant assumes the lines above it, also
+after the step. A `run` is an `Encoder` that holds the states and assertions of a query so far.
+"""
 
 from __future__ import annotations
 
@@ -54,9 +65,9 @@ class Induction:
     """Builds the base-case and inductive-step queries for one argument of a proof.
 
     known   invariants that are assumed, having been proved before
-    strict  passed to `System`; False for sorts of any size
+    strict  whether every possible runtime error blocks a step; False for sorts of any size
     memory  shares the encoded steps and lines with the other inductions that use it
-    slots   passed to `Encoding`
+    slots   if given, large sets and bags hold at most so many elements, which proves nothing
     """
 
     proof: Proof
@@ -66,6 +77,7 @@ class Induction:
     memory: Memory | None = None
     slots: int | None = None
     _stepping: dict[str, tuple[Encoder, dict[SymbolicStep, Expr]]] = field(factory=dict, init=False)
+    """By action: the run that its queries share, and the result of `_take_one_of` for its steps."""
 
     @property
     def invariants(self) -> tuple[Invariant, ...]:

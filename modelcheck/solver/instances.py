@@ -1,6 +1,9 @@
 """Uses the solver to choose finite instances of a proof: sizes, numbers, open sets and maps.
 
 No verdict rests on these choices. They only determine where to look for counterexamples.
+
+A set or map is *open* if it is a parameter for all of whose values the proof is to hold. The model
+has it as a variable that never changes, and `Proof.fixed` lists the positions of these variables.
 """
 
 from __future__ import annotations
@@ -185,6 +188,7 @@ def _samples(instance: Proof) -> list[tuple[Value, ...]]:
     random = Random(0)
     samples = []
     for _ in range(_SAMPLES):
+        # Ask for a random value of each scalar, and give up wishes until the rest can be met.
         wishes = [_wish(each, random) for each in scalars]
         while (status := solver.check(*wishes)) == z3.unsat and (core := solver.core()):
             unfit = {each.get_id() for each in random.sample(core, (len(core) + 1) // 2)}

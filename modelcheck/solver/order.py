@@ -72,6 +72,7 @@ def _number(member: Any) -> Any:
 class _Node:
     """A Z3 term with its subterms and the results of their analysis.
 
+    kind      Z3's code for its operator, or `_QUANTIFIER`
     function  the id of its function; 0 for a quantifier
     parts     the arguments; for a quantifier its body, then its variables as constants
     places    for a number, the results of uninterpreted functions that it may equal
@@ -92,7 +93,8 @@ class _Node:
 class _Places:
     """A union-find structure over places that hold the same kind of numbers.
 
-    A place is an argument position of a function, or its result.
+    A place is an argument position of a function, or its result: the function's id with the
+    index of the argument, or with None. A constant or variable is a function without arguments.
     """
 
     context: z3.Context

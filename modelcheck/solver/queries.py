@@ -6,6 +6,10 @@ action. That reads the hypotheses and the step only once, and proves most querie
 Every further attempt runs in a Z3 context of its own, so that the solver's state carries nothing
 over. An undecided query is retried with other strategies and seeds, because a fresh start often
 helps more than more time.
+
+Besides the model, a query has *facts*: quantified axioms about the sizes, majorities and sums of
+sets of any size. Too many of them swamp the solver. So they carry labels such as `COSTLY` or `CUT`,
+and each strategy leaves some out. "unsat" is then still a proof, but "sat" may be spurious.
 """
 
 from __future__ import annotations

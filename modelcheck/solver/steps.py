@@ -2,6 +2,11 @@
 
 A query asks which assumptions keep every step from violating a goal. One incremental solver holds
 all steps, and is called thousands of times with different assumptions switched on.
+
+The solver has two states, `before` and `after`, and one of three things is the case: a step leads
+from one to the other, `after` is an initial state, or a step from `before` has a runtime error.
+A *switch* is a Boolean constant that implies a formula, which so counts only in the queries that
+assume the switch.
 """
 
 from __future__ import annotations

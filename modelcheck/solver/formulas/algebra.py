@@ -26,6 +26,7 @@ NUMBER = z3.IntSort()
 _TRUTHS = z3.BoolVal(False), z3.BoolVal(True)
 _numeral = cache(z3.IntVal)
 _AT_A_GLANCE = 4
+"""The most operands of a conjunction that `excludes` looks into."""
 
 
 def term_of(expr: Expr) -> Any:
@@ -79,6 +80,7 @@ def some(operands: Iterable[Expr]) -> Any:
 
 
 def _joined(make: Any, operands: Iterable[Expr], decisive: bool) -> Any:
+    """Build an `and` or an `or`. One operand that is the constant `decisive` decides it."""
     neutral = not decisive
     open_ = []
     for each in operands:

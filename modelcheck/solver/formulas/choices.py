@@ -2,6 +2,14 @@
 
 A domain is enumerated value by value where that is possible. Otherwise it is represented by Z3
 variables, one group for each shape (combination of variants) of its elements.
+
+Each such case is an `Alternative`. For `forall m in sent: P(m)` with messages `Ask(n)` and `Ack(n)`
+over a sort of any size, there are two, and the formula is
+
+    (forall n: Ask(n) in sent implies P(Ask(n))) and (forall n: Ack(n) in sent implies P(Ack(n)))
+
+The order of the cases matters for runtime errors, since a quantifier stops at the value that
+decides it. `frame.reach` is the path condition, and collects the conditions of those errors.
 """
 
 from __future__ import annotations
@@ -292,7 +300,8 @@ def filtered(
 
     Yields that condition. If it is False, the names of the pattern are not bound.
 
-    ordered  as for `PathCondition.quantified`
+    ordered  whether the value's place in the evaluation order is known. If not, only a strict
+             evaluation records the runtime errors in the block
     """
     frame.names[binder.name] = option.value
     with frame.reach.quantified(option.variables, option.condition, ordered):
@@ -352,6 +361,7 @@ def _assume_all(binders: Sequence[Binder], body: Term, frame: Frame) -> Any:
 
 
 def _quantify(binders: Sequence[Binder], body: Term, frame: Frame, universal: bool) -> Any:
+    """Encode a `forall` or `exists`. An ordered case is reached only if none before it decides."""
     if not binders:
         return frame.truth(body)
     parts = []
@@ -612,6 +622,7 @@ def existing(variables: Sequence[Any], body: Any) -> Any:
 
 
 def _the(term: The, frame: Frame) -> Sym:
+    """Encode `the x in s: p`, which is undefined unless exactly one value satisfies `p`."""
     binder = term.binder
     reach = frame.reach
     found: list[tuple[Expr, Sym]] = []

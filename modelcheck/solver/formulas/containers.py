@@ -1,4 +1,13 @@
-"""Encodes the operations on sets, bags, sequences and maps as formulas."""
+"""Encodes the operations on sets, bags, sequences and maps as formulas.
+
+A symbolic set is `Members`, a bag `Counts`, and a map `Entries`: each is a function from a value to
+its membership, count or entry. Over a *small* type it also has a `table` by value (`known`, if it
+was built from one), and a set or bag may have `items`, a list of (is present, value) pairs. Either
+saves a quantifier. A sequence is a length with a tuple of elements (`Slots`) or, if it can have any
+length, with a function of the position (`Indexed`).
+
+`frame.reach.fail` raises nothing: it records the condition under which a runtime error occurs.
+"""
 
 from __future__ import annotations
 
@@ -186,6 +195,7 @@ def _map(term: MapOf, frame: Frame) -> Sym:
             frame.names[term.name] = lift(key, value)
             table[value] = frame.value(term.body)
         return entries_of(key, table)
+    # `at` below discards runtime errors, so they are recorded here, for all keys at once.
     for shape in shapes(key, "k"):
         frame.names[term.name] = shape.value
         with frame.reach.quantified(shape.variables, shape.typed):
@@ -400,6 +410,7 @@ def concat(left: Slots | Indexed, right: Slots | Indexed) -> Slots | Indexed:
 
 
 def _in_either(left: Slots | Indexed, right: Slots | Indexed, position: Expr) -> Sym:
+    """Return the element at a position of `left ++ right`, of which at least one is `Indexed`."""
     behind = minus(position, left.length)
     if isinstance(left, Indexed):
         first = left.at(position)

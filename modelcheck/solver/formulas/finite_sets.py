@@ -6,6 +6,11 @@ A set is given by variables and a formula about them. It becomes a term of a sor
 uninterpreted function of the formula's other inputs, with a fact that defines its members. Size and
 majority are uninterpreted functions of that term, about which some true facts are stated.
 
+For example, `{n | n in Node where n.vote == c}` under a quantifier over `c` becomes `S(c)`, with
+the fact `forall p, x: (x in S(p)) == (x.vote == p)`. The formula with the placeholder `p` is the
+set's *schema*, and `c` is its *argument*. Facts are written `always(variables, fact, *triggers)`:
+the solver instantiates one where it meets terms that match the triggers.
+
 Soundness: in any instance, let the sort be all finite sets, and size and majority what they are.
 Every set of the language is finite, so the terms have values, and every fact holds. So the facts
 exclude no run. They are incomplete, so a counterexample from the solver may be spurious.
@@ -277,6 +282,7 @@ class FiniteSets:
         return self._defined(self._schema(variables, has))
 
     def _defined(self, schema: _Schema) -> Any:
+        """Return the term for a schema's set, and add the fact that defines its members."""
         sort = _sets_of(tuple(each.sort() for each in schema.elements))
         if schema.name not in self.facts:
             there = _is_in(schema.elements, applied(schema.name, sort, schema.places))
@@ -311,6 +317,8 @@ def facts_of(all_: Iterable[FiniteSets]) -> list[Any]:
 
 
 class _IfSized(NamedTuple):
+    """The key of facts that a query gets only if it also has sizes of this sort of sets."""
+
     sort: str
     majority: str
     members: str
@@ -505,6 +513,7 @@ def _minority_lacks_a_member(name: str, sort: Any, whole: Whole) -> Any:
 
 @cache
 def _of_sizes(sorts: tuple[Any, ...]) -> list[Any]:
+    """Return the axioms that relate the sizes of sets to their members. `u` is a universe."""
     r, s, t, u = z3.Consts("r s t u", _sets_of(sorts))
     x, y = ([z3.Const(f"{name}{i}", sort) for i, sort in enumerate(sorts)] for name in "xy")
     differ = sums.differ(x, y)

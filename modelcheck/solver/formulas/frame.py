@@ -22,6 +22,8 @@ class Frame:
     """The environment of a symbolic evaluation: the state, bound names and path condition.
 
     of      the function that evaluates an expression: `terms.evaluate`
+    space   the options and axioms that all formulas of the encoding share
+    reach   the condition under which this point is reached, and those of the errors so far
     state   for each variable its value; then the counters of bounded faults
     names   the bound names; flat, since names are unique in scope
     after   the state after the step, None where there is no step

@@ -1,4 +1,19 @@
-"""Builds the symbolic state after a step from its writes; see `interpreter/next_state.py`."""
+"""Builds the symbolic state after a step from the writes that its statements have collected.
+
+All writes were evaluated in the old state and take effect together. `lose` resets variables first,
+then elements are removed from collections, and then the other writes are applied. Two writes to
+overlapping places are the runtime error `two-writes`, unless they commute or assign equal values.
+Errors are not raised: their conditions are recorded in `frame.reach`.
+
+The *place* of `n.log[i].term := t` is the variable `log`, the *member* `n`, and the *path*
+`[i].term`. A step of a path is a field name, or a pair of a key and its type. Keys are symbolic, so
+each entry becomes "the new value if `hit`, else the old one", where `hit` says that the keys match.
+
+A write in a `for` over an unbounded domain stands for all iterations, and has the loop's Z3
+`variables`. If one of them is itself a key, as in `for n in Node: n.x := f(n)`, the entry at `k` is
+simply `f(k)`; `renaming` collects such substitutions. The variables that remain at the end of the
+path are eliminated by an `exists`, a choice or a sum.
+"""
 
 from __future__ import annotations
 
@@ -94,6 +109,7 @@ def _is_number(write: Write) -> bool:
 
 
 def _forget(model: Model, state: list[Sym], lost: Lost, frame: Frame) -> None:
+    """Apply a `lose`: reset the variables that it covers to their initial values, in `state`."""
     # A write of the same loop looks up its member, which the loop's own variables would capture.
     renaming = [(each, fresh(each.sort(), "lost")) for each in lost.variables]
     lost = lost._replace(
@@ -345,6 +361,10 @@ def _at_key(
     hit: Expr,
     space: Space,
 ) -> Sym:
+    """Return the map `old` with the write applied along `path` inside its entry at `key`.
+
+    keys, type_  the types of the map's keys and of its entries
+    """
     assert isinstance(old, Entries)
     key = renamed(key, renaming)
     done = [variable for variable, _ in renaming]
@@ -443,6 +463,7 @@ def _sum_of_many(old: Sym, operator: str, value: Sym, summed: Callable[[Expr], E
 def _set_of_many(
     old: Members, operator: str, condition: Expr, value: Sym, variables: list[Any]
 ) -> Members:
+    """Add the set `value` to a set, or remove it, for all `variables` that meet the condition."""
     assert isinstance(value, Members)
 
     def has(element: Sym) -> Expr:

@@ -1,4 +1,9 @@
-"""Encodes equal calls of a shared `let` once: see `analysis/shared_calls.py`."""
+"""Encodes equal calls of a `let` once, where inlining each of them would explode.
+
+If each `let` of a chain calls the one before it twice, inlining doubles the work at every level.
+`analysis/shared_calls.py` marks such functions as *shared*. Their results, with the conditions of
+their runtime errors, are kept until the outermost shared call ends, so the state is the same.
+"""
 
 from __future__ import annotations
 

@@ -41,8 +41,8 @@ class Space:
     is_open  whether the state has a type of unbounded or open size
     inferred_apart  whether exceeding an inferred bound is told apart from a runtime error
     sets     the unbounded sets whose size, majority or greatest member has been encoded
-    ranges   for `ranges.py`; empty unless the lemma search fills it
-    listing  which sets and bags are listed; None except in the lemma search
+    ranges   the bounds of the state's integer constants, by Z3 id; may be empty
+    listing  which sets and bags are approximated by a few slots; None for an exact encoding
     probed   the model's `probed`
     calls    for `call_once_per_state`: the calls that were encoded in each state, with that state
     """

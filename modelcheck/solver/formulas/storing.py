@@ -1,5 +1,8 @@
 """Says that a variable of the next state holds a computed value, for the lemma search.
 
+A *listed* set or bag is encoded as a few slots, each a pair of a formula "is in use" and a value.
+A step that adds elements appends such pairs (*items*), so its result can be longer than the slots.
+
 A listed set has the same value in any order of its slots. If the next state could have them in any
 order, the solver would refute each permutation in turn. So an element stays in its slot, and new
 ones fill the slots from the end. No step is lost by that, because the slots of the state before the
@@ -60,6 +63,11 @@ def _keeps_its_slots(items: Items, slots: Items) -> bool:
 
 
 def _in_slots(items: Items, slots: Items) -> Expr:
+    """Build the formula that the slots hold exactly the items that are present.
+
+    Item i goes into slot i. The further items go into the last slot, the one before it, and so on.
+    The formula is false if such a slot is in use, or if none is left.
+    """
     # For each slot, the items that may be in it, each with the condition that it is.
     candidates = [list(items[index : index + 1]) for index in range(len(slots))]
     # For each number, the formula that so many of the further items have been placed.

@@ -1,4 +1,4 @@
-"""The formula that a step is a stuttering step. See `model/stuttering.py`."""
+"""The formula that a step *stutters*: it changes nothing but ghost variables and ghost locals."""
 
 from __future__ import annotations
 
@@ -19,6 +19,7 @@ def stutters(model: Model, before: Sequence[Sym], after: Sequence[Sym]) -> Expr:
 
 
 def _without_ghost_locals(variable: Variable, value: Sym) -> Sym:
+    """Drop the ghost fields from the state of a process, or from that of each member's process."""
     if isinstance(value, Entries):
         at = value.at
         return Entries(value.key, lambda member: _without_ghost_locals(variable, at(member)))

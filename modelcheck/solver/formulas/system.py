@@ -1,4 +1,14 @@
-"""Encodes a model as a symbolic transition system: initial states, steps and properties."""
+"""Encodes a model as a symbolic transition system: initial states, steps and properties.
+
+A symbolic state is a list: the value of each variable, then a counter for each fault with a budget.
+An action gives one `Transition` for each case of its arguments. A case is a single value if the
+domain can be listed, and otherwise a *shape*: one combination of variants, with Z3 constants for
+the fields.
+
+Expressions are evaluated in a `Frame`, whose `reach` is the path condition. `reach.settle(c)` makes
+what follows depend on `c`, `reach.failed` has the condition of each kind of runtime error so far,
+and `reach.fine()` says that there was none.
+"""
 
 from __future__ import annotations
 
@@ -242,6 +252,7 @@ class System:
         yield from self._choose(action, 0, frame)
 
     def _choose(self, action: Action, depth: int, frame: Frame) -> Iterator[Transition]:
+        """Yield the steps for all choices of the arguments from the index `depth` on."""
         if depth == len(action.binders):
             step = self._step(action, frame)
             if step is not None:
@@ -339,6 +350,7 @@ def is_open(model: Model) -> bool:
 
 
 def _failing(action: Action, frame: Frame, depth: int) -> Transition:
+    """Return a disabled step that carries the errors met while choosing its arguments."""
     arguments = tuple(frame.names[binder.name] for binder in action.binders[:depth])
     return Transition(
         action, arguments, enabled=False, errors=dict(frame.reach.failed), after=frame.state
@@ -370,6 +382,7 @@ def _header_alternatives(binder: Binder, frame: Frame) -> list[Alternative]:
 
 
 def _begins(variable: Variable, first: Initial, value: Sym, frame: Frame) -> Expr:
+    """Build the formula that a value is the declared initial one, or among the declared choices."""
     if first.value is not None:
         return same(value, frame.value(first.value))
     assert first.choice is not None, f"{variable.full_name} has no initial value"

@@ -59,6 +59,8 @@ class Write:
 
     condition  the condition under which the update is executed
     variables  the Z3 variables of enclosing loops, for all of whose values it is executed
+    member     the `n` of `n.x := ...`; None for a variable outside an `each` group
+    path       the fields and evaluated keys that lead from the variable to the place
     source     the static type of the written value
     is_first   the condition that the loops have not had the same values at earlier positions of
                their sequences; only then does an addition to a number or a bag count

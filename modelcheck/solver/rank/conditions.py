@@ -1,4 +1,15 @@
-"""Encodes the conditions of a ranking proof as queries for a violating state or step."""
+"""Encodes the conditions of a ranking proof as queries for a violating state or step.
+
+The *rank* is a tuple of *parts*, compared lexicographically, and *level* j stands for its first j
+parts. The goal is *pending* while a run still has to reach it. A *fairness instance* is a fair
+action with values for its arguments after `per`. It *helps* at a level if it is enabled and each of
+its steps reaches the goal or lowers those parts. Stuttering steps, which change only ghosts, are
+left aside. `reliable` lists the (fair action, level) pairs whose help fairness is known to force,
+and a level is *due* in a state where such an action helps at it.
+
+A condition is named after the way in which it fails, and its query describes that failure: "unsat"
+proves it. `model/rank.py` has the whole rule, and shows that it is sound.
+"""
 
 from __future__ import annotations
 
@@ -111,6 +122,7 @@ class Conditions:
         return build_query(subject, self.ranking.name, self.ranking.line, assertions)
 
     def _fails(self, condition: RankObligation, reliable: Reliable) -> list[Expr]:
+        """Return formulas whose conjunction says that the condition is violated."""
         ranking = self.ranking
         state = self.state
         match condition.kind:
@@ -136,6 +148,7 @@ class Conditions:
     # --- states ---
 
     def _allowed(self, state: State) -> list[Expr]:
+        """Return the formula that the state fits its types, then one for each assumed invariant."""
         invariants = (self.system.holds(each.parts, state, assumed=True) for each in self.assumed)
         return [self.system.typed(state), *invariants]
 
@@ -197,6 +210,7 @@ class Conditions:
     def _some_step(
         self, condition: RankObligation, fails: Callable[[Transition], Expr]
     ) -> list[Expr]:
+        """Say that the goal is pending, and that `fails` holds of a step of the action."""
         failing = ((step, fails(step)) for step in self.steps(condition.action))
         cases = (
             both(step.taken, wrong, *self._allowed(step.after)[1:])
@@ -206,16 +220,19 @@ class Conditions:
         return [self.pending, some(cases)]
 
     def _drops(self, after: State) -> Expr:
+        """Say that after a step the goal is neither reached nor pending."""
         reached, pending = (
             self._holds(e, after) for e in (self.ranking.reached, self.ranking.pending)
         )
         return both(negated(reached), negated(pending))
 
     def _keeps(self, after: State) -> Expr:
+        """Say that a step leaves the whole rank unchanged, and the goal pending."""
         kept = self._change(self.state, after).kept[-1]
         return both(kept, self._holds(self.ranking.pending, after))
 
     def _raises(self, after: State, reliable: Reliable) -> Expr:
+        """Say that the first part to change does not fall, although no level before it is due."""
         cases = (
             both(raised, negated(self._due([each for each in reliable if each[1] <= part])))
             for part, raised in enumerate(self._change(self.state, after).raised)
@@ -286,6 +303,7 @@ class Conditions:
         )
 
     def _due(self, reliable: Sequence[tuple[str, int]]) -> Expr:
+        """Say that an instance of one of these fair actions helps at its level."""
         return some(
             exists(each.step.variables, case)
             for fair, level in reliable
@@ -318,6 +336,7 @@ class Conditions:
         return fair.helps[level]
 
     def _disabled(self, condition: RankObligation) -> list[Expr]:
+        """Say that an instance helps before a step that keeps the level, but not after it."""
         assert condition.fair is not None
         # The negation of (1) in `model/rank.py`: an instance helps, a step keeps the goal pending
         # and the rank unchanged up to the level, and then the instance no longer helps. All actions
@@ -343,6 +362,10 @@ class Conditions:
         return [self.pending, steps, pending, self._change(self.state, after).kept[level], ends]
 
     def _in_vain(self, condition: RankObligation) -> list[Expr]:
+        """Say that an instance helps here, but has a step that does not help in another state.
+
+        The goal is pending in both states, and the parts of the level are equal.
+        """
         assert condition.fair is not None
         other, pending = self._other
         level = condition.level

@@ -1,4 +1,30 @@
-"""Checks the conditions of a ranking proof, and finds the fair actions it can rely on."""
+"""Runs a liveness proof `by rank`: chooses its conditions, and has the solver prove them.
+
+The user gives a *rank*: a tuple of *parts*, compared lexicographically, that cannot fall forever.
+*Level* j stands for its first j parts. A fair action, with values for its arguments after `per`,
+*helps* at a level if it is enabled and each of its steps reaches the goal or lowers those parts.
+It is *reliable* at a level if fairness is sure to force such a step in the end. The user does not
+name the reliable actions; this file finds them.
+
+Each condition is named after the way in which it fails. The proof must rule out:
+
+    undefined, negative  an expression has no value, or a number in the rank is below 0
+    uncovered, dropped   the states that count as "the goal is pending" miss the start of the
+                         wait, or a step leaves them without reaching the goal
+    raised               part j + 1 is the first that a step changes and does not fall, while no
+                         reliable action helps at a level up to j
+    stuck                the goal is pending and false, and no reliable action helps
+
+An action is reliable if one of these two is ruled out while the parts of the level stay the same:
+
+    disabled             a step makes the action stop helping
+    in vain              (strong fairness only) it helps in one state, but has a useless step in
+                         another
+
+`kept`, that a step leaves the whole rank unchanged, is allowed, and is asked only to save queries.
+A fault with a budget happens finitely often, so it is exempt from `raised` and `disabled`.
+`model/rank.py` shows that the rule is sound.
+"""
 
 from __future__ import annotations
 
@@ -49,6 +75,7 @@ class Prover:
     """Proves one line of a liveness property with its ranking function, using the solver.
 
     assumed     invariants that are proved
+    reliable    the pairs of a fair action and a level at which it is shown to be reliable
     answers     the latest query and answer for each condition that was checked
     needed      the conditions that the proof rests on so far
     unreliable  for a fair action that may lower the rank as a whole: the condition that it fails,
@@ -63,6 +90,7 @@ class Prover:
     needed: list[RankObligation] = Factory(list)
     unreliable: dict[str, RankObligation | str] = Factory(dict)
     _conditions: dict[Hashable, Conditions] = Factory(dict)
+    """The builders of queries: under None for any size, otherwise by an instance's sizes."""
     _examples: dict[tuple[RankObligation, Reliable, bool], Example | None] = Factory(dict)
 
     def failed_condition(self) -> RankObligation | None:
@@ -96,11 +124,15 @@ class Prover:
         return self._first_unproved([*raised, STUCK])
 
     def _suspected(self, kind: Literal["kept", "raised"]) -> list[str]:
-        """Return the actions but bounded faults for which a quick query leaves a condition open."""
+        """Return the actions that may keep, or raise, the rank: a quick query does not rule it out.
+
+        Faults with a budget are left out.
+        """
         conditions = {each: RankObligation(kind, action=each) for each in self._unbounded()}
         return [name for name, e in conditions.items() if self._first_unproved([e], quickly=True)]
 
     def _unbounded(self) -> list[str]:
+        """Return the names of the actions that can happen infinitely often: they have no budget."""
         actions = self.task.proof.model.actions
         return [each.name for each in actions if each.at_most is None and not each.has_open_budget]
 
@@ -129,9 +161,10 @@ class Prover:
     def _rely(self, level: int, keeping: Sequence[str]) -> None:
         """Record the fair actions that are reliable at the level.
 
-        keeping  all actions but bounded faults that may leave the rank unchanged up to that level
+        keeping  the actions without a budget that may leave the parts of that level unchanged
         """
         for action in self.task.proof.model.actions:
+            # Actions that share their fairness (`fair one of`) are represented by the first.
             if action.fairness is not None and action.name == action.fair_with[0]:
                 try:
                     why_not = self._why_unreliable(action, level, keeping)
@@ -145,6 +178,7 @@ class Prover:
     def _why_unreliable(
         self, action: Action, level: int, keeping: Sequence[str]
     ) -> RankObligation | str | None:
+        """Return None if the action is reliable at the level, or else an unproved condition."""
         assert action.fairness is not None
         fair = action.name
         sharing = [each for each in self.task.proof.model.actions if each.name in action.fair_with]
@@ -201,6 +235,7 @@ class Prover:
     def _in(
         self, condition: RankObligation, sizes: Mapping[str, int], proof: Proof
     ) -> Example | None:
+        """Find a state of one finite instance that violates the condition, or None."""
         key = (*sizes.items(), *proof.capacities)
         try:
             if key not in self._conditions:
