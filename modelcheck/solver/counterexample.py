@@ -274,14 +274,16 @@ def solvers_sizes(proof: Proof, query: Query, options: ProofOptions) -> dict[str
 def _finite_induction(general: Induction, instance: Proof, slots: int | None) -> Induction:
     """Return an induction with its goals and lemmas taken from a finite instance."""
 
-    def there(goals: Iterable[Goal]) -> tuple[Any, ...]:
+    def in_instance(goals: Iterable[Goal]) -> tuple[Any, ...]:
         return tuple(
             e if e == NO_RUNTIME_ERRORS else instance.model.property(e.name) for e in goals
         )
 
     argument = general.argument
-    argument = evolve(argument, goals=there(argument.goals), lemmas=there(argument.lemmas))
-    return Induction(instance, argument, there(general.known), strict=True, slots=slots)
+    argument = evolve(
+        argument, goals=in_instance(argument.goals), lemmas=in_instance(argument.lemmas)
+    )
+    return Induction(instance, argument, in_instance(general.known), strict=True, slots=slots)
 
 
 def _decoded(

@@ -24,7 +24,7 @@ from attrs import Factory
 
 from modelcheck.lazy_attrs import define
 
-_UNKNOWN = z3.Z3_OP_UNINTERPRETED
+_UNINTERPRETED = z3.Z3_OP_UNINTERPRETED
 _IF = z3.Z3_OP_ITE
 _EQUAL = z3.Z3_OP_EQ
 _COMPARISONS = (_EQUAL, z3.Z3_OP_LE, z3.Z3_OP_LT, z3.Z3_OP_GE, z3.Z3_OP_GT)
@@ -158,7 +158,7 @@ class _Places:
         kind = z3.Z3_get_decl_kind(c, function)
         is_number = isinstance(term, z3.ArithRef)
         node = _Node(term, kind, function.value, parts, is_number, any(p.bound for p in parts))
-        if kind == _UNKNOWN:
+        if kind == _UNINTERPRETED:
             node.places = [(node.function, None)] if is_number else []
             for i, part in enumerate(parts):
                 self._join([(node.function, i), *part.places])
@@ -194,8 +194,8 @@ class _Rewriter:
         return self._made[key]
 
     def _member(self, node: _Node, sort: Any) -> Any:
-        if node.kind == _UNKNOWN:
-            return self._unknown(node)
+        if node.kind == _UNINTERPRETED:
+            return self._uninterpreted(node)
         if node.kind == _IF:
             condition, *arms = node.parts
             return z3.If(self.term(condition), *(self.term(each, sort) for each in arms))
@@ -207,8 +207,8 @@ class _Rewriter:
     def _as_it_was(self, node: _Node) -> Any:
         if node.kind == _QUANTIFIER:
             return self._quantifier(node)
-        if node.kind == _UNKNOWN:
-            made = self._unknown(node)
+        if node.kind == _UNINTERPRETED:
+            made = self._uninterpreted(node)
             return _number(made) if node.is_number and not z3.is_arith(made) else made
         if node.kind == _EQUAL:
             places = [place for part in node.parts for place in part.places]
@@ -222,7 +222,7 @@ class _Rewriter:
         made = z3.Z3_update_term(context.ref(), node.term.ast, len(parts), array)
         return type(node.term)(made, context)
 
-    def _unknown(self, node: _Node) -> Any:
+    def _uninterpreted(self, node: _Node) -> Any:
         parts = [self.term(p, self._sort((node.function, i))) for i, p in enumerate(node.parts)]
         result = self._sort((node.function, None))
         if result is None:
@@ -235,6 +235,6 @@ class _Rewriter:
     def _quantifier(self, node: _Node) -> Any:
         body, *variables = node.parts
         make = z3.ForAll if node.term.is_forall() else z3.Exists
-        patterns = [z3.MultiPattern(*map(self._unknown, each)) for each in node.patterns]
-        constants = [self._unknown(each) for each in variables]
+        patterns = [z3.MultiPattern(*map(self._uninterpreted, each)) for each in node.patterns]
+        constants = [self._uninterpreted(each) for each in variables]
         return make(constants, self.term(body), node.term.weight(), patterns=patterns)

@@ -432,7 +432,7 @@ def _first_answer(query: Query, options: ProofOptions) -> Answer | None:
     addresses = memory.addresses(query.assertions)
     if not memory.refutes(addresses):
         key = addresses, options.seed
-        if key in memory.done or (chosen := _chosen(_SHARED, _kinds(query))) is None:
+        if key in memory.done or (chosen := _assertions_for(_SHARED, _kinds(query))) is None:
             return None
         solver = memory.latest("solver", (query.about, options.seed), lambda: _CoreFinder(_SHARED))
         core = solver.core([query.assertions[i] for i in chosen], options)
@@ -455,18 +455,19 @@ def _ask(
         return answer
     reason = "no solver strategy was tried"
     too_weak: list[_Strategy] = []
-    kinds = _kinds(query)
+    labels = _kinds(query)
     memory = options.memory or Memory()
     addresses = memory.addresses((query.original if isinstance(query, _Copy) else query).assertions)
     for strategy in strategies:
         if is_over():
             reason = TIME_UP
             break
+        # Skip a strategy that weakens the query at least as much as one that has found a model.
         if any(
             strategy.order >= each.order and strategy.costly <= each.costly for each in too_weak
         ):
             continue
-        if (chosen := _chosen(strategy, kinds)) is None:
+        if (chosen := _assertions_for(strategy, labels)) is None:
             continue
         assertions = [query.assertions[i] for i in chosen]
         key = addresses, options.seed, repr(strategy)
@@ -484,7 +485,7 @@ def _ask(
         if outcome.status != z3.sat:
             reason = outcome.reason
             continue
-        has_all = strategy.costly or COSTLY not in kinds
+        has_all = strategy.costly or COSTLY not in labels
         if has_all and not outcome.is_rewritten:
             return Answer("sat", time.monotonic() - started)
         # A model of a weakened query (ordered sorts, or facts left out) may be spurious.
@@ -540,7 +541,7 @@ def _copied(assertions: Sequence[Any]) -> list[Any]:
     return list(vector.translate(_shared(z3.Context())))
 
 
-def _chosen(strategy: _Strategy, kinds: Sequence[str | None]) -> list[int] | None:
+def _assertions_for(strategy: _Strategy, labels: Sequence[str | None]) -> list[int] | None:
     """Return the indices of the assertions that an attempt gets; None to skip the attempt.
 
     Leaving out assertions is sound: if the others contradict each other, so do all.
@@ -550,17 +551,17 @@ def _chosen(strategy: _Strategy, kinds: Sequence[str | None]) -> list[int] | Non
         left_out = {COSTLY, PROLIFIC, HALF}
     if strategy.counting:
         left_out = {COSTLY, PROLIFIC}
-    if strategy.filters or (strategy.lean and CUT in kinds):
+    if strategy.filters or (strategy.lean and CUT in labels):
         left_out = {CHANGE, COSTLY, PROLIFIC, SIZE}
     if not strategy.cuts:
         left_out.add(CUT)
     if strategy.bare:
-        left_out = {each for each in kinds if each is not None}
-    if not left_out or (strategy.counting and CHANGE not in kinds):
+        left_out = {each for each in labels if each is not None}
+    if not left_out or (strategy.counting and CHANGE not in labels):
         return None
-    if strategy.filters and CUT not in kinds:
+    if strategy.filters and CUT not in labels:
         return None
-    return [i for i, each in enumerate(kinds) if each not in left_out] or None
+    return [i for i, each in enumerate(labels) if each not in left_out] or None
 
 
 def _kinds(query: Query) -> list[str | None]:

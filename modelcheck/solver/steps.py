@@ -48,7 +48,7 @@ from modelcheck.solver.queries import Incremental, ProofOptions
 SLOTS = 3
 """The usual number of elements of a listed set or bag: see `formulas/listing.py`."""
 
-_FEW = (2, 4, 6, 9, 13)
+_SIZE_LIMITS = (2, 4, 6, 9, 13)
 """Limits, tried in turn, on the records in a state's sets. Small states give simpler lemmas."""
 
 _FINITE: dict[str, Any] = {"auto_config": False, "relevancy": 0, "phase_selection": 3}
@@ -128,22 +128,24 @@ class Steps:
         self._renaming = _renaming(before, after)
         actions = (each for each in proof.model.actions if only in (None, each.name))
         self._steps = [step for each in actions for step in encoding.steps_of(each, options)]
-        self._first = z3.Bool("first")
+        self._is_initial = z3.Bool("first")
         self._solver.add(system.typed(before), system.typed(after))
         assumed: list[Invariant | Axiom] = [*known, *given, *proof.axioms]
         self._solver.add(*(system.holds(each.parts, before) for each in assumed))
         self._solver.add(*(system.holds(each.parts, after) for each in known))
-        self._solver.add(implied(self._first, system.initial(after)[0]))
+        self._solver.add(implied(self._is_initial, system.initial(after)[0]))
         bits = list(_members(before))
-        self._few = [z3.Bool(f"few{most}") for most in _FEW if most < len(bits)]
-        for few, most in zip(self._few, _FEW, strict=False):
-            self._solver.add(implied(few, z3.AtMost(*bits, most)))
+        self._size_switches = [z3.Bool(f"few{most}") for most in _SIZE_LIMITS if most < len(bits)]
+        for size_switch, most in zip(self._size_switches, _SIZE_LIMITS, strict=False):
+            self._solver.add(implied(size_switch, z3.AtMost(*bits, most)))
         self._fails: Expr = z3.Bool("fails") if errors else False
         if errors:
             self._solver.add(
                 implied(self._fails, some(runtime_error(e.errors) for e, _ in self._steps))
             )
-        self._solver.add(some([self._first, self._fails, *(taken for _, taken in self._steps)]))
+        self._solver.add(
+            some([self._is_initial, self._fails, *(taken for _, taken in self._steps)])
+        )
 
     def ask(self, goal: Goal, assumed: Sequence[Invariant]) -> list[int] | None:
         """Check that the goal is inductive relative to the `assumed` invariants.
@@ -171,9 +173,12 @@ class Steps:
         """
         model = self._system.model
         found = Decoder(self._solver.model())
-        if any(self._solver.check(few, *self._assumptions) == z3.sat for few in self._few):
+        if any(
+            self._solver.check(size_switch, *self._assumptions) == z3.sat
+            for size_switch in self._size_switches
+        ):
             found = Decoder(self._solver.model())
-        if found.truth(self._first):
+        if found.truth(self._is_initial):
             return None, None, found.state(model, self._after)
         before = found.state(model, self._before)
         action = next((step.action.name for step, leads in self._steps if found.truth(leads)), None)
@@ -192,13 +197,13 @@ class Steps:
     def _claim(self, each: Goal, broken: bool) -> Expr:
         system = self._system
         if isinstance(each, NoRuntimeErrors):
-            return both(negated(self._first), self._fails)
+            return both(negated(self._is_initial), self._fails)
         if isinstance(each, StepProperty):
             fails = some(
                 both(taken, negated(system.step_holds(each, None, step, self._before)))
                 for step, taken in self._steps
             )
-            return both(negated(self._first), fails)
+            return both(negated(self._is_initial), fails)
         if id(each) not in self._formulas:
             self._formulas[id(each)] = each, system.holds(each.parts, self._before)
         holds = self._formulas[id(each)][1]

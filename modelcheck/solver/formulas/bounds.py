@@ -83,7 +83,8 @@ def called(parameters: Sequence[tuple[str, Type]], given: Sequence[Term], frame:
 def storing_into(type_: Type, frame: Frame) -> AbstractContextManager[None]:
     """Open a block whose overflow errors are attributed to a place of this type.
 
-    In a probe, the type decides which kind of error is reported.
+    This matters in a *probe*, a search for overflows of inferred bounds. It reports an overflow as
+    `undefined` if the type has no such bound.
     """
     kinds: tuple[ErrorKind, ...] = ("range", "capacity")
     return frame.reach.reporting({k: reported_kind(k, type_, frame.space.probed) for k in kinds})

@@ -179,7 +179,9 @@ def elements_of(collection: Sym) -> list[Alternative]:
     """List the cases that cover the elements of a set, bag or sequence."""
     match collection:
         case Unordered(items=items, is_listed=True):
-            return [Alternative(value, there, ordered=False) for there, value in items or ()]
+            return [
+                Alternative(value, is_present, ordered=False) for is_present, value in items or ()
+            ]
         case Members(element):
             if is_small(element):
                 return [
@@ -191,7 +193,9 @@ def elements_of(collection: Sym) -> list[Alternative]:
                 items = collection.items
                 ordered = len(items) == 1 or all(isinstance(value, int) for _, value in items)
                 listed = sorted(items, key=itemgetter(1)) if ordered else items
-                return [Alternative(value, there, ordered=ordered) for there, value in listed]
+                return [
+                    Alternative(value, is_present, ordered=ordered) for is_present, value in listed
+                ]
             return _of_shapes(element, collection.has)
         case Counts(element):
             if is_small(element):
@@ -477,7 +481,7 @@ def size_of(members: Sym, frame: Frame) -> Expr:
         return members.length
     if isinstance(members, Counts):
         if members.is_listed:
-            return counted(there for there, _ in members.items or ())
+            return counted(is_present for is_present, _ in members.items or ())
         if members.known is not None or is_small(members.element):
             return total(members.table.values())
         sets = frame.space.open_sets(members.element, "counting")

@@ -262,7 +262,7 @@ def combine(operator: str, left: Members, right: Members, element: Type) -> Memb
         return members_by(element, {v: joined(a.get(v, False), b.get(v, False)) for v in values})
     items = None
     if left.items is not None and operator != "union":
-        items = tuple((joined(there, right.has(v)), v) for there, v in left.items)
+        items = tuple((joined(is_present, right.has(v)), v) for is_present, v in left.items)
     elif left.items is not None and right.items is not None:
         items = (*left.items, *right.items)
     is_listed = items is not None and (left.is_listed or right.is_listed)
@@ -275,7 +275,7 @@ def is_empty(collection: Sym) -> Expr:
         return equal(collection.length, 0)
     assert isinstance(collection, Unordered)
     if collection.items is not None and (collection.is_listed or isinstance(collection, Members)):
-        return every(negated(there) for there, _ in collection.items)
+        return every(negated(is_present) for is_present, _ in collection.items)
     weight = collection.weight
     nothing = collection.nothing
     if is_small(collection.element):
@@ -284,11 +284,11 @@ def is_empty(collection: Sym) -> Expr:
 
 
 def _extreme(term: Extreme, collection: Sym, frame: Frame) -> Expr:
-    there = extremes(collection, term.which == "min", frame)
-    frame.reach.fail("undefined", every(negated(condition) for condition, _ in there))
+    candidates = extremes(collection, term.which == "min", frame)
+    frame.reach.fail("undefined", every(negated(condition) for condition, _ in candidates))
     result: Any = None
     found: Expr = False
-    for condition, value in there:
+    for condition, value in candidates:
         if condition is False:
             continue
         if result is None:

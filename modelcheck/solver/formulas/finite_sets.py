@@ -135,8 +135,8 @@ class _SetUse:
             hint: Expr = True
             sorts = [[e.sort() for e in (use.here, *use.free)] for use in (self, other)]
             if sorts[0] == sorts[1]:
-                there = z3.substitute(other.here, list(zip(other.free, self.free, strict=True)))
-                spoken = applied(f"spoken of {there.sort().name()}", TRUTH, [there])
+                other_set = z3.substitute(other.here, list(zip(other.free, self.free, strict=True)))
+                spoken = applied(f"spoken of {other_set.sort().name()}", TRUTH, [other_set])
                 hint = always(self.general.children(), spoken, self.general)
             self._hints[other] = hint
         return self._hints[other]
@@ -285,9 +285,11 @@ class FiniteSets:
         """Return the term for a schema's set, and add the fact that defines its members."""
         sort = _sets_of(tuple(each.sort() for each in schema.elements))
         if schema.name not in self.facts:
-            there = _is_in(schema.elements, applied(schema.name, sort, schema.places))
+            is_member = _is_in(schema.elements, applied(schema.name, sort, schema.places))
             variables = [*schema.places, *schema.elements]
-            self.facts[schema.name] = [always(variables, there == schema.formulas[0], there)]
+            self.facts[schema.name] = [
+                always(variables, is_member == schema.formulas[0], is_member)
+            ]
         return applied(schema.name, sort, schema.arguments)
 
     def _schema(self, variables: Sequence[Any], *formulas: Expr) -> _Schema:

@@ -255,13 +255,13 @@ def _clash(first: Write, second: Write, frame: Frame) -> Expr:
     """Build the formula that two writes both happen and conflict."""
     if _commute(first, second):
         return False
-    there = both(first.condition, second.condition, _overlap(first, second))
-    if there is False:
+    both_hit = both(first.condition, second.condition, _overlap(first, second))
+    if both_hit is False:
         return False
     if first.operator == second.operator == ":=":
         outer, inner = sorted((first, second), key=lambda w: len(w.path))
-        return both(there, negated(_agree(outer, inner, frame)))
-    return there
+        return both(both_hit, negated(_agree(outer, inner, frame)))
+    return both_hit
 
 
 def _commute(first: Write, second: Write) -> bool:
@@ -367,13 +367,15 @@ def _at_key(
     """
     assert isinstance(old, Entries)
     key = renamed(key, renaming)
-    done = [variable for variable, _ in renaming]
-    open_ = [v for v in write.variables if not any(v.eq(d) for d in done)]
-    through = next((v for v in open_ if not isinstance(key, Tagged) and _is(key, v)), None)
+    substituted = [variable for variable, _ in renaming]
+    remaining = [v for v in write.variables if not any(v.eq(d) for d in substituted)]
+    key_variable = next((v for v in remaining if not isinstance(key, Tagged) and _is(key, v)), None)
 
     def at(k: Sym, before: Sym) -> Sym:
-        if through is not None:
-            return _into(before, type_, path, write, [*renaming, (through, scalar(k))], hit, space)
+        if key_variable is not None:
+            return _into(
+                before, type_, path, write, [*renaming, (key_variable, scalar(k))], hit, space
+            )
         return _into(before, type_, path, write, renaming, both(hit, same(k, key)), space)
 
     if is_small(keys):
@@ -397,19 +399,19 @@ def _leaf(old: Sym, write: Write, renaming: Renaming, hit: Expr, space: Space) -
     """The value at the end of the path after the write."""
     condition = both(renamed_expr(hit, renaming), renamed_expr(write.condition, renaming))
     value = renamed(write.value, renaming)
-    done = [variable for variable, _ in renaming]
-    open_ = [v for v in write.variables if not any(v.eq(d) for d in done)]
-    if open_:
+    substituted = [variable for variable, _ in renaming]
+    remaining = [v for v in write.variables if not any(v.eq(d) for d in substituted)]
+    if remaining:
         if write.operator != ":=" and isinstance(old, Members):
-            return _set_of_many(old, write.operator, condition, value, open_)
+            return _set_of_many(old, write.operator, condition, value, remaining)
         sets = space.open_sets(write.place.variable.type, "a `for` loop")
         if write.operator == ":=":
             # Iterations that assign different values are a runtime error, so any one will do.
-            one = list(zip(open_, sets.choice(open_, condition), strict=True))
+            one = list(zip(remaining, sets.choice(remaining, condition), strict=True))
             return merge(renamed_expr(condition, one), renamed(value, one), old)
         counts = both(condition, renamed_expr(write.is_first, renaming))
         return _sum_of_many(
-            old, write.operator, value, lambda n: sets.sum(open_, choose(counts, n, 0))
+            old, write.operator, value, lambda n: sets.sum(remaining, choose(counts, n, 0))
         )
     match write.operator, old:
         case ":=", _:
@@ -476,7 +478,10 @@ def _set_of_many(
 
 def _changed_set(old: Members, operator: str, value: Members, condition: Expr) -> Members:
     if operator == "-=" and old.is_listed and old.items is not None:
-        left = [(both(there, negated(both(condition, value.has(e)))), e) for there, e in old.items]
+        left = [
+            (both(is_present, negated(both(condition, value.has(e)))), e)
+            for is_present, e in old.items
+        ]
         return members_of(old.element, left, is_listed=True)
     if operator == "+=" and (lists := as_lists(old, value)):
         return members_of(old.element, [*lists[0], *only_if(condition, lists[1])], is_listed=True)
@@ -520,9 +525,9 @@ def _without_first_copies(old: Counts, removed: Counts, condition: Expr) -> Coun
     """Remove a bag from a listed one: of each value, as many of its first slots as it has."""
     items = old.items or ()
     left = []
-    for index, (there, value) in enumerate(items):
+    for index, (is_present, value) in enumerate(items):
         goes = less(counted(earlier_copies(items, index)), removed.weight(value))
-        left.append((both(there, negated(both(condition, goes))), value))
+        left.append((both(is_present, negated(both(condition, goes))), value))
     return occurrences_of(old.element, left, is_listed=True)
 
 
@@ -577,8 +582,8 @@ def _leaves(after: Sequence[Sym], write: Write) -> list[tuple[Expr, Type, Sym]]:
                     zip(here.variants, value.variants, strict=True)
                 ):
                     if fields is not None and (index := _position(variant, at)) is not None:
-                        there = both(condition, value.is_variant(number))
-                        found.append((there, variant.fields[index].type, fields[index]))
+                        has_variant = both(condition, value.is_variant(number))
+                        found.append((has_variant, variant.fields[index].type, fields[index]))
             elif isinstance(here, Map):
                 assert isinstance(value, Entries)
                 found.append((condition, here.value, value.at(step[0])))

@@ -43,7 +43,7 @@ class Space:
     sets     the unbounded sets whose size, majority or greatest member has been encoded
     ranges   the bounds of the state's integer constants, by Z3 id; may be empty
     listing  which sets and bags are approximated by a few slots; None for an exact encoding
-    probed   the model's `probed`
+    probed   the inferred bounds whose overflow is being looked for, with their sizes
     calls    for `call_once_per_state`: the calls that were encoded in each state, with that state
     """
 

@@ -73,15 +73,16 @@ def _in_slots(items: Items, slots: Items) -> Expr:
     # For each number, the formula that so many of the further items have been placed.
     placed: list[Expr] = [True, *[False] * len(slots)]
     parts: list[Expr] = []
-    for there, value in items[len(slots) :]:
-        parts.append(negated(both(there, placed[-1])))
-        for number, own in enumerate(reversed(candidates)):
-            if (arrives := both(there, placed[number])) is not False:
-                parts.append(negated(both(arrives, own[0][0])))
-                own.append((arrives, value))
+    for is_present, value in items[len(slots) :]:
+        parts.append(negated(both(is_present, placed[-1])))
+        for number, slot_items in enumerate(reversed(candidates)):
+            if (goes_here := both(is_present, placed[number])) is not False:
+                is_occupied, _ = slot_items[0]
+                parts.append(negated(both(goes_here, is_occupied)))
+                slot_items.append((goes_here, value))
         fewer: list[Expr] = [False, *placed[:-1]]
-        placed = [choose(there, one, other) for one, other in zip(fewer, placed, strict=True)]
-    for (used, held), own in zip(slots, candidates, strict=True):
-        parts.append(equal(used, some(there for there, _ in own)))
-        parts += (implied(there, same(value, held)) for there, value in own)
+        placed = [choose(is_present, one, other) for one, other in zip(fewer, placed, strict=True)]
+    for (used, held), slot_items in zip(slots, candidates, strict=True):
+        parts.append(equal(used, some(is_present for is_present, _ in slot_items)))
+        parts += (implied(is_present, same(value, held)) for is_present, value in slot_items)
     return every(parts)

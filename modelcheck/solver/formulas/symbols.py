@@ -118,12 +118,14 @@ class Unordered:
         if self.known is not None:
             return self.known
         values = universe(self.element)
-        items = [(there, _constant(self.element, each)) for there, each in self.items or ()]
+        items = [
+            (is_present, _constant(self.element, each)) for is_present, each in self.items or ()
+        ]
         if isinstance(self, Counts) or not items or any(value is None for _, value in items):
             return {v: self.weight(lift(self.element, v)) for v in values}
         table: dict[Value, Expr] = dict.fromkeys(values, False)
         for value in (value for _, value in items if value in table):
-            table[value] = some(there for there, other in items if other == value)
+            table[value] = some(is_present for is_present, other in items if other == value)
         return table
 
 
@@ -290,26 +292,35 @@ def _items(collection: Unordered) -> Items | None:
     if isinstance(collection, Counts):
         return None if collection.known else ()
     rows = collection.known.items()
-    return [(there, lift(collection.element, value)) for value, there in rows if there is not False]
+    return [
+        (is_present, lift(collection.element, value))
+        for value, is_present in rows
+        if is_present is not False
+    ]
 
 
 def earlier_copies(items: Items, index: int) -> list[Expr]:
     """For each item before the one at `index`, the formula that it is present and equal to that."""
     value = items[index][1]
-    return [both(there, same(each, value)) for there, each in items[:index]]
+    return [both(is_present, same(each, value)) for is_present, each in items[:index]]
 
 
 def without_repeats(items: Items, start: int = 0) -> list[tuple[Expr, Sym]]:
     """Make each item from the index `start` on absent if an earlier one has the same value."""
     return [
-        (there if index < start else both(there, negated(some(earlier_copies(items, index)))), each)
-        for index, (there, each) in enumerate(items)
+        (
+            is_present
+            if index < start
+            else both(is_present, negated(some(earlier_copies(items, index)))),
+            each,
+        )
+        for index, (is_present, each) in enumerate(items)
     ]
 
 
 def only_if(condition: Expr, items: Items) -> list[tuple[Expr, Sym]]:
     """Add a condition to that of each item."""
-    return [(both(condition, there), value) for there, value in items]
+    return [(both(condition, is_present), value) for is_present, value in items]
 
 
 def members_by(element: Type, table: Mapping[Value, Expr]) -> Members:
@@ -412,13 +423,14 @@ def same(left: Sym, right: Sym) -> Expr:
             return both(equal(left.tag, right.tag), *_same_fields(left, right))
         case Members(), Members() if lists := as_lists(left, right):
             return both(
-                *(implied(there, right.has(value)) for there, value in lists[0]),
-                *(implied(there, left.has(value)) for there, value in lists[1]),
+                *(implied(is_present, right.has(value)) for is_present, value in lists[0]),
+                *(implied(is_present, left.has(value)) for is_present, value in lists[1]),
             )
         case Counts(), Counts() if lists := as_lists(left, right):
             items = (*lists[0], *lists[1])
             return every(
-                implied(there, equal(left.weight(v), right.weight(v))) for there, v in items
+                implied(is_present, equal(left.weight(v), right.weight(v)))
+                for is_present, v in items
             )
         case Unordered(), Unordered():
             return _same_tables(left, right)

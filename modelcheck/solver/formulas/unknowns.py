@@ -278,10 +278,10 @@ def _taken_apart(type_: Type, sym: Sym) -> list[tuple[Expr, str, tuple[Any, ...]
         is_typed = isinstance(type_, Union | Option)
         types = field_types(type_, number) if is_typed else [type_] * len(fields)
         for chosen in product(*map(_taken_apart, types, fields)):
-            condition = both(here, *(each[0] for each in chosen))
+            condition = both(here, *(applies for applies, _, _ in chosen))
             if condition is not False:
-                suffix = f"/{number}" + "".join(each[1] for each in chosen)
-                scalars = tuple(s for each in chosen for s in each[2])
+                suffix = f"/{number}" + "".join(name for _, name, _ in chosen)
+                scalars = tuple(each for _, _, of_field in chosen for each in of_field)
                 result.append((condition, suffix, scalars))
     return result
 
@@ -295,7 +295,9 @@ def typed(type_: Type, sym: Sym) -> Expr:
         case Set() | Bag() if isinstance(sym, Unordered) and sym.is_listed:
             # The capacity is left out. That of a variable limits its slots.
             items = sym.items or ()
-            return every(implied(there, typed(type_.element, value)) for there, value in items)
+            return every(
+                implied(is_present, typed(type_.element, value)) for is_present, value in items
+            )
         case Bool() | Range() | Int() | Sort():
             return in_bounds(type_, sym)
         case Union() | Option():

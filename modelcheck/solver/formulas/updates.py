@@ -211,7 +211,15 @@ def _write(operator: str, place: Place, value: Term, frame: Frame, written: Writ
     condition = written.condition(frame)
     if condition is not False:
         is_first = every(loop.is_first for _, loop in written.outer)
-        target = place, member, tuple(path)
-        written.writes.append(
-            Write(condition, written.variables, operator, *target, new, value.type, is_first)
+        write = Write(
+            condition=condition,
+            variables=written.variables,
+            operator=operator,
+            place=place,
+            member=member,
+            path=tuple(path),
+            value=new,
+            source=value.type,
+            is_first=is_first,
         )
+        written.writes.append(write)

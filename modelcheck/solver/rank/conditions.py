@@ -233,8 +233,12 @@ class Conditions:
 
     def _raises(self, after: State, reliable: Reliable) -> Expr:
         """Say that the first part to change does not fall, although no level before it is due."""
+
+        def is_due_before(part: int) -> Expr:
+            return self._due([(fair, level) for fair, level in reliable if level <= part])
+
         cases = (
-            both(raised, negated(self._due([each for each in reliable if each[1] <= part])))
+            both(raised, negated(is_due_before(part)))
             for part, raised in enumerate(self._change(self.state, after).raised)
         )
         return both(some(cases), self._holds(self.ranking.pending, after))

@@ -105,19 +105,19 @@ class Prover:
         if (unproved := self._first_unproved(first)) is not None:
             return unproved
         # Most actions lower the rank with every step, which makes the later queries few and small.
-        unbounded = self._unbounded()
+        unbounded = self._unbudgeted()
         # A quick query without an answer leaves its action suspected, which only costs queries. No
         # action is reliable yet, so one outside `raising` satisfies (4) without any due level.
         keeping = self._suspected("kept")
         raising = self._suspected("raised")
         self._conditions[None].lowering = {*unbounded} - {*keeping, *raising}
         # Most ranks need no level but the last.
-        self._rely(parts, keeping)
+        self._add_reliable(parts, keeping)
         if not raising and self._first_unproved([STUCK], quickly=True) is None:
             return None
         if raising or self.unreliable:  # a step that helps at any level helps at the last
             for level in range(parts):
-                self._rely(level, unbounded)
+                self._add_reliable(level, unbounded)
         # (4) and (5) only ask that some level is due. So overlooking a reliable action can make the
         # proof fail, but cannot make it wrong.
         raised = [RankObligation("raised", action=each) for each in raising]
@@ -128,21 +128,21 @@ class Prover:
 
         Faults with a budget are left out.
         """
-        conditions = {each: RankObligation(kind, action=each) for each in self._unbounded()}
+        conditions = {each: RankObligation(kind, action=each) for each in self._unbudgeted()}
         return [name for name, e in conditions.items() if self._first_unproved([e], quickly=True)]
 
-    def _unbounded(self) -> list[str]:
+    def _unbudgeted(self) -> list[str]:
         """Return the names of the actions that can happen infinitely often: they have no budget."""
         actions = self.task.proof.model.actions
         return [each.name for each in actions if each.at_most is None and not each.has_open_budget]
 
     def _first_unproved(
-        self, all_: Sequence[RankObligation], *, quickly: bool = False
+        self, obligations: Sequence[RankObligation], *, quickly: bool = False
     ) -> RankObligation | None:
         """Return the first unproved condition. If there is none, record all of them as needed."""
-        unproved = next((each for each in all_ if not self._is_proved(each, quickly)), None)
+        unproved = next((each for each in obligations if not self._is_proved(each, quickly)), None)
         if unproved is None:
-            self.needed += all_
+            self.needed += obligations
         return unproved
 
     def _is_proved(self, condition: RankObligation, quickly: bool) -> bool:
@@ -158,7 +158,7 @@ class Prover:
         self.answers[condition] = query, answer
         return answer.status == "unsat"
 
-    def _rely(self, level: int, keeping: Sequence[str]) -> None:
+    def _add_reliable(self, level: int, keeping: Sequence[str]) -> None:
         """Record the fair actions that are reliable at the level.
 
         keeping  the actions without a budget that may leave the parts of that level unchanged
@@ -186,7 +186,9 @@ class Prover:
         is_strong = action.fairness.strong and all(map(self._has_finitely_many_instances, sharing))
         if is_strong and self._first_unproved([in_vain]) is None:
             return None
-        steps = [RankObligation("disabled", 0, each, fair, level) for each in keeping]
+        steps = [
+            RankObligation("disabled", action=each, fair=fair, level=level) for each in keeping
+        ]
         return self._first_unproved(steps)
 
     def _has_finitely_many_instances(self, action: Action) -> bool:
@@ -210,7 +212,7 @@ class Prover:
         """Find a counterexample to the condition in the smallest finite instance, or None."""
         key = condition, self.reliable, self._is_refuted(condition)
         if key not in self._examples and not self.task.options.deadline.has_expired:
-            found = (self._in(condition, *each) for each in self._candidates(condition))
+            found = (self._example_in(condition, *each) for each in self._candidates(condition))
             self._examples[key] = next(filter(None, found), None)
         return self._examples.get(key)
 
@@ -232,7 +234,7 @@ class Prover:
                 if instance.capacities:
                     yield sizes, with_capacities(instance, least)
 
-    def _in(
+    def _example_in(
         self, condition: RankObligation, sizes: Mapping[str, int], proof: Proof
     ) -> Example | None:
         """Find a state of one finite instance that violates the condition, or None."""
@@ -240,15 +242,15 @@ class Prover:
         try:
             if key not in self._conditions:
                 self._conditions[key] = self._conditions_in(proof)
-            there = self._conditions[key]
-            query = there.query(condition, self.reliable)
-            solution = query and smallest(query, [there.state], self.task.options)
+            conditions = self._conditions[key]
+            query = conditions.query(condition, self.reliable)
+            solution = query and smallest(query, [conditions.state], self.task.options)
             if solution is None:
                 return None
-            state = Decoder(solution).state(there.proof.model, there.state)
+            state = Decoder(solution).state(conditions.proof.model, conditions.state)
         except Unsupported:
             return None
-        return Example(sizes, there.proof, there.ranking, there.assumed, state)
+        return Example(sizes, conditions.proof, conditions.ranking, conditions.assumed, state)
 
     def _conditions_in(self, instance: Proof) -> Conditions:
         own = self.ranking
