@@ -31,7 +31,7 @@ from modelcheck.model.values import State, Value, show
 from modelcheck.model.variables import Owner
 from modelcheck.source import Span
 
-Step: TypeAlias = "str | tuple[Value, Type]"
+PathSegment: TypeAlias = "str | tuple[Value, Type]"
 """One step of a path into a value: a field name, or a key or index with its type."""
 
 
@@ -48,7 +48,7 @@ class Write(NamedTuple):
     place: Place
     member: Value | None
     slot: int | None
-    path: tuple[Step, ...]
+    path: tuple[PathSegment, ...]
     value: Any
     span: Span | None
     fits: Fits | None
@@ -102,7 +102,9 @@ def _resolve(base: Sequence[Any], write: Write) -> tuple[_Target, Type]:
     return target, type_
 
 
-def _enter(type_: Type, value: Any, at: object, step: Step, span: Span | None) -> tuple[int, Type]:
+def _enter(
+    type_: Type, value: Any, at: object, step: PathSegment, span: Span | None
+) -> tuple[int, Type]:
     """Follow one step of a path into a value; return the tuple index and the type there."""
     if isinstance(step, str):
         assert isinstance(type_, Union) and isinstance(at, AtField)

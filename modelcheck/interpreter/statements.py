@@ -13,7 +13,7 @@ from modelcheck.interpreter.bounds import argument_binder, fit_test
 from modelcheck.interpreter.choices import choices
 from modelcheck.interpreter.frame import Evaluator, Frame, Of, slot
 from modelcheck.interpreter.markers import Tracker, marker_execution
-from modelcheck.interpreter.next_state import Execution, Step, Write, Written
+from modelcheck.interpreter.next_state import Execution, PathSegment, Write, Written
 from modelcheck.interpreter.terms import Evaluators
 from modelcheck.model.statements import (
     AbandonOperation,
@@ -163,7 +163,7 @@ def _write(statement: Assign | Change, of: Of) -> Execution:
             assert owner.key is not None and index_type is not None
             member = index(frame)
             member_slot = member if by_member else slot(owner.key, member, index_type, place.span)
-        path: tuple[Step, ...] = ()
+        path: tuple[PathSegment, ...] = ()
         for key in keys:
             path += (key if isinstance(key, str) else (key[0](frame), key[1]),)
         new = evaluate(frame)

@@ -31,9 +31,9 @@ from modelcheck.conformance.drive.following.follower import (
     Candidates,
     Deviation,
     EventRecord,
+    FollowedRecord,
     Follower,
     History,
-    Record,
     matching,
 )
 from modelcheck.conformance.drive.following.observed_parts import ObservedParts
@@ -191,7 +191,7 @@ class SystemRun:
         self.session = session
         self.follower = session.follower
         self.start = start
-        self.records: list[Record] = []
+        self.records: list[FollowedRecord] = []
         self.observations: list[Mapping[str, object]] = []
         self.facts: list[list[Fact]] = []
         self.candidates: Candidates = {state: History(state) for state in initial}
@@ -267,7 +267,7 @@ class SystemRun:
 
         return edges if len(edges) == 1 else list(filter(is_possible, edges)) or edges
 
-    def follow(self, record: Record | None) -> None:
+    def follow(self, record: FollowedRecord | None) -> None:
         """Observe the system until the model explains it, for as long as a fair step may come."""
         session = self.session
         end = time.monotonic() + session.patience

@@ -17,7 +17,7 @@ from modelcheck.conformance.logs.result import (
     Differs,
     Disabled,
     EarlyEnd,
-    Mismatch,
+    LogMismatch,
     OutOfOrder,
     WrongReply,
 )
@@ -43,7 +43,7 @@ def dead_end(search: LogSearch) -> DeadEnd | None:
         (node, event, mismatch)
         for node in search.deepest()[:_MOST_NODES]
         for _, event in search.next_events(node)
-        for mismatch in list[Mismatch | None](_mismatches(search, node, event)) or [None]
+        for mismatch in list[LogMismatch | None](_mismatches(search, node, event)) or [None]
     ]
     if not candidates:
         return None
@@ -62,7 +62,7 @@ def early_end(search: LogSearch) -> EarlyEnd | None:
     return None
 
 
-def _mismatches(search: LogSearch, node: Node, event: LogEvent) -> Iterator[Mismatch]:
+def _mismatches(search: LogSearch, node: Node, event: LogEvent) -> Iterator[LogMismatch]:
     """Yield why each way to take an event from a node fails: with a step, or without one."""
     transitions = search.problem.transitions
     steps, is_optional = transitions.choices_for(event, node.state)
@@ -91,12 +91,14 @@ def _mismatches(search: LogSearch, node: Node, event: LogEvent) -> Iterator[Mism
         yield Disabled(action, tuple(islice(tried, _MOST_ATTEMPTS)))
 
 
-def _preference(candidate: tuple[Node, LogEvent, Mismatch | None]) -> tuple[Time, tuple[int, int]]:
+def _preference(
+    candidate: tuple[Node, LogEvent, LogMismatch | None],
+) -> tuple[Time, tuple[int, int]]:
     _, event, mismatch = candidate
     return event.end, _distance(mismatch)
 
 
-def _distance(mismatch: Mismatch | None) -> tuple[int, int]:
+def _distance(mismatch: LogMismatch | None) -> tuple[int, int]:
     """Return a sort key that is the smaller, the closer a run came to explaining the event."""
     match mismatch:
         case PropertyViolation():

@@ -18,8 +18,8 @@ from modelcheck.conformance.logs.result import (
     DeadEnd,
     Differs,
     Disabled,
+    LogMismatch,
     LogResult,
-    Mismatch,
     OutOfOrder,
     WrongReply,
 )
@@ -203,7 +203,7 @@ def _end_of_run(
     yield "\n".join([heading, *shown])
 
 
-def _mismatch_text(end: DeadEnd, mismatch: Mismatch, width: int) -> str:
+def _mismatch_text(end: DeadEnd, mismatch: LogMismatch, width: int) -> str:
     """Explain why the closest run cannot take the event."""
     match mismatch:
         case Disabled(action, attempts):

@@ -59,7 +59,7 @@ class OutOfOrder:
     step: RunStep | None
 
 
-Mismatch: TypeAlias = Disabled | Differs | WrongReply | OutOfOrder | PropertyViolation
+LogMismatch: TypeAlias = Disabled | Differs | WrongReply | OutOfOrder | PropertyViolation
 
 
 @frozen
@@ -76,7 +76,7 @@ class DeadEnd:
     explained: int
     steps: tuple[RunStep, ...]
     state: State
-    mismatch: Mismatch | None
+    mismatch: LogMismatch | None
     others: tuple[LogEvent, ...] = ()
 
 

@@ -20,7 +20,7 @@ from modelcheck.parse.builder.base import present
 from modelcheck.parse.builder.behaviour import Protocol
 from modelcheck.parse.builder.claims import ClaimMaker
 from modelcheck.parse.builder.messages import Lines
-from modelcheck.parse.builder.plain_rules import CHILD_RULES, LIST_RULES, NODE_RULES, Plain
+from modelcheck.parse.builder.plain_rules import CHILD_RULES, LIST_RULES, NODE_RULES, PlainRule
 from modelcheck.parse.structure import validate_structure
 from modelcheck.parse.words import words
 from modelcheck.source import Span
@@ -104,6 +104,6 @@ class Builder(ClaimMaker):
 def _node_rule(rule: str) -> tuple[Any, list[str], dict[str, Any], dict[str, str]]:
     """Return a rule's class, the fields of its children, its fixed fields, and all annotations."""
     entry = NODE_RULES[rule]
-    plain = entry if isinstance(entry, Plain) else Plain(entry)
+    plain = entry if isinstance(entry, PlainRule) else PlainRule(entry)
     names = plain.children or [each.name for each in fields(plain.kind) if not each.kw_only]
     return plain.kind, names, plain.fixed, {e.name: str(e.type) for e in fields(plain.kind)}

@@ -21,9 +21,9 @@ from modelcheck.conformance.drive.following.follower import (
     Candidates,
     Deviation,
     EventRecord,
+    FollowedRecord,
     Follower,
     History,
-    Record,
     Unused,
     closest,
 )
@@ -70,7 +70,7 @@ class EventFollower(Follower):
         self._checks_properties = checks_properties
 
     def advance(
-        self, before: Candidates, record: Record | None, facts: Sequence[Fact], entry: int
+        self, before: Candidates, record: FollowedRecord | None, facts: Sequence[Fact], entry: int
     ) -> Candidates | Deviation:
         """See `Follower`."""
         claims = list(map(self._claim, record.steps)) if isinstance(record, EventRecord) else []

@@ -80,7 +80,7 @@ class EventRecord(NamedTuple):
     steps: Sequence[EventStep] = ()
 
 
-Record: TypeAlias = CallRecord | EventRecord
+FollowedRecord: TypeAlias = CallRecord | EventRecord
 
 
 class Unused(NamedTuple):
@@ -141,7 +141,7 @@ class Follower(ABC):
 
     @abstractmethod
     def advance(
-        self, before: Candidates, record: Record | None, facts: Sequence[Fact], entry: int
+        self, before: Candidates, record: FollowedRecord | None, facts: Sequence[Fact], entry: int
     ) -> Candidates | Deviation:
         """Return the states after the entry with this number, and the observation after it.
 

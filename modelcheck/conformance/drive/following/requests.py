@@ -18,9 +18,9 @@ from attrs import evolve
 from modelcheck.conformance.drive.following.follower import (
     Candidates,
     Deviation,
+    FollowedRecord,
     Follower,
     History,
-    Record,
     Unused,
     closest,
     matching,
@@ -55,7 +55,7 @@ class RequestFollower(Follower):
         self._picked = graph.interface.by_itself.difference(inputs) | shared
 
     def advance(
-        self, before: Candidates, record: Record | None, facts: Sequence[Fact], entry: int
+        self, before: Candidates, record: FollowedRecord | None, facts: Sequence[Fact], entry: int
     ) -> Candidates | Deviation:
         """See `Follower`. The system must have come to rest: see `InputGraph.is_settled`."""
         graph = self.graph

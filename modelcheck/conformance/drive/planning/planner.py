@@ -29,10 +29,10 @@ _NEAR_COST = 6
 _NEAR_POSITIONS = 150
 """A goal that is further away than this is left to another run."""
 
-Position: TypeAlias = tuple[Node, Hashable]
+PlanPosition: TypeAlias = tuple[Node, Hashable]
 """A state of the model with the memory of a criterion."""
 
-_Parents: TypeAlias = "dict[Position, tuple[Position, InputEdge] | None]"
+_Parents: TypeAlias = "dict[PlanPosition, tuple[PlanPosition, InputEdge] | None]"
 
 
 class PlannedPath(NamedTuple):
@@ -65,7 +65,7 @@ class Planner:
         self._attempts: Counter[Hashable] = Counter()
         self._memories: list[Hashable] = [None]
         self._parents: _Parents = {}
-        self._waiting: list[tuple[Hashable, Position, InputEdge]] = []
+        self._waiting: list[tuple[Hashable, PlanPosition, InputEdge]] = []
         self._surveyed_version: int | None = None
 
     @property
@@ -127,7 +127,7 @@ class Planner:
         if not graph.leaves_choices:
             return
         roots = [(node, None) for node in graph.initial] if graph.has_all_starts else []
-        causes: dict[Position, str] = dict.fromkeys([*self._parents, *roots], "")
+        causes: dict[PlanPosition, str] = dict.fromkeys([*self._parents, *roots], "")
         queue = list(causes)
         for position in queue:
             for following, action in self._choices(position):
@@ -174,13 +174,13 @@ class Planner:
         ends = [parent for parent in self._parents.values() if parent is not None]
         return _path(self._parents, *random.choice(ends), None) if ends else None
 
-    def positions(self) -> Iterator[Position]:
+    def positions(self) -> Iterator[PlanPosition]:
         """Yield the positions that planning reaches, cheapest first, for `path_to`."""
         self._parents = {}
         roots = [(node, None) for node in self.graph.starts]
         return (position for _, position in self._search(roots, self._parents))
 
-    def path_to(self, position: Position, last: InputEdge) -> PlannedPath:
+    def path_to(self, position: PlanPosition, last: InputEdge) -> PlannedPath:
         """Return the cheapest path to one of `positions`, followed by a step from there."""
         return _path(self._parents, position, last, None)
 
@@ -200,7 +200,7 @@ class Planner:
             if not self._is_reached(goal) and self.criterion.is_observable(goal)
         }
 
-    def _choices(self, position: Position) -> Iterator[tuple[Position, str]]:
+    def _choices(self, position: PlanPosition) -> Iterator[tuple[PlanPosition, str]]:
         """Yield each position that may come next, with the own action or "" for an input."""
         graph = self.graph
         (node, memory) = position
@@ -216,7 +216,9 @@ class Planner:
             if not is_settled or move.action.name not in graph.interface.inputs:
                 yield (target, memory), move.action.name
 
-    def _steps_from(self, positions: Iterable[Position]) -> Iterator[tuple[Position, InputEdge]]:
+    def _steps_from(
+        self, positions: Iterable[PlanPosition]
+    ) -> Iterator[tuple[PlanPosition, InputEdge]]:
         """Yield the inputs of each position, and note if planning may not compute some."""
         for position in positions:
             if self.graph.may_expand(position[0]):
@@ -238,13 +240,13 @@ class Planner:
         )
 
     def _search(
-        self, roots: Iterable[Position], parents: _Parents
-    ) -> Iterator[tuple[int, Position]]:
+        self, roots: Iterable[PlanPosition], parents: _Parents
+    ) -> Iterator[tuple[int, PlanPosition]]:
         """Yield the reachable positions with their costs, cheapest first (Dijkstra's algorithm)."""
         order = count()
-        heap: list[tuple[int, int, Position, tuple[Position, InputEdge] | None]]
+        heap: list[tuple[int, int, PlanPosition, tuple[PlanPosition, InputEdge] | None]]
         heap = [(0, next(order), root, None) for root in roots]
-        best: dict[Position, int] = {}
+        best: dict[PlanPosition, int] = {}
         while heap:
             cost, _, position, parent = heappop(heap)
             if position in parents:
@@ -263,7 +265,9 @@ class Planner:
                         heappush(heap, (total, next(order), following, (position, edge)))
 
 
-def _path(parents: _Parents, position: Position, last: InputEdge, goal: Hashable) -> PlannedPath:
+def _path(
+    parents: _Parents, position: PlanPosition, last: InputEdge, goal: Hashable
+) -> PlannedPath:
     edges = [last]
     while (parent := parents[position]) is not None:
         position, edge = parent

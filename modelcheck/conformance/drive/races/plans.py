@@ -22,7 +22,7 @@ from modelcheck.conformance.drive.pausing.pauses import Breakpoint, Route
 from modelcheck.conformance.drive.planning.criteria import Criterion, changed_variables
 from modelcheck.conformance.drive.planning.graph import InputEdge, InputGraph, Node
 from modelcheck.conformance.drive.planning.orders import is_offered
-from modelcheck.conformance.drive.planning.planner import Planner, Position
+from modelcheck.conformance.drive.planning.planner import Planner, PlanPosition
 from modelcheck.conformance.drive.planning.routes import Routes, Sighting
 from modelcheck.conformance.drive.races.racer import Plan
 from modelcheck.conformance.drive.schedule import Overlap, Phase
@@ -112,7 +112,7 @@ class Plans:
         graph = self._graph
         planner = Planner(self._graph, _FaultsSoFar(self._graph))
 
-        def way_to(position: Position, edge: InputEdge) -> Sighting:
+        def way_to(position: PlanPosition, edge: InputEdge) -> Sighting:
             path = planner.path_to(position, edge)
             return Sighting(path.start, tuple(each.input for each in path.edges[:-1]), edge)
 
