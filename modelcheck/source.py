@@ -1,7 +1,7 @@
 """Source files, and spans of characters in them.
 
 A `Source` is one file as it was read. A `Span` is a half-open range of its
-characters; every tree and every term carries one, so that a diagnostic or a
+characters; every tree and every expression carries one, so that a diagnostic or a
 trace can point at the user's own text.
 """
 
@@ -106,7 +106,7 @@ class Spanned:
     """The base class of values that may carry the source span from which they were built.
 
     The span takes no part in equality or printing: golden tests, caches and
-    the comparison of terms must not depend on whitespace.
+    the comparison of expressions must not depend on whitespace.
     """
 
     span: Span | None = field(default=None, eq=False, repr=False, kw_only=True)

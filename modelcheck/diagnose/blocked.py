@@ -75,7 +75,7 @@ def is_stuck(semantics: Semantics, state: State) -> bool:
 
 
 def predicate(terms: Sequence[Term], names: dict[str, Value]) -> Goal:
-    """Return a test of whether all terms are defined and true in a state, with these names."""
+    """Return a test that all expressions are defined and true in a state, with these names."""
     evaluators = list(map(Evaluators().of, terms))
 
     def holds(state: State) -> bool:

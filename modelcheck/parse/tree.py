@@ -208,7 +208,7 @@ Pattern: TypeAlias = (
 )
 
 
-# --- terms -----------------------------------------------------------------------
+# --- expressions -----------------------------------------------------------------
 
 
 @frozen
@@ -1246,7 +1246,7 @@ class Refines(Declaration):
 class TypeBinding(Node):
     """An argument for an upper-case template or object parameter: `Event = Record`, `MAX = 3`.
 
-    value  a BasicType for `Value = bool`, else a term (an Upper may name a type)
+    value  a BasicType for `Value = bool`, else an expression (an Upper may name a type)
     """
 
     name: Identifier

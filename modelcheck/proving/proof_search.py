@@ -66,7 +66,7 @@ def search_model(
     The outcome is that of the reference engine if few states suffice, else that of the native one.
 
     limits    those of the native engine; None to search only the states that need no compilation
-    symmetry  False where terms name members of sorts, as no file can
+    symmetry  False where expressions name members of sorts, as no file can
     """
     check = _check(model, names)
     shared = SearchOptions(threads=options.threads, symmetry=symmetry, stop_at_failure=False)

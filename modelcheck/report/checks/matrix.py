@@ -126,7 +126,7 @@ def _shown_steps(result: PropertyResult) -> float:
 
 
 def _across(matrix: Matrix) -> list[list[str]]:
-    """The head, then a row for each combination of all axes but the last."""
+    """The header, then a row for each combination of all axes but the last."""
     *down, across = matrix.axes
     rows: dict[tuple[str, ...], dict[str, str]] = {}
     for cell, outcome in matrix.cells:

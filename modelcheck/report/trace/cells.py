@@ -5,7 +5,7 @@ come last. The format of a lane depends on its variables alone, so that all its
 cells read alike:
 
     short   one variable, or two that are no collections: their values, in the order of the
-            file, all of them whenever one has changed: `1, n1`; the head has their names
+            file, all of them whenever one has changed: `1, n1`; the heading has their names
     named   otherwise: what has changed, by name: `log ++ [2], term=3`; of a map only the keys that
             have changed, of a set or bag what was added `+` or removed `-`
     channel what was sent `+`, delivered `-`, or lost `x` (removed by a fault); of a variable

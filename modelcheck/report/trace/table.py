@@ -218,7 +218,7 @@ def _tabled(
     available: int,
     listed: Sequence[Sequence[str]],
 ) -> list[list[str]] | None:
-    """The lines of the head and of each row; None if the list is the better choice."""
+    """The lines of the header and of each row; None if the list is the better choice."""
     names = [lane.name for lane in lanes]
     arrows = [[m for m in each if m.sender in names and m.receiver in names] for each in arrows]
     gap = 3 if any(arrows) else 2

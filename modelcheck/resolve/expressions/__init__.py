@@ -1,1 +1,1 @@
-"""Type checking of expressions: from syntax trees to the typed terms of a model."""
+"""Type checking of expressions: from syntax trees to the typed expressions of a model."""

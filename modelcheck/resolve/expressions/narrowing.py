@@ -24,7 +24,7 @@ def with_option_facts(test: core.Term) -> TypedCondition:
 
 
 def unwrapped(term: core.Term, scope: Scope) -> core.Term:
-    """Return the value of an option that is known not to be `none`; any other term unchanged."""
+    """Return the value of an option that is known not to be `none`; others are unchanged."""
     type_ = term.type
     # The item may have no type: a fold's accumulator that starts as `none` is like that at first.
     if not isinstance(type_, Option):
