@@ -12,9 +12,8 @@ from typing import TypeAlias
 from attrs import evolve
 
 from modelcheck.diagnostics import SpecError
-from modelcheck.model.capacities import Inferred
+from modelcheck.model.capacities import BoundTooLarge, Inferred
 from modelcheck.model.model import Check, Model
-from modelcheck.model.stopping import OutOfTime
 
 Bounds: TypeAlias = dict[Inferred, int]
 """The size of each inferred bound."""
@@ -63,7 +62,7 @@ def with_fixed_bounds(check: Check, needed: Mapping[Inferred, int]) -> Check:
 def giving_up_beyond(check: Check, needed: Mapping[Inferred, int]) -> Check:
     """Return a check whose search starts with the needed bounds, and raises each at most once.
 
-    If that is not enough, the search ends undecided.
+    If that is not enough, `resized` raises BoundTooLarge, and the search ends undecided.
     """
     original = check.resized
     if original is None:
@@ -72,7 +71,7 @@ def giving_up_beyond(check: Check, needed: Mapping[Inferred, int]) -> Check:
     def resized(sizes: Bounds) -> Model:
         for bound, size in sizes.items():
             if size > (bound.after(needed.get(bound, size)) or size):
-                raise OutOfTime
+                raise BoundTooLarge
         # With smaller bounds than the protocol has needed, the model would be compiled in vain.
         sizes |= {bound: max(size, needed.get(bound, size)) for bound, size in sizes.items()}
         return original(sizes)

@@ -12,7 +12,7 @@ from modelcheck.analysis.unread_ghosts import unread_ghosts
 from modelcheck.checking.capacities import with_enough_capacity
 from modelcheck.checking.ghosts import without_storing
 from modelcheck.checking.remembered_capacities import RememberedCapacities
-from modelcheck.model.capacities import Raised
+from modelcheck.model.capacities import BoundTooLarge, Raised
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.effort import charged_to, count_one, effort_so_far
 from modelcheck.model.model import Check, Model
@@ -115,6 +115,9 @@ def search(
         return broken_off(
             check, NOTHING if on_progress is None else on_progress.last, deadline.reason
         )
+    except BoundTooLarge:
+        # The caller has chosen to give up here, so this counts as an interruption.
+        return broken_off(check, NOTHING if on_progress is None else on_progress.last)
     except KeyboardInterrupt:
         if on_progress is None or not on_progress(on_progress.last):
             raise

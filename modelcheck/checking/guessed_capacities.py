@@ -17,7 +17,7 @@ from modelcheck.analysis.dependencies import read_in
 from modelcheck.analysis.members import types_in
 from modelcheck.diagnostics import SpecError
 from modelcheck.linearizability.numbering import with_new_history
-from modelcheck.model.capacities import AMPLE, MODERATE, SIZES, Inferred, Raised
+from modelcheck.model.capacities import AMPLE, MODERATE, SIZES, BoundTooLarge, Inferred, Raised
 from modelcheck.model.effort import charged_to
 from modelcheck.model.failure import Overflow
 from modelcheck.model.model import Check, Model
@@ -154,7 +154,11 @@ class _Runs:
             return is_over() or time.thread_time() > end + self._steps * _MORE_SECONDS_A_STEP
 
         # Machine code may need less time, memory and stack than the interpreter.
-        with suppress(OutOfTime, MemoryError, RecursionError), stopping_when(is_late):
+        # The search may also need smaller bounds than the generous ones of these runs.
+        with (
+            suppress(OutOfTime, BoundTooLarge, MemoryError, RecursionError),
+            stopping_when(is_late),
+        ):
             self._interpret(self._check.model if needed is None else self._starting_from(needed))
             try:
                 while not self._is_enough() and (state := self._initial_state()) is not None:

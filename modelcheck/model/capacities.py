@@ -26,6 +26,10 @@ AMPLE = {"capacity": 15, "range": 1024}
 """Generous sizes, by kind of bound, for commands that take steps without a search."""
 
 
+class BoundTooLarge(Exception):
+    """An inferred bound would have to be larger than the caller of the search allows."""
+
+
 class Inferred(NamedTuple):
     """Identifies a bound that the tool infers because the file does not write it.
 

@@ -519,7 +519,8 @@ class Check(Documented):
     """A `check` block: one finite model and the results that are expected of its search.
 
     resized  builds the model with other sizes for its inferred bounds. It raises a size in the
-             given dictionary if a constant needs more. Raises SpecError
+             given dictionary if a constant needs more. Raises SpecError, and BoundTooLarge if
+             an audit has limited the sizes
     sizes    gives the sorts, parameters and budgets to lower for a smaller instance, with their
              values; with `ranges=True` also the parameters at which a type of numbers ends
     growth   gives the sizes to raise for a larger instance
