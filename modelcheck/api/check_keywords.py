@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from contextlib import AbstractContextManager, nullcontext
 from pathlib import Path
-from typing import Literal, TypeAlias, TypedDict, get_args
+from typing import TypedDict, get_args
 
 from attrs import evolve
 
@@ -17,11 +17,10 @@ from modelcheck.recursion import (
     under_users_limit,
 )
 from modelcheck.results.progress import Progress
+from modelcheck.results.trace import TraceOrder
 from modelcheck.running.options import CheckOptions, Vacuity
 from modelcheck.running.reporter import Reporter
 from modelcheck.running.runner import Runner
-
-TraceOrder: TypeAlias = Literal["fewest-switches", "file"]
 
 
 class CheckKeywords(TypedDict, total=False):
@@ -94,7 +93,7 @@ def _search_options(keywords: CheckKeywords) -> SearchOptions:
         cluster=keywords.get("cluster"),
         engine=keywords.get("engine", default.engine),
         symmetry=keywords.get("symmetry", default.symmetry),
-        least=keywords.get("trace_order") == "file",
+        trace_order=keywords.get("trace_order", "fewest-switches"),
     )
 
 

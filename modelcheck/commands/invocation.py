@@ -54,7 +54,7 @@ def _search_options(search: SearchGroup, limits: LimitsGroup) -> SearchOptions:
         keep_going=search.keep_going,
         engine=search.engine,
         symmetry=search.symmetry == "on",
-        least=search.trace_order == "file",
+        trace_order=search.trace_order,
     )
 
 

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Literal, NamedTuple, TypeAlias
 
 if TYPE_CHECKING:
     from modelcheck.report.color import Color
+    from modelcheck.results.trace import TraceOrder
 
 
 class SettingsGroup(NamedTuple):
@@ -49,7 +50,7 @@ class SearchGroup(NamedTuple):
     keep_going: bool = False
     engine: Literal["native", "reference"] = "native"
     symmetry: Literal["on", "off"] = "on"
-    trace_order: Literal["fewest-switches", "file"] = "fewest-switches"
+    trace_order: TraceOrder = "fewest-switches"
 
 
 class OutputGroup(NamedTuple):

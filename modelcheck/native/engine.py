@@ -579,7 +579,8 @@ class NativeRun:
         """Build a shortest trace to a goal. Raises StatesLost, OutOfTime."""
         if self.explored.cancelled and goal.steps >= len(self.explored.levels):
             raise OutOfTime
-        return Backtracker(self.stepper, self.explored, least=self.options.least).path_to(goal)
+        backtracker = Backtracker(self.stepper, self.explored, trace_order=self.options.trace_order)
+        return backtracker.path_to(goal)
 
     def traced(
         self, result: PropertyResult, goal: Goal

@@ -17,6 +17,7 @@ from modelcheck.model.limits import NOT_IN_CACHE_KEY, Limits
 from modelcheck.model.model import Check, Reachable
 from modelcheck.model.settings import as_names
 from modelcheck.native.control_groups import processors
+from modelcheck.results.trace import TraceOrder
 
 if TYPE_CHECKING:
     from modelcheck.native.cluster.exchange import Exchange
@@ -58,7 +59,7 @@ class SearchOptions:
     until            if given, search until each of these properties or errors was seen violated
     stop_at_failure  end a large search at a violation that the check does not expect: see
                      `STATES_OF_A_FAILED_CHECK`. `keep_going` and `until` take precedence
-    least            of all shortest traces, show the first in file order
+    trace_order      if "file": of all shortest traces, show the first in file order
     unexpected_only  build only the traces of violations that the check does not expect. An expected
                      livelock still gets a loop that confirms it, but perhaps not the shortest
     traced           if given, it replaces `unexpected_only`: only these properties need a trace
@@ -87,7 +88,7 @@ class SearchOptions:
     keep_going: bool = False
     until: tuple[str, ...] = field(default=(), converter=as_names)
     stop_at_failure: bool = True
-    least: bool = False
+    trace_order: TraceOrder = "fewest-switches"
     unexpected_only: bool = False
     traced: tuple[str, ...] | None = None
     liveness_traces: bool = True

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from typing import Literal, NamedTuple, TypeAlias
 
 from attrs import field
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Action
 from modelcheck.model.values import State, Value
+
+TraceOrder: TypeAlias = Literal["fewest-switches", "file"]
+"""Which of the shortest traces a search shows: the values of `--trace-order`."""
 
 
 @frozen

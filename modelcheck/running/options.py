@@ -69,7 +69,7 @@ class CheckOptions:
 
     def command(self, path: str, check: str, name: str, verb: str = "trace") -> str:
         """Return the shell command that shows a property's trace again with these options."""
-        order = ["--trace-order", "file"] if self.search.least else []
+        order = ["--trace-order", "file"] if self.search.trace_order == "file" else []
         return command_line(["modelcheck", verb, path, check, name, *self.words, *order])
 
     def command_for(self, path: str, outcome: Outcome, name: str) -> str:

@@ -44,6 +44,7 @@ from modelcheck.native.search.searcher import Counts, Ended
 from modelcheck.results.outcome import Machines
 from modelcheck.results.progress import Snapshot
 from modelcheck.results.reasons import NeedsOneMachine, Reason, Stopped
+from modelcheck.results.trace import TraceOrder
 
 T = TypeVar("T")
 
@@ -484,7 +485,9 @@ class ClusterSearch(BreadthFirstSearch):
 
     # --- the `Elsewhere` protocol ---
 
-    def mark(self, goal: Goal, after: Marked, least: bool, mappings: Sequence[str]) -> Marked:
+    def mark(
+        self, goal: Goal, after: Marked, trace_order: TraceOrder, mappings: Sequence[str]
+    ) -> Marked:
         """Have the partitions mark the states of a level that lie on a shortest path to the goal.
 
         Raises StatesLost, OutOfTime.
@@ -493,7 +496,9 @@ class ClusterSearch(BreadthFirstSearch):
         own = evolve(goal, steps=self._level_of_partitions(goal.steps), state=None, step=None)
         is_over = current_condition()
         try:
-            return joined(self._afterwards(is_over, "mark", own, tests, after, least, mappings))
+            return joined(
+                self._afterwards(is_over, "mark", own, tests, after, trace_order, mappings)
+            )
         except StatesLost:
             if is_over():
                 raise OutOfTime from None

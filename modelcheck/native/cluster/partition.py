@@ -48,6 +48,7 @@ from modelcheck.native.search.searcher import Counts, Searcher
 from modelcheck.native.search.stepper import Stepper
 from modelcheck.native.search.store import job_of
 from modelcheck.results.progress import NOTHING, Reports
+from modelcheck.results.trace import TraceOrder
 
 TURN_SECONDS = 0.5
 OUTBOX_WORDS = 1 << 19
@@ -324,7 +325,12 @@ class ClusterPartition(Searcher):
         return seen
 
     def mark(
-        self, goal: Goal, tests: Sequence[str], after: Marked, least: bool, mappings: Sequence[str]
+        self,
+        goal: Goal,
+        tests: Sequence[str],
+        after: Marked,
+        trace_order: TraceOrder,
+        mappings: Sequence[str],
     ) -> Marked:
         """Mark this worker's states of a level that lie on a shortest path to the goal.
 
@@ -334,7 +340,7 @@ class ClusterPartition(Searcher):
         state, step = (name and self._checker(name).goal(0) for name in tests)
         goal = evolve(goal, state=state.state if state else None, step=step.step if step else None)
         stepper = self.code.stepper(tuple(mappings))
-        marker = Marker(stepper, self._store, self.levels, least=least)
+        marker = Marker(stepper, self._store, self.levels, trace_order=trace_order)
         marked = marker.with_states(marker.mark(goal, after))
         self._raise_if_broken()
         return marked

@@ -345,7 +345,10 @@ class GraphChecker:
         if not met_early:
             goal = Goal(late, goal.checking)
         backtracker = Backtracker(
-            stepper, self.run.explored, least=self.run.options.least, mappings=self._mappings
+            stepper,
+            self.run.explored,
+            trace_order=self.run.options.trace_order,
+            mappings=self._mappings,
         )
         try:
             path = backtracker.path_to(goal)

@@ -38,6 +38,7 @@ from modelcheck.native.search.stepper import Stepper
 from modelcheck.native.search.store import Store
 from modelcheck.native.threads import ThreadPool, stoppable
 from modelcheck.results.reasons import Reason
+from modelcheck.results.trace import TraceOrder
 
 _CHUNK_WORDS = 1 << 16
 """The size, in words, of the buffer for the rows that one kernel call may mark."""
@@ -128,7 +129,9 @@ class Elsewhere(Protocol):
     def finished(self) -> int:
         """The number of finished levels of the search, local and remote together."""
 
-    def mark(self, goal: Goal, after: Marked, least: bool, mappings: Sequence[str]) -> Marked:
+    def mark(
+        self, goal: Goal, after: Marked, trace_order: TraceOrder, mappings: Sequence[str]
+    ) -> Marked:
         """Mark the states of a remote level that lie on a shortest path to the goal.
 
         Like `Marker.mark`, with a stepper that also evaluates the mappings of the named
@@ -149,16 +152,19 @@ class Marker:
 
     Large levels use as many threads as the search did.
 
-    least  give every step the same cost, ignoring context switches and faults
+    trace_order  if "file": give every step the same cost, ignoring context switches and faults
     """
 
-    def __init__(self, stepper: Stepper, store: Store, levels: Levels, *, least: bool) -> None:
+    def __init__(
+        self, stepper: Stepper, store: Store, levels: Levels, *, trace_order: TraceOrder
+    ) -> None:
         self.stepper = stepper
         self.store = store
         self.levels = levels
         self.columns = len(stepper.processes) + 2
-        self.faults = [int(action.fault and not least) for action in stepper.model.actions]
-        self.collective = [least or is_collective(each) for each in stepper.model.actions]
+        in_file_order = trace_order == "file"
+        self.faults = [int(action.fault and not in_file_order) for action in stepper.model.actions]
+        self.collective = [in_file_order or is_collective(each) for each in stepper.model.actions]
         self._chunk = _CHUNK_WORDS // (self.columns + 1) + 1
         self._next = struct("Marks", store=store.c.address)
         self._next.allocate("collective", len(self.faults))[:] = self.collective

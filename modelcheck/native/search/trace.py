@@ -34,7 +34,7 @@ from modelcheck.native.search.breadth_first import Explored
 from modelcheck.native.search.marks import Goal, Marked, Marker
 from modelcheck.native.search.stepper import Stepper, StepRecord
 from modelcheck.native.threads import stoppable
-from modelcheck.results.trace import Step, Trace
+from modelcheck.results.trace import Step, Trace, TraceOrder
 
 CHANGE: int = 1 << C.CHANGE_BIT
 """The cost of a context switch. A fault costs 1."""
@@ -60,8 +60,9 @@ class ShortestPath:
 class Backtracker:
     """Reconstructs shortest traces from the states that a search has stored.
 
-    least     take the lexicographically least shortest path, ignoring context switches and faults
-    mappings  the refinements whose mappings the stepper also evaluates
+    trace_order  if "file": take the lexicographically least shortest path, ignoring context
+                 switches and faults
+    mappings     the refinements whose mappings the stepper also evaluates
     """
 
     def __init__(
@@ -69,15 +70,15 @@ class Backtracker:
         stepper: Stepper,
         explored: Explored,
         *,
-        least: bool = False,
+        trace_order: TraceOrder = "fewest-switches",
         mappings: Sequence[str] = (),
     ) -> None:
         assert explored.store is not None
         self.stepper = stepper
         self.explored = explored
-        self.least = least
+        self.trace_order = trace_order
         self.mappings = mappings
-        self.marker = Marker(stepper, explored.store, explored.levels, least=least)
+        self.marker = Marker(stepper, explored.store, explored.levels, trace_order=trace_order)
         self.columns = self.marker.columns
         self._number = {process: i for i, process in enumerate(stepper.processes)}
 
@@ -104,7 +105,7 @@ class Backtracker:
             if each == Goal(each.steps) and not found[-1].count:
                 found.append(Marked())
             elif elsewhere is not None and each.steps >= elsewhere.first:
-                found.append(elsewhere.mark(each, found[-1], self.least, self.mappings))
+                found.append(elsewhere.mark(each, found[-1], self.trace_order, self.mappings))
             elif self.explored.file is not None and each.steps > 0:
                 batches = self.explored.batches(each.steps)
                 # The indexing of a level and the joining of its batches take as much again.

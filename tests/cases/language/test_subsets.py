@@ -46,7 +46,8 @@ def batch(numbers: int, capacity: int = 3, kind: str = "set") -> str:
 )
 def test_both_engines_choose_every_subset(text: str) -> None:
     outcomes = [
-        plain_search(small_protocol(text)["only"], engine=each, least=True) for each in ENGINES
+        plain_search(small_protocol(text)["only"], engine=each, trace_order="file")
+        for each in ENGINES
     ]
     for outcome in outcomes:
         assert verdicts(outcome) == {"Counted": "holds", "Three": "holds"}
