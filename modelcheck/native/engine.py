@@ -329,13 +329,13 @@ class NativeRun:
         names = [action.name for action in self.model.actions]
         enabled = tuple(zip(names, counts.enabled, strict=False))
         return Stats(
-            counts.distinct,
-            counts.generated,
-            counts.depth,
-            enabled,
-            self.explored.seconds,
-            self._measured(),
-            counts.enabled[len(names) :][: self.model.limit_counts],
+            distinct=counts.distinct,
+            generated=counts.generated,
+            depth=counts.depth,
+            enabled=enabled,
+            seconds=self.explored.seconds,
+            measured=self._measured(),
+            at_limits=counts.enabled[len(names) :][: self.model.limit_counts],
         )
 
     def _measured(self) -> Measured:
@@ -343,13 +343,13 @@ class NativeRun:
         explored = self.explored
         file = self.explored.file
         return Measured(
-            self.options.threads,
-            self.prepared.seconds,
-            layout.bits,
-            layout.words,
-            explored.bytes,
-            explored.load,
-            explored.counts.stored,
+            threads=self.options.threads,
+            compile=self.prepared.seconds,
+            bits=layout.bits,
+            words=layout.words,
+            bytes=explored.bytes,
+            load=explored.load,
+            stored=explored.counts.stored,
             estimate=explored.estimate,
             machines=explored.machines,
             disk=None if file is None else DiskUse(file.bytes, file.bytes_read),
@@ -378,16 +378,16 @@ class NativeRun:
         """Return the steps to the nearest violation or witness of `name`; None if none was seen."""
         events = self.events
         if name == "deadlock":
-            return _at(first_hit[events.deadlock], 0)
+            return _steps_to_event(first_hit[events.deadlock], 0)
         if name in ERROR_KINDS:
             kind = ERROR_KINDS.index(name)
             distances = [
-                _at(first_hit[events.checking + kind], 1),
-                _at(first_hit[events.expanding + kind], 0),
-                _at(first_hit[events.stepping + kind], 1),
+                _steps_to_event(first_hit[events.checking + kind], 1),
+                _steps_to_event(first_hit[events.expanding + kind], 0),
+                _steps_to_event(first_hit[events.stepping + kind], 1),
             ]
             return min((steps for steps in distances if steps is not None), default=None)
-        return _at(first_hit[self._numbers[name]], 1)
+        return _steps_to_event(first_hit[self._numbers[name]], 1)
 
     # --- results ---
 
@@ -519,7 +519,8 @@ class NativeRun:
         """
         number = ERROR_KINDS.index(kind)
         # States at this depth count only if the search expanded them.
-        expanded = _at(self.explored.first_hit[self.events.expanding + number], 0) == steps
+        expansion = self.explored.first_hit[self.events.expanding + number]
+        expanded = _steps_to_event(expansion, 0) == steps
         expanding = events.expanding + number if expanded else None
         return Goal(steps, events.checking + number, expanding, events.stepping + number)
 
@@ -649,7 +650,7 @@ def discard_checkpoints(folder: Path, model: Model) -> None:
         discard(each)
 
 
-def _at(expansion: int, later: int) -> int | None:
+def _steps_to_event(expansion: int, later: int) -> int | None:
     """Convert the level whose expansion saw an event to a number of steps; None for NEVER.
 
     `later` is 0 for an event in the expanded states, and 1 for an event in their successors.

@@ -409,15 +409,15 @@ class ClusterSearch(BreadthFirstSearch):
         )
         seconds = len(reports) * (time.monotonic() - self._set_up_at)
         return Machines(
-            len(reports),
-            sum(threads for threads, _ in self._sizes),
-            self._names[fullest],
-            reports[fullest].bytes,
-            memories[fullest],
-            self._uneven,
-            sum(each.sent for each in reports),
-            max(0.0, 1 - sum(each.busy for each in reports) / max(seconds, 1e-9)),
-            self._starting,
+            count=len(reports),
+            threads=sum(threads for threads, _ in self._sizes),
+            fullest=self._names[fullest],
+            bytes=reports[fullest].bytes,
+            allowed=memories[fullest],
+            uneven=self._uneven,
+            sent=sum(each.sent for each in reports),
+            waiting=max(0.0, 1 - sum(each.busy for each in reports) / max(seconds, 1e-9)),
+            starting=self._starting,
         )
 
     # --- the result ---

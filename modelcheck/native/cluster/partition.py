@@ -263,16 +263,16 @@ class ClusterPartition(Searcher):
         job = self.job
         self._busy += time.monotonic() - began
         return Report(
-            not self._work,
-            bool(self.cut),
-            self._counts(),
-            store.inserted,
-            self._hits(),
-            job.total,
-            min(job.cursor, job.total),
-            store.bytes,
-            self._sent,
-            self._busy,
+            done=not self._work,
+            full=bool(self.cut),
+            counts=self._counts(),
+            inserted=store.inserted,
+            hits=self._hits(),
+            frontier=job.total,
+            expanded=min(job.cursor, job.total),
+            bytes=store.bytes,
+            sent=self._sent,
+            busy=self._busy,
         )
 
     def _grow(self) -> None:

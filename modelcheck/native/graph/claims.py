@@ -108,20 +108,21 @@ def families(
         if claim in found:
             continue
         named = (m for _, type_, value in claim.binding for m in symmetry.members_in(type_, value))
-        old = [member for member in dict.fromkeys(named) if member not in pinned]
-        size = symmetry.members ** len(old)
+        mentioned = [member for member in dict.fromkeys(named) if member not in pinned]
+        size = symmetry.members ** len(mentioned)
         family = found[claim] = Family(
-            {claim: old}, allocate(size) if size <= _LARGEST_TABLE else None
+            {claim: mentioned}, allocate(size) if size <= _LARGEST_TABLE else None
         )
-        if family.table is None or not old:
+        if family.table is None or not mentioned:
             continue
-        for new in product(*([(sort, m) for m in range(cardinality(sort))] for sort, _ in old)):
+        candidates = [[(sort, m) for m in range(cardinality(sort))] for sort, _ in mentioned]
+        for images in product(*candidates):
             # A renaming maps different members to different members.
-            if len(set(new)) == len(new):
-                position = positions[claim.first, _renamed(claim.binding, old, new)]
-                digits = (symmetry.numbers(sort)[member] for sort, member in new)
+            if len(set(images)) == len(images):
+                position = positions[claim.first, _renamed(claim.binding, mentioned, images)]
+                digits = (symmetry.numbers(sort)[member] for sort, member in images)
                 family.table[reduce(lambda a, b: a * symmetry.members + b, digits)] = position
-                family.members[claims[position]] = new
+                family.members[claims[position]] = images
                 found[claims[position]] = family
     return found
 

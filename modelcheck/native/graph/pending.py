@@ -100,11 +100,11 @@ def shortest_pending(
     symmetry = run.shape.symmetry
     assert store.indexed and store.sound
     known = SearchAddresses(
-        store.program.native.address("find"),
-        store.c.address,
-        0 if premise is None else premise.address,
-        open_.address,
-        targets.address,
+        find=store.program.native.address("find"),
+        shared=store.c.address,
+        premise=0 if premise is None else premise.address,
+        open=open_.address,
+        targets=targets.address,
     )
     prepared = prepare_code(
         lambda level: lower_pending(run.model, known, level, symmetry, lender=run.prepared.lender),

@@ -370,8 +370,10 @@ def _combine_lists(c: Context, operator: str, left: Value, right: Value, to: Set
     base, count = empty_list(c, to)
 
     def keep(element: Value) -> None:
-        there = operator == "union" or contains(c, right, element)
-        wanted = f.not_(there) if operator == "minus" else there
+        wanted: Flag = True
+        if operator != "union":
+            is_in_right = contains(c, right, element)
+            wanted = f.not_(is_in_right) if operator == "minus" else is_in_right
         f.when(wanted, lambda: _append(c, base, count, to, element))
 
     def add(element: Value) -> None:

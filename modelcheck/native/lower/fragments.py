@@ -52,14 +52,14 @@ def outline_of(model: Model) -> Model:
         for each in model.properties
     )
     return Model(
-        model.name,
-        Settings(),
-        model.owners,
-        model.variables,
-        model.initial,
-        (),
-        tuple(map(without_code, model.actions)),
-        tuple(properties),
+        name=model.name,
+        settings=Settings(),
+        owners=model.owners,
+        variables=model.variables,
+        initial=model.initial,
+        init=(),
+        actions=tuple(map(without_code, model.actions)),
+        properties=tuple(properties),
         history=model.history,
         probed=model.probed,
     )
@@ -105,11 +105,11 @@ def _fragment(
         f.begin(f.label("fragment"))
         result = write(inner, *inputs)
         made = Fragment(
-            result,
-            f.blocks(),
-            inner.module.definitions,
-            frozenset(inner.may_meet),
-            inner.payload_words,
+            result=result,
+            blocks=f.blocks(),
+            definitions=inner.module.definitions,
+            may_meet=frozenset(inner.may_meet),
+            payload_words=inner.payload_words,
         )
         store.add_sites(inner.first_site, inner.sites)
         if not inner.has_markers:

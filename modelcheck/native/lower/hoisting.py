@@ -43,30 +43,30 @@ def hoist_guards(action: Action, guards: Sequence[Statement]) -> Hoisted:
     binders = action.binders
     before: list[list[Term]] = [[] for _ in binders]
     rest: list[Statement] = []
-    steady = [not errors_of(binder) for binder in binders]
+    cannot_fail = [not errors_of(binder) for binder in binders]
     bound = [{binder.name, *(name for name, _ in binder.lets)} for binder in binders]
-    passable = True  # nothing that stays behind may fail, and no name has been bound
+    may_hoist = True  # nothing that stays behind may fail, and no name has been bound
     for statement in guards:
         if not isinstance(statement, Guard):
-            passable = False
+            may_hoist = False
             rest.append(statement)
             continue
         for condition in conjuncts(statement.condition):
-            place = _place(condition, bound, steady) if passable else None
+            place = _place(condition, bound, cannot_fail) if may_hoist else None
             if place is None or errors_of(condition):
                 rest.append(Guard(condition, span=statement.span))
-                passable = passable and not errors_of(condition)
+                may_hoist = may_hoist and not errors_of(condition)
             else:
                 before[place].append(condition)
     return Hoisted(tuple(map(tuple, before)), tuple(rest))
 
 
-def _place(condition: Term, bound: Sequence[set[str]], steady: Sequence[bool]) -> int | None:
+def _place(condition: Term, bound: Sequence[set[str]], cannot_fail: Sequence[bool]) -> int | None:
     """Return the first binder that the condition may precede; None if there is none."""
     names = {each.name for each in walk(condition, called=False) if isinstance(each, Name)}
     place: int | None = None
     for number in range(len(bound) - 1, -1, -1):
-        if not steady[number] or names & bound[number]:
+        if not cannot_fail[number] or names & bound[number]:
             break
         place = number
     return place

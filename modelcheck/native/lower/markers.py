@@ -110,9 +110,9 @@ def _keep_result(
     """Emit code that saves the step's first result. A second is an error unless `one_of_many`."""
     f = c.f
     assert step.result is not None
-    # The second cell is 0 before any `return`, 1 after one without a value, and 2 with a value.
-    kept, times = step.result
-    number = f.load(times)
+    # The status is 0 before any `return`, 1 after one without a value, and 2 with a value.
+    result, return_status = step.result
+    number = f.load(return_status)
     first = f.label("first")
     end = f.label("kept")
     f.leave_if(f.icmp("eq", number, 0), first)
@@ -121,9 +121,9 @@ def _keep_result(
     elif f.reachable:
         scope.fail(ErrorSite("two-writes", lambda _: RETURNS_TWICE, None, statement.span, ()), ())
     f.begin(first)
-    f.store(1 if value is None else 2, times)
+    f.store(1 if value is None else 2, return_status)
     if value is not None:
-        kept.put(retype(c, value, kept.type))
+        result.put(retype(c, value, result.type))
     f.begin(end)
 
 

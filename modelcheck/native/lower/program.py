@@ -117,9 +117,11 @@ def lower(
     model: Model, level: int, symmetry: Symmetry = NO_SYMMETRY, *, detailed: bool = False
 ) -> Program:
     """Lower a model to LLVM IR, to be compiled at optimisation `level`. Raises Unsupported."""
-    late = (isinstance(e, AlwaysPossible | Liveness | Refinement) for e in model.properties)
+    checked_after_search = (
+        isinstance(e, AlwaysPossible | Liveness | Refinement) for e in model.properties
+    )
     c = context_of(model, level, symmetry, detailed=detailed)
-    c.lends = not detailed and any(late)
+    c.lends = not detailed and any(checked_after_search)
     return write_program(c)
 
 
@@ -180,25 +182,25 @@ def write_program(c: Context, write_check: CheckWriter | None = None) -> Program
     _check_properties_function(c, write_check or check_property)
     _inside_function(c)
     _accept_function(c)
-    choices = _first(c)
+    choices = _initial_value_functions(c)
     if c.walks or not (c.detailed or c.fair):
         rejected_prefix_function(c, choices)
     c.fragments.add_sites(c.first_site, c.sites)
     c.fragments.save()
     return Program(
-        c.model,
-        c.module,
-        c.layout,
-        c.events,
-        c.fragments.site,
-        result_types,
-        c.argument_words,
-        c.result_words,
-        c.payload_words,
-        choices,
-        frozenset(c.may_meet),
-        c.symmetry,
-        c.lends,
+        model=c.model,
+        module=c.module,
+        layout=c.layout,
+        events=c.events,
+        site=c.fragments.site,
+        result_types=result_types,
+        argument_words=c.argument_words,
+        result_words=c.result_words,
+        payload_words=c.payload_words,
+        choices=choices,
+        may_meet=frozenset(c.may_meet),
+        symmetry=c.symmetry,
+        lends=c.lends,
     )
 
 
@@ -342,7 +344,7 @@ def _accept_function(c: Context) -> None:
 
     for each in c.model.equations:
         key = each.variable.owner.key
-        f.loop(0, 1 if key is None else cardinality(key), partial(_solve, c, each))
+        f.loop(0, 1 if key is None else cardinality(key), partial(_solve_equation, c, each))
     yes = f.label("yes")
     no = f.label("no")
     # The predicates of `init` are evaluated in order, and the first false one rejects the state.
@@ -354,7 +356,7 @@ def _accept_function(c: Context) -> None:
     c.module.add(f)
 
 
-def _solve(c: Context, equation: Equation, copy: Operand) -> None:
+def _solve_equation(c: Context, equation: Equation, copy: Operand) -> None:
     """Emit code that sets one copy of a variable to the value that its equation gives it.
 
     If that is undefined or does not fit, the variable gets the least value of its type.
@@ -376,7 +378,7 @@ def _solve(c: Context, equation: Equation, copy: Operand) -> None:
 # --- initial values ---
 
 
-def _first(c: Context) -> tuple[int, ...]:
+def _initial_value_functions(c: Context) -> tuple[int, ...]:
     """Generate `@first` and each `@choice.N`; return the positions N of those variables."""
     f = c.f = FunctionBuilder(c.module, "void @first(ptr noalias %out)")
     choices: list[int] = []

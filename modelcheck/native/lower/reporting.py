@@ -21,6 +21,7 @@ which Python finds the source location and the wording of the message.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from functools import partial
 
 from attrs import evolve
 
@@ -39,10 +40,10 @@ _TRIGGERED = 1
 the offset of the one that says "its premise was true"."""
 
 
-def report_event(c: Context, goal: Operand, value: int = 1) -> None:
-    """Emit a store to the `hits` array that marks the event numbered `goal` as seen."""
+def report_event(c: Context, event: Operand, value: int = 1) -> None:
+    """Emit a store to the `hits` array that marks the event with this number as seen."""
     f = c.f
-    pointer = f.byte("%hits", goal)
+    pointer = f.byte("%hits", event)
     f.line(f"store i8 {value}, ptr {pointer}, align 1")
 
 
@@ -80,7 +81,7 @@ def set_record(c: Context, index: int, value: Operand) -> None:
         c.f.store(value, c.f.word("%rec", index))
 
 
-def record_failure(c: Context, site: ErrorSite, shown: Sequence[Value]) -> None:
+def record_failure(c: Context, site: ErrorSite, quoted: Sequence[Value]) -> None:
     """Emit code that saves a failure's site and values in the record.
 
     Only detailed code has a record. Other code reports just the inferred bound that was exceeded.
@@ -93,24 +94,27 @@ def record_failure(c: Context, site: ErrorSite, shown: Sequence[Value]) -> None:
     # If the source location is known only at run time, each candidate gets a site of its own.
     if isinstance(site.span, OneOf):
         for number, span in enumerate(site.span.spans):
-            here = c.f.icmp("eq", site.span.number, number)
-            one = evolve(site, span=span)
-            c.f.when(here, lambda one=one: record_failure(c, one, shown))  # type: ignore[misc]
+            is_this_span = c.f.icmp("eq", site.span.number, number)
+            located = evolve(site, span=span)
+            c.f.when(is_this_span, partial(record_failure, c, located, quoted))
         return
     c.sites.append(site)
     set_record(c, record.SITE, c.first_site + len(c.sites) - 1)
-    at = record.ARGUMENTS + c.argument_words + c.result_words
-    c.payload_words = max(c.payload_words, put_all(c, "%rec", at, shown) - at)
+    payload_start = record.ARGUMENTS + c.argument_words + c.result_words
+    payload_end = put_all(c, "%rec", payload_start, quoted)
+    c.payload_words = max(c.payload_words, payload_end - payload_start)
 
 
-def report_failure(c: Context, site: ErrorSite, shown: Sequence[Value], events: int) -> int:
+def report_failure(c: Context, site: ErrorSite, quoted: Sequence[Value], first_event: int) -> int:
     """Emit the record and the event of a runtime error; return the number of its kind.
 
-    events  the first of the four events for errors in this part of the model: see `Events`
+    quoted       the values for the error message
+    first_event  the start of a block with one event for each kind of error, such as
+                 `c.events.stepping` for the errors in steps
     """
     kind = ERROR_KINDS.index(site.kind)
-    record_failure(c, site, shown)
-    report_event(c, events + kind)
+    record_failure(c, site, quoted)
+    report_event(c, first_event + kind)
     return kind
 
 

@@ -172,10 +172,10 @@ def _ghost_local_masks(c: Context, ghosts: GhostBits) -> dict[int, Operand]:
     masks: dict[int, Operand] = {}
     for each in ghosts.locals:
         tag = read_bits(c, "%s", each.tag_offset, each.tag_width) if each.tag_width else 0
-        is_there = f.icmp("eq", tag, each.point)
+        is_at_point = f.icmp("eq", tag, each.point)
         for i in range(c.layout.words):
             if bits := signed(each.mask >> (i * WORD)):
-                masks[i] = f.or_(masks.get(i, 0), f.select(is_there, bits, 0))
+                masks[i] = f.or_(masks.get(i, 0), f.select(is_at_point, bits, 0))
     return masks
 
 
@@ -450,7 +450,16 @@ class _Writer:
             channel = f.cell(-1, "channel")
         against = f.alloca(hint="against")
         clock = f.alloca(hint="clock")
-        step = StepWrites(out, self.plan, noted, kind, against, process, channel, clock)
+        step = StepWrites(
+            out=out,
+            plan=self.plan,
+            noted=noted,
+            noted_kind=kind,
+            against=against,
+            process=process,
+            channel=channel,
+            clock=clock,
+        )
         if (type_ := self.returns) is not None:
             times = f.cell(0, "returned")
             step.result = (Cells(c, type_), times)
@@ -546,9 +555,9 @@ class _Writer:
                 continue
             for event in each.events or (None,):
                 if event is None or event.action == self.action.name:
-                    self._call(number, each, event, arguments, out, result)
+                    self._check_step_property(number, each, event, arguments, out, result)
 
-    def _call(
+    def _check_step_property(
         self,
         number: int,
         each: StepProperty,

@@ -339,7 +339,7 @@ def _placed(c: Context, write: Update, step: StepWrites) -> tuple[Update, WriteT
         f.leave_with(value=False, arms=flags, label=end)
     f.begin(end)
 
-    def met(value: Operand | Field) -> Any:
+    def merged(value: Operand | Field) -> Any:
         if not isinstance(value, str):
             return value  # a constant, or a field
         return f.phi([(value if flag else 0, block) for flag, block in flags])
@@ -347,8 +347,8 @@ def _placed(c: Context, write: Update, step: StepWrites) -> tuple[Update, WriteT
     executed = f.phi_flag(flags)
     if target is None or not is_found:
         return evolve(write, executed=executed), None
-    positions = tuple(met(p) for p in target.positions)
-    moved = WriteTarget(met(target.offset), target.type, positions)
+    positions = tuple(merged(p) for p in target.positions)
+    moved = WriteTarget(merged(target.offset), target.type, positions)
     return evolve(write, executed=executed), moved
 
 

@@ -73,8 +73,8 @@ class PassCode:
             place.c.allocate("truths", count)[:] = [each.address for each in maps]
         passes.go("evaluate", store.used())
         unclear = self.program.events.unclear
-        without = frozenset(n for n in range(count) if self._hit(unclear + n))
-        return Truths(maps, without, self._errors(explored, passes))
+        undefined = frozenset(n for n in range(count) if self._hit(unclear + n))
+        return Truths(maps, undefined, self._errors(explored, passes))
 
     def _hit(self, event: int) -> bool:
         return any(place.hits[event] for place in self.places)

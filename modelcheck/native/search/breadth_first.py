@@ -147,13 +147,13 @@ class Explored:
         """The search's final counts as a progress snapshot."""
         counts = self.counts
         return Snapshot(
-            counts.distinct,
-            counts.generated,
-            counts.depth,
-            0,
-            0,
-            self.bytes,
-            self.seconds,
+            distinct=counts.distinct,
+            generated=counts.generated,
+            depth=counts.depth,
+            frontier=0,
+            expanded=0,
+            bytes=self.bytes,
+            seconds=self.seconds,
             stored=self.levels.states,
             disk=0 if self.file is None else self.file.bytes,
         )
@@ -483,13 +483,13 @@ class BreadthFirstSearch(Searcher):
         counts = self._counts()
         job = self.job
         return Snapshot(
-            counts.distinct,
-            counts.generated,
-            self.exact.depth + self.small.logged,
-            job.total,
-            min(job.cursor, job.total),
-            self._store.bytes,
-            time.monotonic() - self.started,
+            distinct=counts.distinct,
+            generated=counts.generated,
+            depth=self.exact.depth + self.small.logged,
+            frontier=job.total,
+            expanded=min(job.cursor, job.total),
+            bytes=self._store.bytes,
+            seconds=time.monotonic() - self.started,
             stored=counts.stored,
             estimate=self._estimate(),
         )
@@ -518,19 +518,19 @@ class BreadthFirstSearch(Searcher):
             counts = self._cut_level()
             counts = evolve(counts, depth=self.exact.depth + (counts.stored > self.exact.stored))
         return Explored(
-            counts,
-            self.exact,
-            tuple(self.first_hit),
-            self.levels,
-            self.complete,
-            not self.between_levels,
-            self.cut,
-            time.monotonic() - self.started,
-            0 if store is None else store.bytes,
-            0.0 if store is None else store.load,
-            None if not self.levels or self.complete else self._estimate(),
-            store,
-            self.initial,
+            counts=counts,
+            exact=self.exact,
+            first_hit=tuple(self.first_hit),
+            levels=self.levels,
+            complete=self.complete,
+            partial=not self.between_levels,
+            limits=self.cut,
+            seconds=time.monotonic() - self.started,
+            bytes=0 if store is None else store.bytes,
+            load=0.0 if store is None else store.load,
+            estimate=None if not self.levels or self.complete else self._estimate(),
+            store=store,
+            initial=self.initial,
             cancelled=self.was_cancelled,
         )
 

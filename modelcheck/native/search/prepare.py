@@ -82,7 +82,7 @@ def model_digest(model: Model) -> str:
 def text_of(model: Model) -> str:
     """Return the LLVM IR that a long search of the model would compile. Raises Unsupported."""
     lowered = lower(model, FOR_LONG_SEARCHES, symmetry_of(model))
-    text = text_for_kernel(lowered.module, _compressing(lowered, shape_of(lowered)))
+    text = text_for_kernel(lowered.module, _add_compression_if_wide(lowered, shape_of(lowered)))
     return linked_text(text, ("search", *lowered.module.parts))
 
 
@@ -97,19 +97,19 @@ def shape_of(
     layout = lowered.layout
     model = lowered.model
     return KernelShape(
-        layout.words,
-        layout.bits if layout.words == 1 else layout.words * WORD,
-        lowered.events.count,
-        max(1, len(model.actions) + model.limit_counts),
-        model.constraint is not None,
-        arrives,
-        tuning or Tuning(),
-        lowered.symmetry,
+        words=layout.words,
+        bits=layout.bits if layout.words == 1 else layout.words * WORD,
+        hits=lowered.events.count,
+        actions=max(1, len(model.actions) + model.limit_counts),
+        constraint=model.constraint is not None,
+        arrives=arrives,
+        tuning=tuning or Tuning(),
+        symmetry=lowered.symmetry,
         limits=model.limit_counts,
     )
 
 
-def _compressing(lowered: Lowered, shape: KernelShape) -> KernelShape:
+def _add_compression_if_wide(lowered: Lowered, shape: KernelShape) -> KernelShape:
     """If states are wide, add compression code to the module; return the updated shape."""
     stored = stored_state(lowered.model, lowered.layout, shape.tuning.wide)
     if stored is None:
@@ -135,12 +135,12 @@ def prepare_code(
     """
     began = time.perf_counter()
     lowered = write(AT_ONCE)
-    shape = _compressing(lowered, shape_of(lowered, tuning, arrives=arrives))
+    shape = _add_compression_if_wide(lowered, shape_of(lowered, tuning, arrives=arrives))
 
     def write_again(level: int) -> Lowered:
-        long = write(level)
-        _compressing(long, shape)
-        return long
+        for_long_search = write(level)
+        _add_compression_if_wide(for_long_search, shape)
+        return for_long_search
 
     module = lowered.module
     lender = None
@@ -161,7 +161,7 @@ def combinations(lowered: Lowered, native: Native) -> Combinations:
     by_position = dict[int, Sequence[int]]()
     for position in lowered.choices:
         entry = layout.entries[position]
-        values = _values(lowered, native, position)
+        values = _initial_values(lowered, native, position)
         # A variable of an `each` group has one copy of `stride` bits for each member of the group.
         for copy in range(1 if entry.copies is None else entry.copies):
             offset = entry.offset + copy * entry.stride
@@ -173,7 +173,7 @@ def combinations(lowered: Lowered, native: Native) -> Combinations:
     return Combinations(code, tuple(choices), transpositions(lowered, by_position))
 
 
-def _values(lowered: Lowered, native: Native, position: int) -> Sequence[int]:
+def _initial_values(lowered: Lowered, native: Native, position: int) -> Sequence[int]:
     """Return a variable's possible initial values, packed, in ascending order of value."""
     type_ = lowered.layout.entries[position].type
     function = stoppable(native.function(f"choice.{position}", 1), polls=lowered.module.polls)

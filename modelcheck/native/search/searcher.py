@@ -178,7 +178,8 @@ class Searcher:
         size = symmetry.count_words
         rows = [of_first, *(each.counts for each in others)]
         starts = range(0, len(of_first), size)
-        *enabled, outside, distinct = (sum(joined(r[i : i + size]) for r in rows) for i in starts)
+        totals = [sum(joined(row[start : start + size]) for row in rows) for start in starts]
+        *enabled, outside, distinct = totals
         if not symmetry:
             outside = inserted - inside
             distinct = inside

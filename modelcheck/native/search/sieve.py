@@ -41,12 +41,12 @@ def short_ranges(store: Store, ranges: Iterable[Range]) -> Iterator[Range]:
     return chunks(ranges, min(_CHUNK_STATES, store.shape.segment))  # both are powers of two
 
 
-def new_states(store: Store, file: StateFile, since: int, each: InParallel) -> list[Range]:
+def new_states(store: Store, file: StateFile, since: int, in_parallel: InParallel) -> list[Range]:
     """Return arena ranges with the candidates that the file lacks from position `since` on.
 
     The candidates keep their order, but move. The store's hash table is left empty.
 
-    Costs one read of that part of the file. Raises StatesLost, and what `each` raises.
+    Costs one read of that part of the file. Raises StatesLost, and what `in_parallel` raises.
     """
     candidates = list(short_ranges(store, store.used()))
     sieve, words = _in_table(store, length(candidates))
@@ -59,11 +59,13 @@ def new_states(store: Store, file: StateFile, since: int, each: InParallel) -> l
     def compact(_: int, chunk: Range) -> None:
         ends[chunk[0]] = chunk[0] + keep(*chunk)
 
-    _zero(store.c.table, words, each)
-    each(lambda _, chunk: enter(*chunk), candidates)
-    each(lambda thread, block: file.scan(thread, block, strike), file.blocks(since, file.count))
-    each(compact, candidates)
-    _zero(store.c.table, store.slots, each)
+    _zero(store.c.table, words, in_parallel)
+    in_parallel(lambda _, chunk: enter(*chunk), candidates)
+    in_parallel(
+        lambda thread, block: file.scan(thread, block, strike), file.blocks(since, file.count)
+    )
+    in_parallel(compact, candidates)
+    _zero(store.c.table, store.slots, in_parallel)
     return [(first, ends[first]) for first, _ in candidates if first < ends[first]]
 
 
@@ -84,7 +86,7 @@ def _in_table(store: Store, count: int) -> tuple[Struct, int]:
     return sieve, filter_words + struck_words + slot_words
 
 
-def _zero(address: int, words: int, each: InParallel) -> None:
+def _zero(address: int, words: int, in_parallel: InParallel) -> None:
     end = address + _WORD_BYTES * words
     starts = range(address, end, _CHUNK_BYTES)
-    each(lambda _, start: ctypes.memset(start, 0, min(_CHUNK_BYTES, end - start)), starts)
+    in_parallel(lambda _, start: ctypes.memset(start, 0, min(_CHUNK_BYTES, end - start)), starts)

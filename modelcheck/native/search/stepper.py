@@ -278,22 +278,32 @@ class Stepper:
             lines = {i: byte for i, byte in bytes_ if byte}
         if what in (record.STATE_PROPERTY, record.STOPS, record.CONSTRAINT, record.INIT):
             nobody = Process("")
-            return StepRecord(what, number, (), nobody, None, (), failure, None, lines)
+            return StepRecord(
+                what=what,
+                number=number,
+                arguments=(),
+                process=nobody,
+                code=None,
+                result=(),
+                failure=failure,
+                property=None,
+                lines=lines,
+            )
         arguments = self._arguments(number, words)
         code = None
         if what in (record.TAKEN, record.STEP_PROPERTY):
             code = joined(words[state])
         return StepRecord(
-            what,
-            number,
-            arguments,
-            self.processes[words[record.PROCESS]],
-            code,
-            self._result(number, words),
-            failure,
-            words[record.PROPERTY] if what == record.STEP_PROPERTY else None,
-            lines,
-            program.layout,
+            what=what,
+            number=number,
+            arguments=arguments,
+            process=self.processes[words[record.PROCESS]],
+            code=code,
+            result=self._result(number, words),
+            failure=failure,
+            property=words[record.PROPERTY] if what == record.STEP_PROPERTY else None,
+            lines=lines,
+            layout=program.layout,
         )
 
     def step_of(self, seen: StepRecord) -> Step:

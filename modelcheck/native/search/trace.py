@@ -122,27 +122,27 @@ class Backtracker:
         """Build the trace from an initial state, by steps that keep the total cost at its least."""
         first = marked[0]
         # The initial states lie in the arena in their order.
-        costs = [self._rest(self._costs(first, row), None) for row in range(first.count)]
-        left = min(costs)
-        row = costs.index(left)
+        costs = [self._remaining_cost(self._costs(first, row), None) for row in range(first.count)]
+        cost_left = min(costs)
+        row = costs.index(cost_left)
         here = self.explored.initial_state(first.indices[row])
         states = [self.stepper.program.layout.unpack(here)]
         steps = list[Step]()
-        acted: int | None = None
+        last_actor: int | None = None
         while True:
             level = marked[len(steps)]
             cost = self._costs(level, row)
             if len(steps) == goal.steps and cost[self.columns] < NO_PATH:
                 return ShortestPath(Trace(tuple(states), tuple(steps)), None, states[-1])
-            seen, row = self._next(goal, marked, len(steps), left, acted, states[-1])
+            seen, row = self._next(goal, marked, len(steps), cost_left, last_actor, states[-1])
             steps.append(self.stepper.step_of(seen))
             if seen.what != record.NOT_TAKEN:
                 assert seen.after is not None
                 states.append(seen.after)
             if row < 0:
                 return ShortestPath(Trace(tuple(states), tuple(steps)), seen, states[-1])
-            left -= self._price(seen, acted)
-            acted = self._actor(seen)
+            cost_left -= self._step_cost(seen, last_actor)
+            last_actor = self._actor(seen)
 
     def _next(
         self,
@@ -150,7 +150,7 @@ class Backtracker:
         marked: list[Marked],
         depth: int,
         wanted: int,
-        acted: int | None,
+        last_actor: int | None,
         state: State,
     ) -> tuple[StepRecord, int]:
         """Choose the least of the cheapest steps from a state.
@@ -166,7 +166,7 @@ class Backtracker:
         for number, seen in enumerate(events):
             if seen.what not in (record.TAKEN, record.NOT_TAKEN):
                 continue
-            price = self._price(seen, acted)
+            price = self._step_cost(seen, last_actor)
             if depth + 1 == goal.steps and price == wanted:
                 is_goal = self._is_goal(goal, events, number)
                 if is_goal or self._passes(goal, state, seen):
@@ -176,7 +176,7 @@ class Backtracker:
             row, who = self.marker.find(seen.code, self._actor(seen))
             if row < 0:
                 continue
-            if self._rest(self._costs(after, row), who) + price == wanted:
+            if self._remaining_cost(self._costs(after, row), who) + price == wanted:
                 candidates.append((seen, row))
         return min(candidates, key=lambda c: (c[0].number, c[0].arguments, c[1] < 0, c[1]))
 
@@ -218,15 +218,15 @@ class Backtracker:
         size = self.columns + 1
         return list(marked.rows[row * size : (row + 1) * size])
 
-    def _rest(self, costs: list[int], acted: int | None) -> int:
-        """Return the least remaining cost after a step by `acted`; None means no previous step."""
-        if acted is None:
+    def _remaining_cost(self, costs: list[int], last_actor: int | None) -> int:
+        """Return the least cost of the rest of a path. `last_actor` is None in an initial state."""
+        if last_actor is None:
             return min(costs)
-        own = costs[1 + acted]
+        own = costs[1 + last_actor]
         return min(own, costs[self.columns], costs[0] + CHANGE)
 
-    def _price(self, seen: StepRecord, acted: int | None) -> int:
-        change = CHANGE if acted is not None and self._actor(seen) != acted else 0
+    def _step_cost(self, seen: StepRecord, last_actor: int | None) -> int:
+        change = CHANGE if last_actor is not None and self._actor(seen) != last_actor else 0
         return change + self.marker.faults[seen.number]
 
 

@@ -128,20 +128,22 @@ class Shortener:
 
     def take_shortcuts(self) -> bool:
         """Search for shortcuts along the path and from initial states; return true if any helps."""
-        return self._look_around() | self._look(0, _FROM_FIRST, self.starts)
+        along_path = self._find_local_shortcuts()
+        from_initial = self._find_shortcut(0, _FROM_FIRST, self.starts)
+        return along_path or from_initial
 
-    def _look_around(self) -> bool:
+    def _find_local_shortcuts(self) -> bool:
         limit = self.replayer.work + _ALL_ROUND
         shorter = False
         first = 0
         while first < len(self.path) - 1 and self.replayer.work < limit:
-            if self._look(first, _ROUND):
+            if self._find_shortcut(first, _ROUND):
                 shorter = True
             else:
                 first += 1
         return shorter
 
-    def _look(self, first: int, most: int, others: Sequence[bytes] = ()) -> bool:
+    def _find_shortcut(self, first: int, most: int, others: Sequence[bytes] = ()) -> bool:
         """Search breadth first for a shortcut from a state of the path; return true on success.
 
         A shortcut leads to the event, or to a later state of the path.
@@ -153,8 +155,9 @@ class Shortener:
         limit = replayer.work + most
         start = path.states[first]
         index = {state: i for i, state in enumerate(path.states)}
-        came: dict[bytes, tuple[bytes, int] | None] = dict.fromkeys((start, *others))
-        queue = [(state, first) for state in came]  # each with the position that it would get
+        predecessors: dict[bytes, tuple[bytes, int] | None] = dict.fromkeys((start, *others))
+        # Each state is queued with the position that it would get in the path.
+        queue = [(state, first) for state in predecessors]
         best = 0
         through = start
         for state, at in queue:  # it grows during the loop
@@ -162,32 +165,32 @@ class Shortener:
                 break
             hit, successors = replayer.expand(state, self.goal)
             if hit:
-                return self._go(first, came, state)
-            for position, (after, shows) in enumerate(successors):
-                if after in came:
+                return self._splice(first, predecessors, state)
+            for position, (after, has_event) in enumerate(successors):
+                if after in predecessors:
                     continue
-                came[after] = state, position
+                predecessors[after] = state, position
                 queue.append((after, at + 1))
-                if shows and at + 1 < len(path):
-                    return self._go(first, came, after)
+                if has_event and at + 1 < len(path):
+                    return self._splice(first, predecessors, after)
                 saved = index.get(after, 0) - at - 1
                 if saved > best:
                     best = saved
                     through = after
         rest = path.starting_at(path.states.index(through))
-        return best > 0 and self._go(first, came, through, rest)
+        return best > 0 and self._splice(first, predecessors, through, rest)
 
-    def _go(
+    def _splice(
         self,
         first: int,
-        came: dict[bytes, tuple[bytes, int] | None],
+        predecessors: dict[bytes, tuple[bytes, int] | None],
         end: bytes,
         rest: PackedPath | None = None,
     ) -> bool:
         """Replace the path from position `first` on by the shortcut to `end`, then `rest`."""
         states = [end]
         labels = list[Label]()
-        while (step := came[states[-1]]) is not None:
+        while (step := predecessors[states[-1]]) is not None:
             before, position = step
             labels.append(self.replayer.label(before, position))
             states.append(before)

@@ -222,7 +222,8 @@ class Verdicts:
         path = path_of(graph.replayer, simulation.path(met))
         claims = simulation.walks.claims[number]
         lassos = ((claim, lasso_of(graph, claim, path)) for claim in claims)
-        claim, lasso = next((e for e in lassos if e[1]), (claims[0], None))
+        violations = ((claim, lasso) for claim, lasso in lassos if lasso)
+        claim, lasso = next(violations, (claims[0], None))
         if lasso is None:  # two states had the same fingerprint
             return self._not_found(each.name, "liveness")
         starts = simulation.some_starts()

@@ -85,23 +85,34 @@ class Tally:
 
     def __add__(self, other: Tally) -> Tally:
         return Tally(
-            self.runs + other.runs,
-            self.steps + other.steps,
-            max(self.longest, other.longest),
-            self.lost + other.lost,
-            self.restarts + other.restarts,
-            self.outgrown + other.outgrown,
-            self.exceeded | other.exceeded,
-            tuple(a + b for a, b in zip(self.enabled, other.enabled, strict=True)),
-            tuple(a + b for a, b in zip(self.taken, other.taken, strict=True)),
-            bytes(a | b for a, b in zip(self.hits, other.hits, strict=True)),
+            runs=self.runs + other.runs,
+            steps=self.steps + other.steps,
+            longest=max(self.longest, other.longest),
+            lost=self.lost + other.lost,
+            restarts=self.restarts + other.restarts,
+            outgrown=self.outgrown + other.outgrown,
+            exceeded=self.exceeded | other.exceeded,
+            enabled=tuple(a + b for a, b in zip(self.enabled, other.enabled, strict=True)),
+            taken=tuple(a + b for a, b in zip(self.taken, other.taken, strict=True)),
+            hits=bytes(a | b for a, b in zip(self.hits, other.hits, strict=True)),
         )
 
 
 def nothing(walks: Walks) -> Tally:
     """Return the tally of zero runs, with all counts at zero."""
     zeros = (0,) * len(walks.program.model.actions)
-    return Tally(0, 0, 0, 0, 0, 0, frozenset(), zeros, zeros, bytes(walks.shape.hits))
+    return Tally(
+        runs=0,
+        steps=0,
+        longest=0,
+        lost=0,
+        restarts=0,
+        outgrown=0,
+        exceeded=frozenset(),
+        enabled=zeros,
+        taken=zeros,
+        hits=bytes(walks.shape.hits),
+    )
 
 
 class Walker:
@@ -261,16 +272,16 @@ class Walker:
         """Return the counts since `begin`. An unfinished run is counted only `with_current`."""
         c = self.c
         return Tally(
-            c.runs + (with_current and c.stage != C.BEFORE),
-            c.steps,
-            max(c.longest, c.step),
-            c.lost,
-            c.restarts,
-            self._outgrown,
-            self._exceeded,
-            tuple(self._counts[: c.action_count]),
-            tuple(self._taken[:]),
-            bytes(self.hits),
+            runs=c.runs + (with_current and c.stage != C.BEFORE),
+            steps=c.steps,
+            longest=max(c.longest, c.step),
+            lost=c.lost,
+            restarts=c.restarts,
+            outgrown=self._outgrown,
+            exceeded=self._exceeded,
+            enabled=tuple(self._counts[: c.action_count]),
+            taken=tuple(self._taken[:]),
+            hits=bytes(self.hits),
         )
 
     # --- events ---

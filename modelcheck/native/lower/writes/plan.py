@@ -52,7 +52,7 @@ class _Key:
 
 
 @frozen(eq=False)
-class _Around:
+class _Enclosing:
     """A statement that encloses an update: a loop, or a conditional and one of its branches."""
 
     chain: Chain
@@ -71,7 +71,7 @@ class _Site:
     chain: Chain
     statement: Assign | Change
     keys: tuple[_Key | str | None, ...]
-    around: tuple[_Around, ...]
+    around: tuple[_Enclosing, ...]
 
 
 @frozen(eq=False)
@@ -105,24 +105,26 @@ def plan_of(body: Sequence[Statement]) -> Plan:
 
 
 def _sites(
-    body: Sequence[Statement], chain: Chain, frame: _Frame, around: tuple[_Around, ...]
+    body: Sequence[Statement], chain: Chain, frame: _Frame, around: tuple[_Enclosing, ...]
 ) -> Iterator[_Site]:
     for index, statement in enumerate(body):
         here = (*chain, index)
         match statement:
             case Assign(place) | Change(place):
                 keys: list[_Key | str | None] = [
-                    None if place.index is None else _seen(place.index, frame)
+                    None if place.index is None else _resolved_key(place.index, frame)
                 ]
                 for step in place.path:
-                    keys.append(step.name if isinstance(step, AtField) else _seen(step.key, frame))
+                    keys.append(
+                        step.name if isinstance(step, AtField) else _resolved_key(step.key, frame)
+                    )
                 yield _Site(here, statement, tuple(keys), around)
             case Choice(_, then, otherwise):
                 for arm, block in ((True, then), (False, otherwise)):
-                    inside = _Around(here, statement, frame, arm)
+                    inside = _Enclosing(here, statement, frame, arm)
                     yield from _sites(block, (*here, int(arm)), frame, (*around, inside))
             case Repeat(_, inner):
-                yield from _sites(inner, here, frame, (*around, _Around(here, statement, frame)))
+                yield from _sites(inner, here, frame, (*around, _Enclosing(here, statement, frame)))
             case Invoke(effect, arguments):
                 names = [name for name, _ in effect.parameters]
                 inner_frame = _Frame(dict(zip(names, arguments, strict=True)), frame)
@@ -131,7 +133,7 @@ def _sites(
                 pass
 
 
-def _seen(term: Term, frame: _Frame) -> _Key:
+def _resolved_key(term: Term, frame: _Frame) -> _Key:
     """Resolve an expression that is an effect's parameter to the argument passed for it."""
     while isinstance(term, Name) and term.name in frame.arguments and frame.outer is not None:
         term = frame.arguments[term.name]
@@ -144,7 +146,7 @@ def _meets_itself(site: _Site) -> bool:
     return not all(_separates_iterations(site, each) for each in site.around)
 
 
-def _separates_iterations(site: _Site, around: _Around) -> bool:
+def _separates_iterations(site: _Site, around: _Enclosing) -> bool:
     """Return true if each iteration writes its own place, because every loop variable is a key."""
     if not isinstance(around.statement, Repeat):
         return True
@@ -182,14 +184,14 @@ def _exclude_each_other(a: _Site, b: _Site) -> bool:
     for x, y in zip(a.around, b.around, strict=False):
         if x.chain != y.chain:
             return False
-        if isinstance(x.statement, Repeat) and not _same_pass(a, b, x):
+        if isinstance(x.statement, Repeat) and not _same_iteration(a, b, x):
             return False
         if x.arm != y.arm:
             return True
     return False
 
 
-def _same_pass(a: _Site, b: _Site, loop: _Around) -> bool:
+def _same_iteration(a: _Site, b: _Site, loop: _Enclosing) -> bool:
     """Return true if two updates can only overlap within the same iteration of the loop."""
     assert isinstance(loop.statement, Repeat)
     pairs = [

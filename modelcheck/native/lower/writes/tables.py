@@ -108,7 +108,7 @@ def prepare_tables(
         step.tables.setdefault(position, []).append(_table(c, path, updates))
 
 
-def _see(c: Context, write: Update, chain: Chain, step: StepWrites) -> None:
+def _note_in_dry_run(c: Context, write: Update, chain: Chain, step: StepWrites) -> None:
     assert step.seen is not None
     place = write.place
     type_ = write.value.type
@@ -153,7 +153,7 @@ def enter_in_table(c: Context, write: Update, chain: Chain, step: StepWrites) ->
     """Emit code that checks an update against the step's earlier writes, and records it."""
     f = c.f
     if step.seen is not None:
-        _see(c, write, chain, step)
+        _note_in_dry_run(c, write, chain, step)
         return
     end = f.label("entered")
     target = resolve_place(c, write, step, end)
@@ -173,7 +173,7 @@ def enter_in_table(c: Context, write: Update, chain: Chain, step: StepWrites) ->
         for storage in own.written.values():
             if isinstance(storage, Sums):
                 storage.empty(row)
-        _put_down(c, write, own, row)
+        _store_value(c, write, own, row)
 
     def again() -> None:
         _again(c, write, own, row, step)
@@ -192,7 +192,7 @@ def _row(c: Context, table: Table, write: Update, target: WriteTarget) -> Operan
     return row
 
 
-def _put_down(c: Context, write: Update, table: Table, row: Operand) -> None:
+def _store_value(c: Context, write: Update, table: Table, row: Operand) -> None:
     storage = table.written[write.operator]
     value = write.value if isinstance(storage, Sums) else retype(c, write.value, storage.type)
     storage.put(value, row)
@@ -218,7 +218,7 @@ def _again(c: Context, write: Update, table: Table, row: Operand, step: StepWrit
         f.jump(end)
     f.begin(fine)
     if f.reachable:
-        _put_down(c, write, table, row)
+        _store_value(c, write, table, row)
     f.begin(end)
 
 
@@ -367,7 +367,7 @@ class Sums:
     def __init__(self, c: Context, type_: Type, most: int, rows: int) -> None:
         """Allocate rows for values of `type_` that have at most `most` elements in total."""
         self.c = c
-        self.type = _together(type_, most)
+        self.type = _total_type(type_, most)
         is_listed_set = isinstance(self.type, Set) and not is_bit_set(self.type)
         is_list = isinstance(self.type, Bag) or is_listed_set
         # A list begins with a word for its length.
@@ -420,7 +420,7 @@ class Sums:
         return Word(to, f.load(base))
 
 
-def _together(type_: Type, most: int) -> Type:
+def _total_type(type_: Type, most: int) -> Type:
     """Return the type that can hold the sum or union of values of `type_`."""
     match type_:
         case Set(element):
