@@ -90,8 +90,8 @@ class ClusterSearch(BreadthFirstSearch):
         self.model = prepared.lowered.model
         self.first = 0
         self.reason: Reason | None = None
-        """`first` is the depth of the first level that only the parts have, or 0 before they take
-        over. `reason` says why their levels could not be copied to this machine."""
+        """`first` is the depth of the first level that only the cluster has, or 0 before it takes
+        over. `reason` says why its levels could not be copied to this machine."""
         self.records: list[LevelRecord] = []
         """One record for each level that the partitions have finished."""
         self._handed: Counts | None = None  # the counts when the cluster took over
@@ -100,11 +100,11 @@ class ClusterSearch(BreadthFirstSearch):
         self._over = False  # the search has ended; the partitions only serve traces and refinements
         self._cut_short = False  # the search ended in the middle of a level
         self._lost = False  # the partitions' states are gone for good
-        self._learns = True  # states are assigned to parts by a few sampled bits, not by all
+        self._learns = True  # a few sampled bits choose a state's partition, not all bits
         self._given_up_at = inf
         self._is_over: Callable[[], bool] = never
         self._names: Sequence[str] = ()
-        self._sizes: Sequence[tuple[int, int]] = ()  # each part's threads and bytes of memory
+        self._sizes: Sequence[tuple[int, int]] = ()  # each partition's threads and bytes of memory
         self._reports: Sequence[Report] = ()
         self._ends: list[int] = []  # the total of stored states after each of `records`
         self._before: Sequence[Report] = ()

@@ -3,6 +3,10 @@
 Work proceeds in turns. In a turn, a partition inserts the states that the others have sent, and
 then works until it is done, its outboxes are full, or half a second has passed. It returns a
 report, and packets for each other partition. The transport is left to `native/cluster/exchange.py`.
+
+Each state is owned by one partition, chosen by a hash. A thread puts the successors that others own
+into its *outbox*. A *level* is the set of states at one depth, and the driver tells all partitions
+when to expand one and when to end it.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 A packed value consists of these parts, in this order:
 
-    union    a tag with the number of its variant (its *form*), then the fields
+    union    a tag with the number of its variant, then the fields
     option   a presence bit, then the item; or, if it is *dense*, 0 for `none` and else the item's
              bits plus 1
     list     the length, then the elements; used for sequences, bags, and sets over many values

@@ -24,6 +24,7 @@ from modelcheck.native.tier_up import TieredCode
 
 CHUNK = 1 << 14
 _FEW = 1 << 12
+"""A pass over at most this many states uses a single thread."""
 _WORD_BYTES = 8
 
 
