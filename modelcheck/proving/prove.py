@@ -1,5 +1,9 @@
 """Runs a proof, combining the solver's answers with searches of finite instances.
 
+A *line* is one entry of the `proof` block, such as `Safe by induction using Lemma`. Its *table* has
+a solver query for each *pair* of an action and a conjunct of a goal or lemma. A pair is *open* if
+its query is not proved. A line `by pdr` searches for its own lemmas.
+
 The written lines are proved in their order. Then comes the absence of runtime errors, which may
 assume all of them, and last the self-check.
 
@@ -282,6 +286,7 @@ class _Run:
         return bool(self.module_lines)
 
     def _prove_no_runtime_errors(self, number: int) -> None:
+        """Prove the implicit last line: first for the initial values, then for the steps."""
         proof = self.task.proof
         argument = self.task.proof.runtime_errors
         self.sizes = assumed_sizes(proof, self.task.options)
@@ -332,7 +337,7 @@ class _Run:
         return next(every, None)
 
     def _search_small_instances(self) -> None:
-        """Search them, that of the first counterexample, and those of the checks."""
+        """Search the small instances, that of the first counterexample, and those of the checks."""
         small = list(scopes(self.task.proof, self.task.instances, SMALL))
         if (first := self._first_broken()) is not None:
             small.insert(0, (dict(first[1].sizes), first[1].proof))
@@ -371,6 +376,7 @@ def _is_settled(each: GoalResult) -> bool:
 
 
 def _with(known: tuple[Invariant, ...], proved: Iterable[Goal]) -> tuple[Invariant, ...]:
+    """Return `known` followed by the invariants among `proved` that it lacks."""
     new = (each for each in proved if isinstance(each, Invariant) and each not in known)
     return (*known, *new)
 

@@ -1,5 +1,9 @@
 """Proves liveness by a ranking function (`by rank`), and explains a failed proof.
 
+The *conditions* of such a proof say that, until the goal is reached, fairness keeps forcing steps
+that lower the rank, and other steps do not undo that. `STUCK` is the one that fails if a state has
+no such step to rely on. A `Breach` is the reference engine's account of a failed condition.
+
 Where a condition is not proved, the search says whether the property is false in a small instance.
 If not, the solver gives a state that fails the condition. The reference engine confirms that, and
 looks for a reachable state that fails it too.
@@ -76,6 +80,10 @@ def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
 
 
 def _explained(each: GoalResult, prover: Prover, failed: RankObligation | str) -> GoalResult:
+    """Add to the result why the proof has failed, with a counterexample if one is found.
+
+    failed  the condition that is not proved, or a message if the solver could not be asked
+    """
     if isinstance(failed, str):
         return evolve(each, verdict=ProofVerdict.UNKNOWN, reason=failed)
     (posed, answer) = prover.answers[failed]
@@ -144,6 +152,7 @@ def _confirmed(
 
 
 def _ended(trace: Trace, breach: Breach) -> Trace:
+    """Append to the trace the step that violates the condition, if there is one."""
     step = breach.step
     if step is None or step.after is None:
         return trace

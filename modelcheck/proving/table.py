@@ -1,4 +1,11 @@
-"""The table of a proof line by induction: the answer for each pair of a line and an action.
+"""Runs the queries of one entry of a `proof` block by induction, and keeps a table of the answers.
+
+There is a query for each line (conjunct) of a goal or lemma, in the initial states and for each
+action. One that is not proved is *open*. An open query may also be:
+
+    refuted  the solver has a counterexample for any size, which may be spurious
+    broken   a finite instance has a counterexample to induction, which may be unreachable
+    false    a run from an initial state violates its line
 
 The solver proves a true query quickly or not at all, and seldom shows that one is false. A small
 instance shows that at once. So the work is done in rounds, and `prove.py` reports the table as soon
@@ -70,8 +77,10 @@ class Table:
     _done: set[tuple[str, int]] = field(factory=set, init=False)
     """The lines that follow from others, and so need no induction."""
     _derived: set[str] = field(factory=set, init=False)
+    """The invariants that were derived from the other goals and lemmas of this table."""
     _tried: set[tuple[str, SolverEffort]] = field(factory=set, init=False)
     _listed: Examples = field(init=False)
+    """Finds counterexamples quickly, by giving large sets only a few elements."""
     _exact: Examples = field(init=False)
     _rounds: set[SolverEffort] = field(factory=set, init=False)
 
@@ -107,6 +116,7 @@ class Table:
         return open_result(query, answer, is_refuted=query in self.broken or self._is_false(query))
 
     def _unasked(self) -> tuple[str, ...]:
+        """Name the actions, and the base case, that the first round has not finished."""
         names = [each.name for each in self.task.proof.model.actions]
         if isinstance(self._asking, InductiveStep):
             return tuple(names[names.index(self._asking.action) :])

@@ -39,7 +39,7 @@ _EXPECTED = Limits(states=5_000_000)
 """The limit of a search for a violation that a check expects. It ends at that violation."""
 
 _FIRST = Limits(states=30_000, seconds=LIMITS.seconds)
-"""The limits of the search that the table of open pairs waits for."""
+"""The limits of the short search that comes before the first report of a failed proof."""
 
 _Sizes = Mapping[str, int]
 _Budgets = Mapping[str, int | None]
