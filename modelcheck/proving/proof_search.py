@@ -37,7 +37,7 @@ from modelcheck.solver.queries import ProofOptions
 LIMITS = Limits(states=500_000, seconds=10.0)
 """The limits for searching one instance. A search that reaches them is reported as incomplete."""
 
-_FEW = Limits(states=200, seconds=0.3)
+_REFERENCE_LIMITS = Limits(states=200, seconds=0.3)
 """Roughly what the reference engine can search in the time that compiling the model takes."""
 
 
@@ -71,7 +71,7 @@ def search_model(
     check = _check(model, names)
     shared = SearchOptions(threads=options.threads, symmetry=symmetry, stop_at_failure=False)
     outcome = None
-    for engine, most in (("reference", _FEW), ("native", limits)):
+    for engine, most in (("reference", _REFERENCE_LIMITS), ("native", limits)):
         if most is None or options.deadline.has_expired:
             break
         most = evolve(most, seconds=options.deadline.remaining(most.seconds))
@@ -164,10 +164,10 @@ def as_counterexample(
     assert isinstance(each, Invariant | StepProperty | Liveness)
     parts = each.obligations if isinstance(each, Liveness) else each.parts
     line = next((i for i, part in enumerate(parts) if part is result.part), 0)
-    met = Counterexample(
+    counterexample = Counterexample(
         instance, model, result.trace, result.name, line, initial=True, reach=Reach.REACHABLE
     )
-    return evolve(met, result=result) if isinstance(each, Liveness) else met
+    return evolve(counterexample, result=result) if isinstance(each, Liveness) else counterexample
 
 
 def _check(model: Model, names: Sequence[str]) -> Check:

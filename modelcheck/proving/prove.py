@@ -137,7 +137,7 @@ class _Run:
             self._prove_line(number, argument)
         self.task.options.check_time()
         self._prove_no_runtime_errors(len(proof.arguments))
-        self._persist()
+        self._retry_open_queries()
         self.task.options.check_time()
         self.check_agreement()
         if self.result().verdict is not ProofVerdict.PROVED:
@@ -159,10 +159,17 @@ class _Run:
         alive = None if self.alive is None else self.task.proof.shown(self.alive)
         seconds = time.monotonic() - self.started
         searched = tuple(self.violations.searched)
-        result = ProofResult(
-            self.task.proof, tuple(written), errors, alive, seconds, stopped, searched, self.sizes
+        return ProofResult(
+            self.task.proof,
+            goal_results=tuple(written),
+            runtime_errors=errors,
+            alive=alive,
+            seconds=seconds,
+            stopped=stopped,
+            searched=searched,
+            size_conditions=self.sizes,
+            module_results=tuple(of_modules),
         )
-        return evolve(result, module_results=tuple(of_modules))
 
     def _solver_results(self) -> Iterator[GoalResult]:
         """Yield the result of each line, without what the searches have found."""
@@ -187,8 +194,10 @@ class _Run:
         if not runs:
             return each
         steps = (e for e in each.counterexamples if (e.name, e.line) not in self.violations.found)
-        met = (*runs, *steps)
-        return GoalResult(each.argument, ProofVerdict.VIOLATED, each.queries, met, each.unasked)
+        counterexamples = (*runs, *steps)
+        return GoalResult(
+            each.argument, ProofVerdict.VIOLATED, each.queries, counterexamples, each.unasked
+        )
 
     def check_agreement(self) -> None:
         """Raise Disagreement if a search has violated a line that the solver has proved."""
@@ -223,7 +232,7 @@ class _Run:
                     table.go_on(effort)
         return table
 
-    def _persist(self) -> None:
+    def _retry_open_queries(self) -> None:
         """Examine the open queries, and then give them more time while the proof may succeed."""
         if self.task.options.suggest:
             for effort in (SolverEffort.MORE, SolverEffort.REST, SolverEffort.ALL):
@@ -236,7 +245,7 @@ class _Run:
 
     def _assumptions_are_proved(self) -> bool:
         """Settle the tables so far. If one fails, no long work on later lines may delay it."""
-        self._persist()
+        self._retry_open_queries()
         return not self.task.options.suggest or all(e.is_proved for e in self.tables.values())
 
     def _prove_by_pdr(self, number: int, argument: Argument) -> None:
@@ -306,7 +315,7 @@ class _Run:
             steps = engine.try_induction(self.task, argument, known, ask)
         if steps is None and not lacks_a_line:
             table = self._fill_table(number, argument, initial.queries)
-            self._persist()
+            self._retry_open_queries()
             if may_infer and table.broken and not self.violations.found:
                 steps, _ = prove_by_pdr(self.task, evolve(argument, method="pdr", k=1), known)
         if steps is not None and steps.is_proved:
@@ -340,7 +349,8 @@ class _Run:
         """Search the small instances, that of the first counterexample, and those of the checks."""
         small = list(scopes(self.task.proof, self.task.instances, SMALL))
         if (first := self._first_broken()) is not None:
-            small.insert(0, (dict(first[1].sizes), first[1].proof))
+            _, example = first
+            small.insert(0, (dict(example.sizes), example.proof))
         self.violations.search_instances(sorted(small, key=lambda each: sum(each[0].values())))
         if self.task.options.suggest:
             self.violations.search_checks()
@@ -351,7 +361,8 @@ class _Run:
         if self.violations.found or (first is not None and not self.task.options.suggest):
             return
         if first is not None:
-            also = [*also, {name: size + 1 for name, size in first[1].sizes}]
+            _, example = first
+            also = [*also, {name: size + 1 for name, size in example.sizes}]
         larger = scopes(self.task.proof, self.task.instances, also=list(also))
         self.violations.search_instances(larger)
         self.check_agreement()

@@ -49,7 +49,7 @@ def by_rank(task: Task, lemmas: GoalResult, known: Sequence[Invariant]) -> GoalR
 
     Raises AssertionError if the reference engine does not confirm the solver's counterexample.
     """
-    each = lemmas
+    result = lemmas
     assumed = tuple(dict.fromkeys((*known, *lemmas.argument.lemmas)))
     for ranking in lemmas.argument.rankings:
         prover = Prover(task, ranking, assumed)
@@ -57,7 +57,7 @@ def by_rank(task: Task, lemmas: GoalResult, known: Sequence[Invariant]) -> GoalR
             failed: RankObligation | str | None = prover.failed_condition()
         except Unsupported as unsupported:
             failed = unsupported.reason
-        each = evolve(each, queries=(*each.queries, *starmap(task.proved, prover.proved())))
+        result = evolve(result, queries=(*result.queries, *starmap(task.proved, prover.proved())))
         if failed is not None:
             task.on_progress(f"{ranking.name}: searching small instances")
             violated = _violated(task, ranking.name, scopes(task.proof, task.instances))
@@ -65,9 +65,9 @@ def by_rank(task: Task, lemmas: GoalResult, known: Sequence[Invariant]) -> GoalR
                 # The solver's counterexample may need an instance that is not among the small ones.
                 violated = _violated(task, ranking.name, _instance_of(prover.example(failed)))
             if violated is not None:
-                return evolve(each, verdict=ProofVerdict.VIOLATED, counterexamples=(violated,))
-            return _explained(each, prover, failed)
-    return each
+                return evolve(result, verdict=ProofVerdict.VIOLATED, counterexamples=(violated,))
+            return _explained(result, prover, failed)
+    return result
 
 
 def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
@@ -79,31 +79,31 @@ def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
 # --- a condition that fails --------------------------------------------------------------
 
 
-def _explained(each: GoalResult, prover: Prover, failed: RankObligation | str) -> GoalResult:
+def _explained(result: GoalResult, prover: Prover, failed: RankObligation | str) -> GoalResult:
     """Add to the result why the proof has failed, with a counterexample if one is found.
 
     failed  the condition that is not proved, or a message if the solver could not be asked
     """
     if isinstance(failed, str):
-        return evolve(each, verdict=ProofVerdict.UNKNOWN, reason=failed)
-    (posed, answer) = prover.answers[failed]
+        return evolve(result, verdict=ProofVerdict.UNKNOWN, reason=failed)
+    (query, answer) = prover.answers[failed]
     example = prover.example(failed)
     queried = evolve(
-        each, queries=(*each.queries, open_result(posed, answer, is_refuted=bool(example)))
+        result, queries=(*result.queries, open_result(query, answer, is_refuted=bool(example)))
     )
     if example is None:
-        reason = f"the solver could not decide {posed.about}"
+        reason = f"the solver could not decide {query.about}"
         if answer.status == "sat":
-            reason = f"no finite instance confirms the solver's answer on {posed.about}"
+            reason = f"no finite instance confirms the solver's answer on {query.about}"
         return evolve(queried, verdict=ProofVerdict.UNKNOWN, reason=reason)
-    breach, met = _confirmed(prover, example, failed)
+    breach, counterexample = _confirmed(prover, example, failed)
     if failed == STUCK and breach.helpers:
         # A fair step does lower the rank: what is wrong is that one cannot rely on it.
         fair = breach.helpers[0]
         why = prover.unreliable[fair]
         doubted = f"the proof cannot rely on `{fair}`: {why}"
-        return _explained(each, prover, doubted if isinstance(why, str) else why)
-    return evolve(queried, verdict=ProofVerdict.NOT_INDUCTIVE, counterexamples=(met,))
+        return _explained(result, prover, doubted if isinstance(why, str) else why)
+    return evolve(queried, verdict=ProofVerdict.NOT_INDUCTIVE, counterexamples=(counterexample,))
 
 
 def _confirmed(

@@ -27,12 +27,14 @@ _MOST_TRIED = 8
 """The size of a type from whose values some are drawn, and how many are."""
 
 
-def variables_that_matter(met: Counterexample) -> tuple[Variable, ...]:
+def variables_that_matter(counterexample: Counterexample) -> tuple[Variable, ...]:
     """Return the variables that explain a counterexample to induction; () if it needs all."""
-    if len(met.trace.steps) != 1:
+    if len(counterexample.trace.steps) != 1:
         return ()
-    line = None if met.failure else met.part
-    return variables_of_step(met.model, met.trace.states[0], met.trace.steps[0], line)
+    line = None if counterexample.failure else counterexample.part
+    return variables_of_step(
+        counterexample.model, counterexample.trace.states[0], counterexample.trace.steps[0], line
+    )
 
 
 def variables_of_step(

@@ -32,15 +32,15 @@ def replayed(proof: Proof, example: Example) -> Counterexample:
     """Replay the solver's example, and return it as a counterexample. Raises Disagreement."""
     semantics = Semantics(example.proof.model)
     pairs = pairwise(example.states)
-    steps = tuple(_some_instance(semantics, before, after).step for before, after in pairs)
+    steps = tuple(_step_between(semantics, before, after).step for before, after in pairs)
     start = Counterexample(
         proof.shown(dict(example.sizes)),
         example.proof.model,
         Trace(example.states, steps),
         example.name,
         example.line,
-        example.initial,
-        Reach.REACHABLE if example.initial else Reach.UNKNOWN,
+        initial=example.initial,
+        reach=Reach.REACHABLE if example.initial else Reach.UNKNOWN,
     )
     is_error = example.name == NO_RUNTIME_ERRORS.name
     if is_error and example.action is None:
@@ -58,7 +58,7 @@ def _with_violation(
     trace = start.trace
     last = None
     if example.action is not None:
-        last = _instance(semantics, example)
+        last = _last_step(semantics, example)
         assert last.after is not None
         trace = Trace((*trace.states, last.after), (*trace.steps, last.step))
     each = semantics.model.property(example.name)
@@ -97,14 +97,14 @@ def _with_failure(start: Counterexample, trace: Trace, failure: Failure) -> Coun
     return evolve(start, trace=trace, result=result)
 
 
-def _some_instance(semantics: Semantics, before: State, after: State) -> ActionInstance:
+def _step_between(semantics: Semantics, before: State, after: State) -> ActionInstance:
     for each in semantics.successors(before):
         if each.after == after:
             return each
     raise Disagreement("a step is possible for the solver only")
 
 
-def _instance(semantics: Semantics, example: Example) -> ActionInstance:
+def _last_step(semantics: Semantics, example: Example) -> ActionInstance:
     for each in semantics.successors(example.states[-1]):
         if each.action.name == example.action and each.arguments == example.arguments:
             if each.after == example.after:

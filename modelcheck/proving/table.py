@@ -207,7 +207,7 @@ class Table:
 
     def _unproved(self, queries: Iterable[Query], effort: SolverEffort) -> Iterator[Query]:
         """Ask the queries, record the answers, and yield the queries that are still open."""
-        with closing(ask_all(queries, self._with(effort))) as answers:
+        with closing(ask_all(queries, self._options_for(effort))) as answers:
             for query, answer in answers:
                 if self._asking is not None:
                     self._asking = query.about
@@ -226,7 +226,7 @@ class Table:
     def _is_proved_with_more(self, query: Query) -> bool:
         return not list(self._unproved([query], SolverEffort.MORE))
 
-    def _with(self, effort: SolverEffort) -> ProofOptions:
+    def _options_for(self, effort: SolverEffort) -> ProofOptions:
         """The options for one effort. The work of the first strategies is bounded without time."""
         is_timed = effort in (SolverEffort.MORE, SolverEffort.REST)
         options = self.task.options.each_within(_QUICK) if is_timed else self.task.options
@@ -250,10 +250,9 @@ class Table:
         if (name, effort) in self._tried or any(e in self.broken or self._is_false(e) for e in own):
             return
         self._tried.add((name, effort))
-        options = self._with(effort)
-        if (
-            effort is SolverEffort.REST
-        ):  # the first strategies may not have been tried on these queries
+        options = self._options_for(effort)
+        if effort is SolverEffort.REST:
+            # The first strategies may not have been tried on these queries.
             options = evolve(options, effort=SolverEffort.ALL)
         invariants = [each for each in self.induction.invariants if each.name == name]
         lines = {each.line for each in own}
@@ -295,11 +294,14 @@ class Table:
         """Confirm and keep a counterexample; false if there is none. Raises Disagreement."""
         if example is None:
             return False
-        met = replayed(self.task.proof, example)
-        if met.initial:
-            self.violations.add([met])
+        confirmed = replayed(self.task.proof, example)
+        if confirmed.initial:
+            self.violations.add([confirmed])
         else:
-            self.broken[query] = example, evolve(met, variables=variables_that_matter(met))
+            self.broken[query] = (
+                example,
+                evolve(confirmed, variables=variables_that_matter(confirmed)),
+            )
         self.violations.search_briefly(example)
         return True
 

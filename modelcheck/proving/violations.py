@@ -71,14 +71,14 @@ class Violations:
     _has_tested: bool = field(default=False, init=False)
 
     @property
-    def _false(self) -> set[str]:
+    def _false_names(self) -> set[str]:
         return {name for name, _ in self.found}
 
     def add(self, runs: Iterable[Counterexample]) -> None:
         """Record runs from initial states. For each line, the first one is kept."""
         for each in runs:
             self.found.setdefault((each.name, each.line), each)
-        if self.task.options.suggest and self._false.intersection(self.task.proof.goal_names):
+        if self.task.options.suggest and self._false_names.intersection(self.task.proof.goal_names):
             raise FalseGoal
 
     def reach(self, step: Counterexample) -> Reach:
@@ -127,7 +127,7 @@ class Violations:
         too_large: list[_Sizes] = []
         ending = {*self.task.proof.goal_names, NO_RUNTIME_ERRORS.name}
         for sizes, instance in among:
-            if self.task.options.deadline.has_expired or self._false & ending:
+            if self.task.options.deadline.has_expired or self._false_names & ending:
                 return
             is_checked = any(_covers(dict(check), sizes) for check in self.task.proof.checked)
             if is_checked or not any(_covers(sizes, other) for other in too_large):
@@ -163,8 +163,8 @@ class Violations:
             instance = searchable(whole)
         if instance is None or (key := (sizes, budgets, instance.capacities)) in self._finished:
             return None
-        shown = self.task.proof.shown(sizes)
-        label = ", ".join(f"{name} = {size}" for name, size in shown)
+        shown_sizes = self.task.proof.shown(sizes)
+        label = ", ".join(f"{name} = {size}" for name, size in shown_sizes)
         interruptions: list[KeyboardInterrupt] = []
 
         def advance(so_far: Snapshot) -> bool:
@@ -183,12 +183,12 @@ class Violations:
             pairs = zip(model.actions, instance.model.actions, strict=True)
             has_all_faults = all(one.at_most == other.at_most for one, other in pairs)
             complete = is_exhaustive(outcome) and has_all_faults and not instance.sampled
-            self.searched.append(Searched(shown, outcome.stats.distinct, complete))
+            self.searched.append(Searched(shown_sizes, outcome.stats.distinct, complete))
             if (outcome.complete or limits is LIMITS) and not instance.sampled:
                 self._finished.append(key)
         try:
             if outcome is not None:
-                self.add(_runs(shown, model, outcome, names, lines, self._false))
+                self.add(_runs(shown_sizes, model, outcome, names, lines, self._false_names))
         finally:
             if interruptions:
                 raise interruptions[0]
@@ -215,7 +215,7 @@ class Violations:
 
 
 def _runs(
-    shown: tuple[tuple[str, str], ...],
+    shown_sizes: tuple[tuple[str, str], ...],
     model: Model,
     outcome: Outcome,
     names: Sequence[str],
@@ -227,7 +227,7 @@ def _runs(
     false  the goals and lemmas that have a false line; this function adds to them
     """
     for result in filter(None, (first_finding(outcome, [name]) for name in names)):
-        run = as_counterexample(shown, outcome.check.model, result)
+        run = as_counterexample(shown_sizes, outcome.check.model, result)
         name, line = lines.get(run.name, (run.name, None))
         false.add(name)
         yield evolve(run, model=model, name=name, line=run.line if line is None else line)
@@ -239,7 +239,13 @@ def _runs(
         is_real = name not in false and error.failure and not error.failure.exceeds_inferred_bound
         if is_real and error.trace is not None:
             met = Counterexample(
-                shown, model, error.trace, name, line or 0, initial=True, reach=Reach.REACHABLE
+                shown_sizes,
+                model,
+                error.trace,
+                name,
+                line or 0,
+                initial=True,
+                reach=Reach.REACHABLE,
             )
             yield evolve(met, result=evolve(error, reason=evolve(error.reason, name=name)))
 
