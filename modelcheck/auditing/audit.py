@@ -1,4 +1,15 @@
-"""Runs the stages of an audit in order."""
+"""Runs the stages of an audit in order.
+
+1. The checks are run as they are written. Unless each ends as it expects, that is all.
+2. *Mutants*, copies of the protocol with one small bug, are searched to see if the checks notice.
+   Weaknesses of the specification that this and other searches show are the *findings*.
+3. The fault budgets are varied, to see how many faults the design tolerates.
+4. The `fair` marks are examined, to see which of them the properties need.
+
+A *target* is a check in which mutants are searched, and its *claims* are the properties that it
+requires to hold. A *control* is a check that expects a failure. An *allowance* is a number of
+states that a group of optional searches may spend.
+"""
 
 from __future__ import annotations
 

@@ -1,5 +1,8 @@
 """Keeps the inferred bounds of a search close to those that the unchanged protocol needs.
 
+A bound is *inferred* if the file gives none, as for an `int`: it is a range or a capacity that the
+tool chooses. `Check.resized` builds the model again with other sizes of these bounds.
+
 A plain search raises an inferred bound until it suffices, and compiles the model again each time.
 With a mutant that counts without end, this takes hundreds of times as long as the check itself.
 """

@@ -1,4 +1,17 @@
-"""States what an audit has not examined, as the gaps and assumptions of its result."""
+"""States what an audit has not examined, as the gaps and assumptions of its result.
+
+An audit searches *mutants*, copies of the protocol with one small bug, to see if the checks notice.
+A weakness that it shows is a *finding*, which fails the audit, or a *remark*, which fails only a
+strict one. A comment `# audit(ID): REASON` in the file *accepts* either. What it leaves open is:
+
+    a gap          a search that could have led to a finding and has no verdict, such as that of
+                   the mutant without a named rule. An audit with a gap does not pass
+    an assumption  something that is taken for granted and only listed, such as "the code without
+                   a mutant in line 7 is right"
+
+A *larger instance* is a check with a size or a fault budget raised. One that is unfinished is a gap
+only in a thorough audit.
+"""
 
 from __future__ import annotations
 
@@ -21,8 +34,9 @@ from modelcheck.results.caveats import Caveats, Gap
 def caveats_of(audit: Audit) -> Caveats:
     """Return the caveats of a finished audit.
 
-    No gap has a name to waive it by. A comment in the file accepts an unfinished mutant, and
-    options say how much of the large instances is asked for.
+    The first argument of a `Gap` is the name by which a user can waive it. Here it is always None:
+    a comment in the file accepts an unfinished mutant instead, and the options say how much of the
+    larger instances must be searched.
     """
     return Caveats(tuple(_gaps(audit)), tuple(_assumptions(audit)))
 
@@ -62,6 +76,7 @@ def _assumptions(audit: Audit) -> Iterator[str]:
     if lines := lines_text(_unfinished_without_a_gap(audit)):
         accepted = ", which a comment accepts," if audit.settings.strict else ""
         yield f"the unfinished mutants of {lines}{accepted} would be no findings"
+    # In these large checks, only the mutants that would otherwise be findings were searched.
     if audit.large:
         large = ", ".join(audit.large)
         yield f"the mutants that are no findings need no search in {large}"
@@ -70,8 +85,9 @@ def _assumptions(audit: Audit) -> Iterator[str]:
 def _without_effect(audit: Audit) -> Iterator[int]:
     """Yield the lines that can be dropped without changing a run, so that no check tests them.
 
-    Such a line is redundant, or it is switched off by a parameter or a removed rule. One that has a
-    finding is left out.
+    Either dropping the line's update or rule leaves the runs the same, or the line has a condition
+    and all its mutants leave them the same. Such a line is redundant, or it is switched off by a
+    parameter or a removed rule. One that has a finding or a remark is left out.
     """
     labels = (e.primary for e in (*(found.diagnostic for found in audit.findings), *audit.remarks))
     reported = {each.span.line for each in labels if each is not None}

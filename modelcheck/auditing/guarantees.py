@@ -52,6 +52,7 @@ def must_fail(
     modules = _modules(outcomes[0].check.model)
     groups = defaultdict[object, list[str]](list)
     for name in names:
+        # A property from a template is named `Use.Property`; for the file's own, `use` is empty.
         use = name.rpartition(".")[0]
         if strict:
             groups[name].append(name)

@@ -1,15 +1,23 @@
-"""Makes the searches that the possible findings await, the cheapest batch first.
+"""Schedules the searches of an audit, the cheapest batch first.
 
+Most search a *mutant*, the protocol with one small bug, in a *target*: a check, or a *larger
+instance* of it, with a size or a fault budget raised. A search is *awaited* while its result could
+still make or refute a *finding*, which fails the audit, or a *remark*, which does not. Its `Need`
+says why, and so which *allowance* of states pays for it:
+
+    VERDICT   a finding depends on this very search                      unlimited
+    DOUBT     a finding stands unless one of many searches refutes it    unlimited
+    REMARK    it can only lead to a remark                               that of the mutants
+    SIZES     a mutant in a larger instance                              that of the mutants
+    INSTANCE  the unchanged protocol in a larger instance                its own
 A *batch* is all awaited searches with one method in one target; its mutants are compiled together.
 The searches of the unchanged protocol in all larger instances are one batch too. A batch is run in
 steps. After each step the queue asks again what is awaited, so a search is skipped as soon as no
 finding depends on it. The steps depend only on the results, and so are the same with any number of
 workers.
 
-Only the searches without which the audit can still pass are bounded: those for remarks, and those
-in larger instances. The mutants share one allowance, and the unchanged protocol has its own. The
-result names what they have left unfinished. Instances with larger sizes in which the protocol has
-no verdict are sampled with random runs, whatever is left of the allowances.
+The result names what the allowances have left unfinished. Instances with larger sizes in which the
+protocol has no verdict are sampled with random runs, whatever is left of the allowances.
 """
 
 from __future__ import annotations
@@ -179,6 +187,7 @@ class Queue:
         return searches[: max(_SMALLEST_STEP, int(covered))]
 
     def _group(self, batch: Sequence[AwaitedSearch]) -> Group:
+        """Return the indexes of the batch's mutants that can be compiled into one model."""
         records = self._evidence.records
         indexes = (each.mutant for each in batch if each.mutant is not None)
         return tuple(sorted(index for index in indexes if records[index].can_share))

@@ -1,4 +1,10 @@
-"""The result of an audit, as data."""
+"""The result of an audit, as data.
+
+An audit searches *mutants*, copies of the protocol with one small bug, to see if the checks notice.
+One that passes them is a *survivor*, unless it is shown to be *equivalent*: to have the same runs.
+A finding is *open* unless a comment in the file accepts it. A *gap* is a missing verdict that keeps
+the audit from passing.
+"""
 
 from __future__ import annotations
 
@@ -61,6 +67,7 @@ class Audit(Result):
                 did not reach
     unmutated   the code that decides something and has no mutant, in source order
     left_out    the gaps and assumptions; the same as `caveats`
+    larger      the checks with a size or a fault budget raised, and what was found in them
     findings    what needs fixing, the most serious first, with those that the file accepts
     remarks     what is worth a look, in source order. In a strict audit these are findings
     unexamined_fairness  the checks with too many `fair` marks for the allowance

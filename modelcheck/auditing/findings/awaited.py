@@ -1,5 +1,17 @@
 """Lists, for each possible finding, the searches that it still awaits.
 
+A *finding* fails an audit, and a *remark* does not. Most rest on *trials*: searches of a mutant
+(the protocol with one small bug) in a *target*, which is a check or a larger instance of one. The
+target *notices* the mutant if it has a new error or violates a *claim*, a property required there.
+
+    survivor, unneeded-rule  no property notices a mutant, or the removal of a named rule
+    never-broken             no mutant violates a property
+    missing-property         no property notices the mutants of a whole part of the design
+    check-too-small          a mutant, or the protocol, fails only in a larger instance
+
+Mutants are tried in the *main* checks first, and in the *large* ones only for a finding. A
+*control* is a check that expects a failure. A comment in the file can *accept* a finding.
+
 The lists are computed from the evidence alone, and anew after each step of the queue. Where the
 result of one search decides whether another is needed, only the first of them is listed.
 """
@@ -105,6 +117,7 @@ class PossibleFindings:
             for name in chain(*must_fail)
             if acceptance_of("never-broken", declaration_of(audit, name))
         }
+        # The mutants whose survival alone would show that a variable or an action is unspecified.
         self._decisive = (
             missing_properties.decisive_mutants(audit, mutants) if audit.is_whole else set()
         )
@@ -175,6 +188,7 @@ class PossibleFindings:
         is_different = record.has_passed and record.is_equivalent is False
         if is_different and not record.lost_failures and mutant.kind is not Mutation.FAIRNESS:
             for control in self._targets.controls:
+                # More steps cannot remove the violation of an invariant or a step property.
                 if not (mutant.adds_steps and control.is_monotone):
                     yield AwaitedSearch(SearchPurpose.EXPECTED_FAILURES, control.target, index)
         if record.larger_violation is not None:

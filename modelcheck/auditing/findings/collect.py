@@ -1,7 +1,12 @@
 """Turns the results of an audit into findings, and matches them with the file's acceptances.
 
 A *finding* needs fixing, and fails the audit. A *remark* is true of many correct designs, and fails
-only a strict audit.
+only a strict audit. An *acceptance* is a comment `# audit(ID): REASON`, which excuses either.
+
+Most come from *mutants*, copies of the protocol with one small bug. A mutant is *missed* if no
+property notices it, and *open* if that is undecided. Its `larger` is a violation that shows only
+when a size or a fault budget of a check is raised. A *control* of a named rule is a check that
+removes the rule. An audit `is_whole` if it covers all checks and lines of the file.
 """
 
 from __future__ import annotations

@@ -4,6 +4,10 @@ A safety property holds trivially if its premise is never true, or if the variab
 never change. So these conditions are taken as *goals*, and are checked as `reachable` properties.
 If the protocol reaches a goal, and a mutant that passes every check does not, the file lacks that
 `reachable`.
+
+For example, `forall n in Node: n.done implies n.paid` has the *premise* `exists n in Node: n.done`.
+Its *changes* say that `done`, or `paid`, differs from its initial value somewhere. The mutant (copy
+of the protocol) without `n.done := true` satisfies the invariant, but *loses* that premise.
 """
 
 from __future__ import annotations
@@ -73,12 +77,14 @@ def lost_effect(
     can_be_added = any(ExpectHolds() in wanted(e.check.expectations) for e in audit.outcomes)
     if not (dropped and can_be_added) or (demands_progress and controls):
         return None
+    # For each safety property, the pair of its premises and its changes.
     groups = [(list(_premises(audit, each)), list(_changes(audit, each))) for each in safety]
     conditions = [goal for pair in groups for goal in chain(*pair)]
     goals, lost = _lost_goals(searcher, targets, dropped, _well_typed(searcher, conditions))
     if demands_progress:
         groups = [([e for e in a if e in goals], [e for e in b if e in goals]) for a, b in groups]
         lost = {index: each for index, each in lost.items() if _makes_all_trivial(each, groups)}
+    # A check that expects a failure notices a mutant that lacks it. Keep those that lack none.
     for control in controls:
         group = tuple(lost)
         lost = {i: lost[i] for i in group if searcher.lost_failures(i, control, group) == []}

@@ -2,6 +2,16 @@
 
 A single surviving mutant is no such evidence: a correct design has many lines that only save work,
 or that another line covers. It is evidence if a whole part of the design is unspecified.
+
+A *mutant* is the protocol with one small bug. It is *missed* if no property notices it, and *open*
+if that is undecided. The *tests* are the mutants that weaken a safeguard: all but those of updates,
+constants and fairness. A *guarantee* is any property but a `reachable` or a lemma. The evidence is:
+
+    in the file       a property that no check expects anything of; `fair` without liveness
+    of the protocol   no test matters to a safety property; no update matters, or not the main one;
+                      no majority matters
+    of a part         a variable that affects no property; a count or log that no safety property
+                      reads; an action that affects no guarantee
 """
 
 from __future__ import annotations
@@ -74,7 +84,7 @@ def decisive_mutants(audit: Audit, mutants: Sequence[Mutant]) -> set[Mutant]:
 
 
 def awaited_mutants(audit: Audit) -> set[Mutant]:
-    """Return the unfinished mutants without which no finding `missing-property` is ruled out."""
+    """Return the unfinished mutants whose verdicts could still make a `missing-property`."""
     return awaited_by_protocol(audit) | awaited_by_parts(audit)
 
 
@@ -311,7 +321,10 @@ class _Parts:
         return {name: finding for name, finding in found.items() if finding is not None}
 
     def _cone(self, properties: Sequence[Property], more: Collection[int] = ()) -> set[int]:
-        """The cone of influence. A property of some action's steps depends on what enables them."""
+        """Return the positions of the variables that can affect the properties, or those in `more`.
+
+        A property of some action's steps also depends on what enables them.
+        """
         steps = (prop for prop in properties if isinstance(prop, StepProperty))
         named = {event.action for prop in steps for event in prop.events or ()}
         actions = (action for action in self.model.actions if action.name in named)
@@ -370,6 +383,7 @@ class _Parts:
         return _Unspecified(finding, missed)
 
     def _unspecified(self, action: Action, properties: Sequence[Property]) -> _Unspecified | None:
+        """The finding for an action that affects no guarantee, if it can lose a condition."""
         steps = (prop for prop in properties if isinstance(prop, StepProperty))
         if any(event.action == action.name for prop in steps for event in prop.events or ()):
             return None

@@ -1,4 +1,9 @@
-"""The *controls* of a file, which are its checks that expect a failure, and what they show."""
+"""The *controls* of a file, which are its checks that expect a failure, and what they show.
+
+A control helps an audit in two ways. It notices a mutant (the protocol with one small bug) in which
+the expected failure is gone. And one that says `without some_rule` has already searched the mutant
+that lacks this rule, which can save that search (*trial*) in another check (the *target*).
+"""
 
 from __future__ import annotations
 
@@ -68,6 +73,7 @@ def trial_by_control(
 
 
 def _is_without(rule: str, control: Model, base: Model) -> bool:
+    """Return true if `control` is `base` without this one rule, and with no more faults."""
     removed = set(base.settings.removed_rules)
     if rule in removed or set(control.settings.removed_rules) != removed | {rule}:
         return False

@@ -109,6 +109,7 @@ class Original:
         Compiled code rules out those in which both have the same successors, and no runtime error.
         """
         layout = self._states.layout
+        # States that agree on the bits that the action can read or write need only one comparison.
         entries = (layout.entries[each] for each in _relevant_positions(self._model, old, new))
         relevant = sum(((1 << each.bits) - 1) << each.offset for each in entries)
         codes = list({each & relevant: each for each in reversed(self._states.codes)}.values())

@@ -1,4 +1,9 @@
-"""What the searches of an audit have shown so far, and the verdict on each mutant that follows."""
+"""What the searches of an audit have shown so far, and the verdict on each mutant that follows.
+
+A *mutant* is the protocol with one small bug. A *trial* is its search in one check, or in a *larger
+instance*: a check with a size or a fault budget raised. A trial `is_noticed` if it has a violation
+or an error, `is_conclusive` if that is more than an overflow, and `open` names what is undecided.
+"""
 
 from __future__ import annotations
 

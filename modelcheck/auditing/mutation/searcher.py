@@ -1,4 +1,11 @@
-"""Builds mutants and searches them. Each process of an audit has one `MutantSearcher`."""
+"""Builds mutants and searches them. Each process of an audit has one `MutantSearcher`.
+
+A *mutant* is the protocol with one small bug. A *trial* searches it in a *target*, a check or a
+larger instance of one, for violations of the target's *claims*: the properties that must hold.
+
+To save compilations, a *group* of mutants is put into one model with an extra variable, the
+*switch*, whose initial value selects one of them. If that model is rejected, each is built alone.
+"""
 
 from __future__ import annotations
 
@@ -178,6 +185,7 @@ class MutantSearcher(Searcher):
     def _trial(
         self, target: MutationTarget, effort: MutantEffort, check: Check, code: SharedCode | None
     ) -> Trial:
+        """Search briefly for all violations; if that shows none, search further for the first."""
         scenarios = run_scenarios(check) if target.scenarios else ()
         if not target.claims:
             return _trial_of(scenarios, target, None)
@@ -305,7 +313,10 @@ def _with_bounds(check: Check, bounds: Bounds) -> Model:
 def _trial_of(
     results: Sequence[PropertyResult], target: MutationTarget, outcome: Outcome | None
 ) -> Trial:
-    """Compare the results of a mutant with those of the unchanged protocol."""
+    """Compare the results of a mutant with those of the unchanged protocol.
+
+    outcome  None if only scenarios were run
+    """
     violated = [each for each in results if each.verdict in VIOLATED]
     errors = [e.name for e in violated if e.kind in ERROR_KINDS and e.name not in target.errors]
     required = target.claims | target.scenarios

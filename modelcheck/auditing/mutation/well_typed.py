@@ -1,4 +1,9 @@
-"""Finds the mutants that the resolver accepts, and those that can be compiled together."""
+"""Finds the mutants that the resolver accepts, and those that can be compiled together.
+
+A mutant (the protocol with one small bug) can be ill-typed: without `x is some(v)`, `v` is unbound.
+Mutants are compiled together by putting them into one model behind a *switch*, a variable whose
+initial value selects one. If the resolver accepts that model, all of them count as well-typed.
+"""
 
 from __future__ import annotations
 
@@ -61,6 +66,7 @@ def _shareable(searcher: MutantSearcher, group: Group) -> Group:
         return group
     if blamed:
         return _shareable(searcher, tuple(index for index in group if index not in blamed))
+    # The errors point at no mutant, so bisect. A single mutant that is rejected is left out.
     half = len(group) // 2
     return (
         (*_shareable(searcher, group[:half]), *_shareable(searcher, group[half:])) if half else ()

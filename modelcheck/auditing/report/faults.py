@@ -1,4 +1,9 @@
-"""The sections of the report on fault tolerance and on fairness."""
+"""The sections of the report on fault tolerance and on fairness.
+
+A fault's *budget* is how often it may happen in a run, and None means any number. `Budgets` has one
+for each fault that was varied. The *frontier* of a property has the largest such combinations with
+which it holds, and the smallest with which it is violated or has no verdict.
+"""
 
 from __future__ import annotations
 
@@ -153,6 +158,7 @@ def _levels_text(tolerance: Tolerance) -> str:
     """Say which budgets were tried, and for which faults none were."""
     numbers = [[level for level in each if level is not None] for each in tolerance.levels]
     common = set.intersection(*map(set, numbers))
+    # The greatest number such that all budgets from 0 to it are listed for every fault.
     most = next(n for n in range(len(common) + 1) if n not in common) - 1
     own = ", the check's own," if any(each[-1] > most for each in numbers) else ""
     tried = "only some of these budgets tried" if tolerance.is_cut_short else "budgets tried"

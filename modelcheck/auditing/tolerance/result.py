@@ -1,4 +1,8 @@
-"""The fault tolerance of a check, as data."""
+"""The fault tolerance of a check, as data.
+
+A fault's *budget* is how often it may happen in a run, and None means any number. A *combination*
+has one budget for each fault, in the order of `Tolerance.faults`.
+"""
 
 from __future__ import annotations
 

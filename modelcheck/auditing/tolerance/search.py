@@ -1,5 +1,10 @@
 """Finds the fault tolerance of a check that passes, with `checking/faults/frontiers.py`.
 
+A fault's *budget* is how often it may happen, and None means any number. Its *levels* are the
+budgets to try. A *point* of the *lattice* picks one level of each fault, by index. What holds at a
+point holds with fewer faults, and what is violated stays so with more, so only some points are
+searched. The border between the two is a property's *frontier*.
+
 Only the budgets change. A parameter after `at most` keeps its value wherever else the model reads
 it. It may then hold the fault back as a `limit` would, so nothing is said to hold beyond it.
 Any other guard can hold a fault back too, by design or not. So where something holds with any
