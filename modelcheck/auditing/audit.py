@@ -187,8 +187,14 @@ class _Stages:
             name = outcome.check.name
             self.monitor.so_far = AuditProgress(f"faults of {name}", 0, None)
             allowance = _allowance_for_assumptions(outcome, settings)
-            limits = allowance, settings.max_faults, settings.states_per_instance
-            search = BudgetSearch(self.searcher, outcome, self.bounds[name], *limits)
+            search = BudgetSearch(
+                self.searcher,
+                outcome,
+                self.bounds[name],
+                allowance,
+                max_faults=settings.max_faults,
+                states=settings.states_per_instance,
+            )
             tolerances.append(search.tolerance())
         return evolve(audit, tolerances=tuple(tolerances))
 

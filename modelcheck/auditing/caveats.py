@@ -76,7 +76,7 @@ def _assumptions(audit: Audit) -> Iterator[str]:
     if lines := lines_text(_unfinished_without_a_gap(audit)):
         accepted = ", which a comment accepts," if audit.settings.strict else ""
         yield f"the unfinished mutants of {lines}{accepted} would be no findings"
-    # In these large checks, only the mutants that would otherwise be findings were searched.
+    # In these large checks, a mutant was searched only if a finding depended on it.
     if audit.large:
         large = ", ".join(audit.large)
         yield f"the mutants that are no findings need no search in {large}"
@@ -89,15 +89,21 @@ def _without_effect(audit: Audit) -> Iterator[int]:
     and all its mutants leave them the same. Such a line is redundant, or it is switched off by a
     parameter or a removed rule. One that has a finding or a remark is left out.
     """
-    labels = (e.primary for e in (*(found.diagnostic for found in audit.findings), *audit.remarks))
-    reported = {each.span.line for each in labels if each is not None}
+    diagnostics = [*(finding.diagnostic for finding in audit.findings), *audit.remarks]
+    reported = {each.primary.span.line for each in diagnostics if each.primary is not None}
     for line, on_line in groupby(audit.mutants, key=lambda each: each.mutant.line):
         results = list(on_line)
-        same = [e.mutant for e in results if e.verdict is MutantVerdict.EQUIVALENT and not e.larger]
-        is_idle_update = any(each.kind in (Mutation.UPDATE, Mutation.RULE) for each in same)
+        # `larger` is a violation in a larger instance, where the line does have an effect.
+        equivalent = [
+            e.mutant for e in results if e.verdict is MutantVerdict.EQUIVALENT and not e.larger
+        ]
+        is_idle_update = any(each.kind in (Mutation.UPDATE, Mutation.RULE) for each in equivalent)
         # The guard of a fault often just keeps it from repeating a step that changes nothing.
-        has_test = any(each.kind is Mutation.CONDITION and not each.environment for each in same)
-        if line not in reported and (is_idle_update or (has_test and len(same) == len(results))):
+        drops_condition = any(
+            each.kind is Mutation.CONDITION and not each.environment for each in equivalent
+        )
+        is_idle_condition = drops_condition and len(equivalent) == len(results)
+        if line not in reported and (is_idle_update or is_idle_condition):
             yield line
 
 

@@ -170,9 +170,8 @@ class Queue:
                 return 3 * stored
             case SearchPurpose.LONGER_TRIAL:
                 return 10 * max(stored, self._settings.states)
-            case (
-                SearchPurpose.PROTOCOL
-            ):  # it tells which larger instances are the cheapest for mutants
+            case SearchPurpose.PROTOCOL:
+                # It tells which larger instances are the cheapest for mutants.
                 return 0
             case SearchPurpose.SAMPLE:  # after `PROTOCOL`, which may make it unnecessary
                 return COMPILING

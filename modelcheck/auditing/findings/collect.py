@@ -341,9 +341,11 @@ def _not_in_a_check(
     def fixed(all_settings: Settings) -> Settings:
         return all_settings.excluding(free).excluding_faults().excluding_properties()
 
-    same = [each for each in audit.outcomes if fixed(each.check.model.settings) == fixed(settings)]
-    shown = violated(same)
-    return (each for each in larger.violations if each.name not in shown)
+    similar_checks = [
+        each for each in audit.outcomes if fixed(each.check.model.settings) == fixed(settings)
+    ]
+    known_violations = violated(similar_checks)
+    return (each for each in larger.violations if each.name not in known_violations)
 
 
 def _never_broken(audit: Audit, name: str, unfinished: int) -> Diagnostic:

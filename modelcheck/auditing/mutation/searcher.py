@@ -190,20 +190,20 @@ class MutantSearcher(Searcher):
         if not target.claims:
             return _trial_of(scenarios, target, None)
         check = with_fixed_bounds(check, dict(target.bounds))
-        most = 3 * target.states + (_SHORT_SEARCH if effort is MutantEffort.BOUNDED else 5000)
-        first = most if effort is MutantEffort.ALL else min(most, _SHORT_SEARCH)
+        full_limit = 3 * target.states + (_SHORT_SEARCH if effort is MutantEffort.BOUNDED else 5000)
+        brief_limit = full_limit if effort is MutantEffort.ALL else min(full_limit, _SHORT_SEARCH)
         if effort in (MutantEffort.BOUNDED, MutantEffort.FIRST) and target.states > _SHORT_SEARCH:
-            first //= 4  # this search can hardly finish, and the next one starts again
+            brief_limit //= 4  # this search can hardly finish, and the next one starts again
         if effort is MutantEffort.PERSIST:  # a limit counts the states before symmetry reduction
-            most = max(
+            full_limit = max(
                 self._most_states * target.states // max(1, target.stored), 10 * target.states
             )
         is_small = code is None and target.states <= INTERPRETED_STATES
-        outcome = self.verdicts(check, first, code, is_small=is_small)
+        outcome = self.verdicts(check, brief_limit, code, is_small=is_small)
         trial = _trial_of((*outcome.results, *scenarios), target, outcome)
         work = work_of(outcome, is_shared=code is not None)
-        if first < most and outcome.limits and not trial.is_conclusive:
-            outcome = self._first_violation(check, target, most, code)
+        if brief_limit < full_limit and outcome.limits and not trial.is_conclusive:
+            outcome = self._first_violation(check, target, full_limit, code)
             trial = _trial_of((*outcome.results, *scenarios), target, outcome)
             work += work_of(outcome, is_shared=code is not None)
         if (nothing := nothing_to_check(outcome)) is not None:
@@ -332,12 +332,13 @@ def _trial_of(
     unsearched = (
         frozenset(ERROR_KINDS) if outcome is not None and not outcome.complete else frozenset()
     )
+    counts = None
+    if outcome is not None and outcome.complete:
+        counts = outcome.stats.distinct, outcome.stats.generated
     return Trial(
-        tuple(violations),
-        tuple(dict.fromkeys(errors)),
-        (required - holding - {each.name for each in violations}) | unsearched,
-        (outcome.stats.distinct, outcome.stats.generated)
-        if outcome is not None and outcome.complete
-        else None,
-        () if outcome is None else outcome.caveats.assumptions,
+        violations=tuple(violations),
+        errors=tuple(dict.fromkeys(errors)),
+        open=(required - holding - {each.name for each in violations}) | unsearched,
+        counts=counts,
+        assumptions=() if outcome is None else outcome.caveats.assumptions,
     )

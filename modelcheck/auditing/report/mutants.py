@@ -77,11 +77,11 @@ def _result_text(audit: Audit, result: MutantResult) -> str:
             return f"{first.check} loses its expected failure of {first.name}"
         case MutantVerdict.KILLED:
             lemmas = audit.lemmas
-            shown = [each for each in result.violations if each.name not in lemmas]
+            non_lemmas = [each for each in result.violations if each.name not in lemmas]
             texts = {
-                each.name: violated_text(each) for each in reversed(shown or result.violations)
+                each.name: violated_text(each) for each in reversed(non_lemmas or result.violations)
             }
-            return ("" if shown else "only lemmas: ") + ", ".join(reversed(texts.values()))
+            return ("" if non_lemmas else "only lemmas: ") + ", ".join(reversed(texts.values()))
         case MutantVerdict.ERROR:
             return f"only an error ({', '.join(result.errors)})"
         case MutantVerdict.OVERFLOW:

@@ -107,10 +107,13 @@ class BudgetSearch(FrontierSearch):
         traced = self._with_traces(only_minimal=is_cut_short)
         frontiers = tuple(self._frontier(name, traced) for name in self.names)
         # That a runtime error is absent is only reported if it occurs with other budgets.
-        holding = [
-            e for f in frontiers if f.violations or f.name not in ERROR_KINDS for e in f.holds
+        reported = (each for each in frontiers if each.violations or each.name not in ERROR_KINDS)
+        holding = [budgets for frontier in reported for budgets in frontier.holds]
+        unlimited = [
+            fault
+            for axis, fault in enumerate(self.varied)
+            if any(budgets[axis] is None for budgets in holding)
         ]
-        unlimited = [n for i, n in enumerate(self.varied) if any(e[i] is None for e in holding)]
         most = self._max_occurrences(unlimited)
         return Tolerance(
             self.base.check.name,
@@ -156,10 +159,10 @@ class BudgetSearch(FrontierSearch):
         )
         return Frontier(
             name,
-            tuple(map(self._budgets, holds)),
-            tuple(violations),
-            tuple(map(self._budgets, lattice.least_undecided(name))),
-            tuple(map(self._budgets, within_limits)),
+            holds=tuple(map(self._budgets, holds)),
+            violations=tuple(violations),
+            unknown=tuple(map(self._budgets, lattice.least_undecided(name))),
+            within_limits=tuple(map(self._budgets, within_limits)),
         )
 
     def _max_occurrences(self, faults: Sequence[str]) -> dict[str, int | None]:
