@@ -1,6 +1,6 @@
 """Drives the random runs of one thread: see `kernel/walk.c`.
 
-The kernel makes the runs, and keeps all their state in the struct `Walker.c`. It returns to Python
+The kernel makes the runs, and keeps all their state in a struct of `Walker`. It returns to Python
 when it sees a new *event* (a numbered finding, such as a violation), and can then be resumed.
 
 A run starts in a random initial state, found by drawing *candidates* (combinations of initial

@@ -44,8 +44,12 @@ class Walks:
         return math.prod(len(choice.values) for choice in self.combinations.choices)
 
 
+def _any_property(name: str) -> bool:
+    return True
+
+
 def compile_walks(
-    model: Model, choices: Choices | None = None, is_wanted: Callable[[str], bool] = bool
+    model: Model, choices: Choices | None = None, is_wanted: Callable[[str], bool] = _any_property
 ) -> Walks:
     """Compile a model for random runs, without optimisation. Raises Unsupported, OutOfMemory.
 

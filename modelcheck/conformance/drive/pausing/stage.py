@@ -103,7 +103,8 @@ def contact(kind: Contact, shape: str, describe: Callable[[], str]) -> Watch | N
     if stage is None or (watch := stage.watch) is None or not stage.is_in_system:
         return None
     if threading.get_ident() == stage.loop_thread:
-        kind, shape = Contact.BLOCKING, f"{kind.name} {shape}"
+        shape = f"{kind.name} {shape}"
+        kind = Contact.BLOCKING
     if (gate := watch.arrive(kind, shape, describe)) is not None:
         gate.result()
     if watch.is_killed:
