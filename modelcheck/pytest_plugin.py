@@ -103,11 +103,15 @@ _DECLARED = {
 """The placeholder and the help text of each option, which is also an ini setting."""
 
 
+def _flag(name: str) -> str:
+    return "--modelcheck-" + name.replace("_", "-")
+
+
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Register the plugin's command-line options and ini settings (a pytest hook)."""
     group = parser.getgroup("modelcheck", "checks of .model files (modelcheck)")
     for name, (metavar, does) in _DECLARED.items():
-        group.addoption(f"--modelcheck-{name}", metavar=metavar, help=does)
+        group.addoption(_flag(name), metavar=metavar, help=does)
         parser.addini(f"modelcheck_{name}", does, default="")
     parser.addini(
         "modelcheck_collect",
@@ -140,7 +144,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 def _given(config: pytest.Config, name: str) -> tuple[str, Path]:
     """Return the text of an option or its ini setting, and the base of a relative path in it."""
-    if (text := config.getoption(f"--modelcheck-{name}")) is not None:
+    if (text := config.getoption(_flag(name))) is not None:
         return text, config.invocation_params.dir
     base = config.inipath.parent if config.inipath else config.invocation_params.dir
     return str(config.getini(f"modelcheck_{name}")), base

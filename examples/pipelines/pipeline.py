@@ -11,7 +11,7 @@ from typing import Any
 
 import modelcheck
 from examples.pipelines.run import EVENTS, Row, Run
-from examples.support.ties import Event, no_hints, read_log
+from examples.support.ties import Event, NoHints, read_log
 
 FOLDER = Path(__file__).parent
 
@@ -131,7 +131,7 @@ class Pipeline:
         actions = self.file[check].model.actions
         unlogged = [each.name for each in actions if not each.fault and each.name not in logged]
         explanation = modelcheck.conform(
-            self._file_with_rows, check, log, unlogged=unlogged, **no_hints()
+            self._file_with_rows, check, log, unlogged=unlogged, reporter=NoHints()
         )
         return Comparison(rows, found, is_expected, explanation)
 

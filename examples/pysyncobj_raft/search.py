@@ -18,7 +18,8 @@ def search(restarts=True, match_index=True, patched=False, **options):
             match_index,
             patched,
             settings={"TERMS": TERMS, "LENGTH": LENGTH},
-            options=modelcheck.DriveOptions(waive=() if restarts else ("restart",), **options),
+            waive=() if restarts else ("restart",),
+            **options,
         )
     except (modelcheck.Mismatch, modelcheck.Undecided) as error:
         return error.result

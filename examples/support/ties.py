@@ -93,8 +93,11 @@ class Tie:
 
         With hints, a rejection names the broken checks that explain the log.
         """
-        options = {**self.conform_options(read_log(log)), **({} if with_hints else no_hints())}
-        return modelcheck.conform(self.model, self.check, log, require_stop=True, **options)
+        options = self.conform_options(read_log(log))
+        reporter = None if with_hints else NoHints()
+        return modelcheck.conform(
+            self.model, self.check, log, require_stop=True, reporter=reporter, **options
+        )
 
     def reproduce(
         self, engine: Engine, name: str, *, is_control: bool = False
@@ -111,13 +114,19 @@ class Tie:
             return error.result
 
 
-def no_hints() -> dict[str, Any]:
-    """Return the keywords that stop one call of `conform` at its verdict.
+class NoHints(modelcheck.Reporter):
+    """Stops one call of `conform` at its verdict.
 
     Trying all the broken checks of these models takes ten times as long as the verdict.
     """
-    verdicts: list[modelcheck.LogResult] = []
-    return {"on_verdict": verdicts.append, "progress": lambda _: bool(verdicts)}
+
+    _has_verdict = False
+
+    def partial_result(self, result: modelcheck.Result) -> None:
+        self._has_verdict = True
+
+    def should_stop(self) -> bool:
+        return self._has_verdict
 
 
 def describe(result: modelcheck.LogResult) -> str:

@@ -1,4 +1,4 @@
-"""`modelcheck.describe`, which formats any result as the command line does."""
+"""Shows any result: as the command's report, as one line for `repr`, or as a picture."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from attrs import evolve
 
-from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.diagnostics import Diagnostic, Severity, SpecError
 from modelcheck.loading.file import CheckOrigin
 from modelcheck.model.model import Check
 from modelcheck.recursion import (
@@ -14,25 +14,27 @@ from modelcheck.recursion import (
 )
 from modelcheck.report import snippet
 from modelcheck.report.caveats import file_notes
+from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.report import check_report, simulation_report
+from modelcheck.report.checks.words import relevant_results, unexpected_violations
 from modelcheck.report.proofs.report import proof_report
 from modelcheck.report.reports import Report, ReportOptions
-from modelcheck.results.outcome import Outcome
+from modelcheck.results.outcome import VIOLATED, Outcome
 from modelcheck.results.proof import ProofResult, ProofResults
-from modelcheck.results.result import Result
+from modelcheck.results.result import Result, Status
 from modelcheck.results.sample import SimulationResult
 from modelcheck.running.options import CheckOptions
 from modelcheck.running.reports import columns_of, vacuity_line, whole_report
 from modelcheck.running.result import FileResult
-from modelcheck.text import WIDTH, wrap
+from modelcheck.text import WIDTH, plural, wrap
 
 
 @deep_recursion()
 def describe(what: Result | SpecError | Diagnostic, *, width: int = WIDTH) -> str:
     """Format a result or an error as the command line does, without a final newline.
 
-    The text of a result that has not passed says why, so `assert result, describe(result)` makes
-    a good test. `width` is the number of columns. Raises TypeError for any other object.
+    `width` is the number of columns; `str(result)` is the same report at a fixed width.
+    Raises TypeError for any other object.
     """
     match what:
         case SpecError():
@@ -47,6 +49,68 @@ def describe(what: Result | SpecError | Diagnostic, *, width: int = WIDTH) -> st
             return _check_text(what, origin, width)
         case _:
             return _report(what, ReportOptions(width, line_width=width)).text(width)
+
+
+@deep_recursion()
+def headline(result: Result) -> str:
+    """Return what a result is about, and its verdict, in one line."""
+    match result:
+        case FileResult():
+            phrases = [_with_status(outcome) for outcome in result.outcomes.values()]
+            return f"{result.file.path}: {'; '.join(phrases)}{_vacuity_errors(result.vacuity)}"
+        case ProofResults():
+            return "; ".join(map(headline, result)) or "no proofs"
+        case Outcome(file_warnings=warnings) if warnings:
+            return headline(evolve(result, file_warnings=())) + _vacuity_errors(warnings)
+    report = _report(result, ReportOptions(details=False, problems=False, data=False))
+    # The caller puts the status in front, so the word would occur twice.
+    return f"{report.name}: {report.summary.removeprefix('undecided: ')}"
+
+
+def _with_status(outcome: Outcome) -> str:
+    """Name a check in the headline of its file. Only one that has not passed needs its verdict."""
+    return f"{outcome.status.name} {outcome.check.name if outcome else headline(outcome)}"
+
+
+def _vacuity_errors(diagnostics: Sequence[Diagnostic]) -> str:
+    errors = sum(each.severity is Severity.ERROR for each in diagnostics)
+    return f"; {plural(errors, 'vacuity error')}" if errors else ""
+
+
+@deep_recursion()
+def picture(result: Result) -> str | None:
+    """Draw the counterexample of a result as an SVG document; None if there is none to draw."""
+    match result:
+        case FileResult():
+            # An expected counterexample would make a file that has passed look like a failure.
+            failed = (each for each in result.outcomes.values() if each.status is Status.FAIL)
+            return next(filter(None, map(_outcome_picture, failed)), None)
+        case Outcome():
+            return _outcome_picture(result)
+        case SimulationResult():
+            return _outcome_picture(result.outcome)
+    from modelcheck.conformance.drive.report import picture as drive_picture
+    from modelcheck.conformance.drive.result import DriveResult
+    from modelcheck.conformance.histories.report import picture as history_picture
+    from modelcheck.conformance.histories.result import HistoryResult
+
+    if isinstance(result, DriveResult) and result.failure is not None:
+        return drive_picture(result)
+    if isinstance(result, HistoryResult) and result.violation is not None:
+        return history_picture(result)
+    return None
+
+
+def _outcome_picture(outcome: Outcome) -> str | None:
+    from modelcheck.report.trace.picture.svg import svg
+
+    # If the check has not passed, an expected violation is not the reason.
+    candidates = relevant_results(outcome) if outcome else unexpected_violations(outcome)
+    for found in candidates:
+        if found.verdict in VIOLATED and found.trace is not None:
+            subtitle = f"{outcome.status.name}  {outcome.check.name}"
+            return svg(picture_of_finding(outcome.check, found), subtitle)
+    return None
 
 
 def _file_text(result: FileResult, width: int) -> str:

@@ -4,7 +4,7 @@
     >>> file = modelcheck.load("fencing/fenced_leader")
     >>> outcome = modelcheck.check(file["read_before_fence"])
     >>> trace = outcome["NoLostUpdate"].trace
-    >>> state = modelcheck.state_as_dict(outcome.check.model, trace.states[3])
+    >>> state = state_as_dict(outcome.check.model, trace.states[3])
     >>> state["n1.role"], state["store.value"], state["service.holder"]
     (Waiting(1, 0), 0, 'n1')
 

@@ -13,14 +13,12 @@ states that a group of optional searches may spend.
 
 from __future__ import annotations
 
-import os
 import time
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import closing
 from itertools import product
 from math import inf
-from typing import Any
 
 from attrs import evolve
 
@@ -54,50 +52,30 @@ from modelcheck.auditing.tolerance.search import BudgetSearch, faults_to_vary
 from modelcheck.checking.allowance import COMPILING, Allowance, stored_states
 from modelcheck.checking.fairness_needed import with_fairness_needed
 from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.loading import loader
 from modelcheck.loading.file import File
 from modelcheck.model.model import Check, Liveness, Refinement, is_lemma
 from modelcheck.native.options import SearchOptions
 from modelcheck.recursion import (
     deep_recursion,
-    under_users_limit,
-    users_recursion_limit,
 )
 from modelcheck.results.outcome import Outcome, declared
 from modelcheck.running.search import search
 
 
 @deep_recursion()
-def audit(
-    file: File | str | os.PathLike[str],
-    *checks: str,
-    progress: Callable[[AuditProgress], object] | None = None,
-    on_section: Callable[[Audit, Section], None] = lambda _audit, _section: None,
-    **options: Any,
+def run_audit(
+    file: File,
+    checks: Sequence[str],
+    settings: AuditSettings,
+    *,
+    progress: Callable[[AuditProgress], object],
+    on_section: Callable[[Audit, Section], None],
 ) -> Audit:
-    """Find whether the checks of a protocol would notice a bug, and which faults it tolerates.
+    """Audit the named checks of a file, or all. `api/audits.py` describes the errors and the cost.
 
-    file        a loaded file, a path, or the name of a shipped protocol
-    checks      the checks to audit; all if none is given. Fault tolerance and fairness are examined
-                for each one that is given, or else for the first one that requires the most
-                properties to hold, preferring checks that remove no named rule
     progress    called often; if it returns true, the audit ends early and is not `clean`
     on_section  called with the audit so far, as soon as each section of it is known
-    options     fields of `AuditSettings`, which describes them: `lines`, `max_faults`, `larger`,
-                `strict`, `thorough`, `states`, `seconds` and `processes`
-
-    Raises SpecError if the file is invalid, a check is unknown, or there is nothing to audit, and
-    ValueError for a setting that is too small.
-
-    Cost: by default about 6 times `states` plus 10 times the states of the checks, and a search
-    for each named rule that no check removes. It is more if a property seems never to fail, and
-    with `strict`: up to one search per check for each of about two mutants per line of an action,
-    and about 10 times `states` more in the larger instances.
     """
-    progress = under_users_limit(progress)
-    on_section = users_recursion_limit()(on_section)
-    settings = AuditSettings(**options)
-    file = file if isinstance(file, File) else loader.load(file)
     started = time.monotonic()
     file.require_checks()
     names = list(dict.fromkeys(checks or file))

@@ -24,7 +24,8 @@ from modelcheck.loading.file import File
 from modelcheck.model.model import is_lemma
 from modelcheck.results.caveats import Caveats
 from modelcheck.results.outcome import Outcome, declared
-from modelcheck.results.result import Result, Status
+from modelcheck.results.public_result import PublicResult
+from modelcheck.results.result import Status
 
 
 class Section(Enum):
@@ -50,8 +51,8 @@ class Finding:
     accepted: str | None
 
 
-@frozen
-class Audit(Result):
+@frozen(repr=False)
+class Audit(PublicResult):
     """The result of `modelcheck.audit`. It passes, and is true, as `verdict` says.
 
     outcomes    the results of the selected checks as they are written. If one is not as expected,

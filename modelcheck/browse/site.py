@@ -195,9 +195,8 @@ class Website:
             if result is not None and result.trace is not None:
                 live["start"] = _initial_choices(check.model, result.trace)
                 return finding_document(file, check, result, outcome.status, next_steps=True)
-            verdict = outcome.verdict
             heading = {
-                "title": words.finding(first[0]) if first else f"{check.name}: {verdict}",
+                "title": words.finding(first[0]) if first else f"{check.name}: {outcome.verdict}",
                 "status": status_word(outcome.status, check, next(iter(first), None)),
             }
         stepper = ManualStepper(check.model)

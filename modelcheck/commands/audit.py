@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
-from attrs import asdict, evolve
+from attrs import evolve
 
-from modelcheck.auditing.audit import audit
+from modelcheck.auditing.audit import run_audit
 from modelcheck.auditing.progress import AuditProgress
 from modelcheck.auditing.report.audit_report import audit_report, diagnostics_of, paragraphs_of
 from modelcheck.auditing.result import Audit, Section
@@ -45,8 +45,7 @@ def audit_file(
                     for paragraph in paragraphs_of(so_far, section, out.report_options, command):
                         out.say_apart(paragraph)
 
-            keywords = asdict(settings, recurse=False)
-            result = audit(file, *checks, progress=advance, on_section=show, **keywords)
+            result = run_audit(file, checks, settings, progress=advance, on_section=show)
         with interruption.held():
             report = audit_report(result, out.report_options, command)
             out.record(report)

@@ -13,7 +13,7 @@ from modelcheck.commands.terminal import stages
 from modelcheck.conformance.histories.checker import HistoryChecker
 from modelcheck.conformance.histories.objects import load_object
 from modelcheck.conformance.histories.report import history_report, picture
-from modelcheck.conformance.logs.checker import conform
+from modelcheck.conformance.logs.checker import check_logs
 from modelcheck.conformance.logs.report import log_report
 from modelcheck.conformance.logs.result import LogResult
 from modelcheck.conformance.records.mapping import MappingFunction, load_function
@@ -64,7 +64,7 @@ class Conforming:
                     )
                     self.out.show(log_report(verdict, parts, file.path))
 
-                result = conform(
+                result = check_logs(
                     file,
                     check,
                     logs,

@@ -4,20 +4,16 @@ from __future__ import annotations
 
 from functools import partial
 
-from attrs import evolve
-
 from modelcheck.commands.console import Console
 from modelcheck.commands.loader import instance
 from modelcheck.commands.terminal import stages
-from modelcheck.diagnose.empty_check import no_initial_state
-from modelcheck.diagnostics import SpecError
 from modelcheck.loading import shipped
 from modelcheck.loading.file import File
 from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.report.checks.report import simulation_report
 from modelcheck.results.sample import SimulationResult
 from modelcheck.running.options import CheckOptions
-from modelcheck.running.simulation import run_simulation
+from modelcheck.running.simulation import require_initial_state, run_simulation
 
 
 def simulate(
@@ -33,8 +29,7 @@ def simulate(
                 simulation,
                 lambda runs, steps: bar.show_or_leave(f"{steps:,} steps", runs, simulation.wanted),
             )
-        if result.empty and (nothing := no_initial_state(evolve(result.outcome, complete=True))):
-            raise SpecError([nothing])
+        require_initial_state(result)
         command = partial(_command, options, shipped.called(file.path), result)
         out.add(simulation_report(result, out.report_options, file.path, command))
         if result.interrupted:

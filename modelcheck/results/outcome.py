@@ -41,8 +41,9 @@ from modelcheck.model.values import Value
 from modelcheck.model.view import outermost
 from modelcheck.results.caveats import Caveats
 from modelcheck.results.estimate import Estimate
+from modelcheck.results.public_result import PublicResult
 from modelcheck.results.reasons import NeedsAllInMemory, NeedsOneMachine, Reason, Stopped
-from modelcheck.results.result import Result, Status
+from modelcheck.results.result import Status
 from modelcheck.results.scenario import ScenarioEnd
 from modelcheck.results.trace import LoopFairness, Trace
 
@@ -399,8 +400,8 @@ class Stats:
         return count * 10**9 // max(1, round(self.seconds * 1e9))
 
 
-@frozen
-class Outcome(Result):
+@frozen(repr=False)
+class Outcome(PublicResult):
     """The result of a check: a verdict for each property, statistics, and unmet expectations.
 
     It passes, and is true, if every expectation of the check is met.

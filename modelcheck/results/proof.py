@@ -23,9 +23,10 @@ from modelcheck.model.variables import Variable
 from modelcheck.results.caveats import Caveats, Gap
 from modelcheck.results.outcome import PropertyResult
 from modelcheck.results.proof_assumptions import assumptions
+from modelcheck.results.public_result import PublicResult
 from modelcheck.results.query_subject import Subject
 from modelcheck.results.rank import FailedCondition
-from modelcheck.results.result import Result, Status
+from modelcheck.results.result import Status
 from modelcheck.results.trace import Trace
 
 
@@ -228,8 +229,8 @@ class GoalResult:
         return next(iter(self.counterexamples), None)
 
 
-@frozen
-class ProofResult(Result):
+@frozen(repr=False)
+class ProofResult(PublicResult):
     """The result of a whole proof, successful or not, with the result of each of its lines.
 
     It passes, and is true, only if its verdict is PROVED and it has no gap that is not waived.
@@ -311,8 +312,8 @@ def _gaps(scope: ChosenScope) -> Iterator[Gap]:
         )
 
 
-@frozen
-class ProofResults(Result, Sequence[ProofResult]):
+@frozen(repr=False)
+class ProofResults(PublicResult, Sequence[ProofResult]):
     """The results of several proofs, as a sequence in the order of the file.
 
     Unlike a tuple it is true only if there is a proof and all are proved.

@@ -5,11 +5,12 @@ from __future__ import annotations
 from modelcheck.lazy_attrs import frozen
 from modelcheck.results.caveats import Caveats
 from modelcheck.results.outcome import Outcome
-from modelcheck.results.result import Result, Status
+from modelcheck.results.public_result import PublicResult
+from modelcheck.results.result import Status
 
 
-@frozen
-class SimulationResult(Result):
+@frozen(repr=False)
+class SimulationResult(PublicResult):
     """The result of a simulation: the violations found by random runs, and their statistics.
 
     It passes only if it finds what the check expects. Without a violation it is undecided.

@@ -9,12 +9,13 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.loading.file import File
 from modelcheck.results.caveats import Caveats, Gap
 from modelcheck.results.outcome import Outcome
-from modelcheck.results.result import Result, Status
+from modelcheck.results.public_result import PublicResult
+from modelcheck.results.result import Status
 from modelcheck.running.options import CheckOptions
 
 
 @frozen(eq=False, repr=False, kw_only=True)
-class FileResult(Result):
+class FileResult(PublicResult):
     """The result of checking a file. It passes if every check does and vacuity is no error.
 
     outcomes  by the name of the check, in file order; `result[name]` is one of them
@@ -52,7 +53,3 @@ class FileResult(Result):
     def __getitem__(self, name: str) -> Outcome:
         """Return the outcome of the check `name`. Raises KeyError."""
         return self.outcomes[name]
-
-    def __repr__(self) -> str:
-        checks = ", ".join(f"{name} {each.status.name}" for name, each in self.outcomes.items())
-        return f"<{self.status.name} {self.file.path}: {checks}>"

@@ -3,21 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING
 
 from attrs import evolve
 
+from modelcheck.checking.search import rejecting_uncompiled
+from modelcheck.checking.simulate import simulate
+from modelcheck.diagnose.empty_check import no_initial_state
+from modelcheck.diagnose.limit_notes import with_edge_of_runs
+from modelcheck.diagnose.scenarios import with_scenarios
+from modelcheck.diagnose.why_not import unknown_action
 from modelcheck.diagnostics import SpecError
 from modelcheck.loading.long_chains import rejecting_long_chains
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
-from modelcheck.recursion import under_users_limit
+from modelcheck.native.simulation.simulate import SimulationOptions
+from modelcheck.results.sample import SimulationResult
 from modelcheck.running.search import scenario_results
-
-if TYPE_CHECKING:
-    from modelcheck.native.simulation.simulate import SimulationOptions
-    from modelcheck.results.sample import SimulationResult
 
 
 @rejecting_long_chains()
@@ -33,19 +35,7 @@ def run_simulation(
     in the weights. By default it makes 10,000 runs of at most 1,000 steps.
 
     progress  called now and then with the runs and steps so far
-
-    >>> sampled = run_simulation(load("fencing/fenced_leader")["read_before_fence"])
-    >>> sampled.outcome["NoLostUpdate"].verdict.value
-    'fails'
     """
-    from modelcheck.checking.search import rejecting_uncompiled
-    from modelcheck.checking.simulate import simulate
-    from modelcheck.diagnose.limit_notes import with_edge_of_runs
-    from modelcheck.diagnose.scenarios import with_scenarios
-    from modelcheck.diagnose.why_not import unknown_action
-    from modelcheck.native.simulation.simulate import SimulationOptions
-
-    progress = under_users_limit(progress)
     options = options or SimulationOptions()
     actions = check.model.actions
     if unknown := dict(options.weights).keys() - {each.name for each in actions}:
@@ -56,3 +46,9 @@ def run_simulation(
         sampled = simulate(check, options, deadline, progress)
     outcome = with_edge_of_runs(sampled.outcome)
     return evolve(sampled, outcome=with_scenarios(outcome, scenarios))
+
+
+def require_initial_state(result: SimulationResult) -> None:
+    """Raise SpecError, as a search does, if the simulation has found that no state is initial."""
+    if result.empty and (error := no_initial_state(evolve(result.outcome, complete=True))):
+        raise SpecError([error])

@@ -42,8 +42,8 @@ def verdicts(path: Path) -> dict[str, Any]:
 
 
 def _of_check(check: Check) -> dict[str, Any]:
-    from modelcheck import Limits
     from modelcheck.checking.smaller_instances import is_too_large
+    from modelcheck.model.limits import Limits
     from tests.searching import plain_search
 
     limited = plain_search(check, Limits(states=2), engine="reference")

@@ -30,12 +30,14 @@ if TYPE_CHECKING:
 @click.option(
     "--query-seconds",
     type=Seconds(min=0, min_open=True),
+    default=20,
     metavar="T",
     help="Stop each solver query after T seconds.  [default: 20]",
 )
 @click.option(
     "--seed",
     type=click.IntRange(min=0, max=(1 << 32) - 1),
+    default=0,
     metavar="S",
     help="Random seed for the solver.  [default: 0]",
 )
@@ -61,8 +63,8 @@ def run(
     options: CheckOptions,
     out: Console,
     selected: Selection,
-    query_seconds: float | None,
-    seed: int | None,
+    query_seconds: float,
+    seed: int,
     certificate: Path | None,
     bound: int | None,
     watch: bool,
@@ -92,11 +94,10 @@ def run(
         raise click.UsageError(
             "`--watch` cannot be combined with `--certificate`, `--format` or reports"
         )
-    default = ProofOptions()
     proof_options = ProofOptions(
-        seconds=default.seconds if query_seconds is None else query_seconds,
+        seconds=query_seconds,
         threads=options.search.threads,
-        seed=default.seed if seed is None else seed,
+        seed=seed,
         certificate=certificate,
     )
     proving = Proving(options, out, proof_options, waivers)

@@ -68,7 +68,7 @@ class Campaign:
         self._random = Random(options.seed)
         self._walker = Walker(self._random)
         self._most_steps = DEFAULT_STEPS if options.steps is None else options.steps
-        self._deadline = Deadline(options.seconds)
+        self._deadline = Deadline(options.seconds).interrupted_by(options.should_stop)
         # Plans begin after the fair steps that a new system takes by itself. This maps such a state
         # back to the initial state that the adapter is asked for.
         self._initial_of: dict[Node, Node] = {}
@@ -126,7 +126,7 @@ class Campaign:
         return self._is_out_of_time() or (steps is not None and self.session.steps >= steps)
 
     def _is_out_of_time(self) -> bool:
-        self.out_of_time = self._deadline.has_expired
+        self.out_of_time = self._deadline.is_over()
         return self.out_of_time
 
     def _must_stop(self) -> bool:

@@ -71,7 +71,7 @@ class EventCampaign:
         self.session = Session(system, self._follower, options.patience)
         self._source = system.interface.events
         self._options = options
-        self._deadline = Deadline(options.seconds)
+        self._deadline = Deadline(options.seconds).interrupted_by(options.should_stop)
         self._is_out_of_time = False
         self._futile_lifts = 0
         self._listed: list[Collection[SystemEvent]] = []
@@ -109,7 +109,7 @@ class EventCampaign:
         budget = DEFAULT_EVENTS if options.steps is None else options.steps
         random = Random(options.seed)
         while self.events < budget:
-            if self._deadline.has_expired:
+            if self._deadline.is_over():
                 self._is_out_of_time = True
                 return
             length = min(run_length(self.runs + 1), budget - self.events)

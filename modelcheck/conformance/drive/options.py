@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Literal, TypeAlias, get_args
 
+from modelcheck.callbacks import never
 from modelcheck.lazy_attrs import frozen
 
 Cover: TypeAlias = Literal["guards", "transitions", "random"]
@@ -35,6 +37,7 @@ class DriveOptions:
     reproduce  a property that fails in the check, to run nothing but its counterexample
     waive     the names of the gaps to accept, which would otherwise make the result undecided.
               Without a model, also those of the races to accept, such as "read/write"
+    should_stop  once it returns true, the test ends as if `seconds` had passed
     """
 
     cover: Cover = "guards"
@@ -47,12 +50,11 @@ class DriveOptions:
     overlap: bool = True
     schedule: tuple[str, ...] | None = None
     reproduce: str | None = None
+    should_stop: Callable[[], bool] = never
 
     def __attrs_post_init__(self) -> None:
         if self.cover not in get_args(Cover):
             raise ValueError(f"`cover` must be one of {get_args(Cover)}, not {self.cover!r}")
-        if isinstance(self.waive, str):
-            raise ValueError(f"`waive` must be a sequence of names, such as ({self.waive!r},)")
         if self.schedule is not None and not _are_texts(self.schedule):
             raise ValueError("`schedule` must be a list of strings, as a report prints it")
         if self.schedule is not None and self.reproduce is not None:

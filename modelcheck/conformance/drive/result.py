@@ -12,7 +12,8 @@ from modelcheck.diagnostics import Diagnostic
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Check, Model
 from modelcheck.results.caveats import Caveats, Gap
-from modelcheck.results.result import Result, Status
+from modelcheck.results.public_result import PublicResult
+from modelcheck.results.result import Status
 from modelcheck.results.trace import Trace
 
 OUT_OF_TIME = Gap(None, "time ran out before all runs were made", "raise `seconds`")
@@ -177,8 +178,8 @@ class Replay:
     call: str
 
 
-@frozen
-class DriveResult(Result):
+@frozen(repr=False)
+class DriveResult(PublicResult):
     """The result of `modelcheck.drive`. `str(result)` is the report.
 
     It is undecided if there is a `reason`, and otherwise fails if there is a `failure`. It has

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
@@ -10,7 +9,6 @@ from itertools import pairwise
 
 from modelcheck.conformance.histories.jepsen import is_jepsen
 from modelcheck.conformance.histories.keys import Keys
-from modelcheck.conformance.histories.objects import load_object
 from modelcheck.conformance.histories.reading import HistoryReader, Recording, is_event
 from modelcheck.conformance.histories.records import records
 from modelcheck.conformance.histories.result import HistoryResult, HistoryVerdict, HistoryViolation
@@ -24,17 +22,11 @@ from modelcheck.conformance.records.unread_fields import unread_assumptions
 from modelcheck.conformance.tracking.patterns import UNKNOWN, StoredNames, ValuePatterns, is_value
 from modelcheck.diagnostics import Diagnostic, SpecError, listing
 from modelcheck.linearizability.sequential import Sequential
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.memory_watch import MemoryWatch
 from modelcheck.model.model import Linearizable
-from modelcheck.model.settings import as_names
 from modelcheck.model.stopping import OutOfTime, stopping_when
-from modelcheck.recursion import (
-    deep_recursion,
-)
 from modelcheck.results.caveats import Caveats, Gap
 from modelcheck.text import plural
 
@@ -42,56 +34,6 @@ MAX_STATES = 2_000_000
 """The default limit on the nodes of the search for one key. They take about 600 MB."""
 
 Progress = Callable[[tuple[str, int, int | None]], object]
-
-
-@deep_recursion()
-def check_history(
-    object: str,
-    logs: str | os.PathLike[str] | Iterable[str | os.PathLike[str]],
-    *,
-    file: File | str | os.PathLike[str] | None = None,
-    fields: Mapping[str, str] | None = None,
-    map: MappingFunction | None = None,
-    skew: float = 0,
-    limits: Limits | None = None,
-    waive: Iterable[str] = (),
-) -> HistoryResult:
-    """Check whether a recorded history of calls and returns is linearizable.
-
-    object  a sequential object with its arguments: "Register(Value = int, first = 0)"
-    logs    files of JSON lines, or Jepsen's histories in EDN or JSON. Several files must have
-            timestamps, which order their events
-    file    a model file that declares the object or its types; by default the library's object
-    fields, map, skew  as for `conform`; `fields` can name those for "key" and "time", and `map`
-            may also return operations of Jepsen
-    limits  `seconds` and `memory` for the whole call, and `states` for each key (default 2,000,000)
-    waive   the names of the gaps to accept
-
-    Raises SpecError if the object or a line is invalid, or if there is no call. The problem is
-    NP-complete (Gibbons and Korach, 1997). The time is linear in the length of the history, and at
-    worst exponential in the number of concurrent and abandoned writes to one key.
-
-    >>> register = "Register(Value = int, first = 0)"
-    >>> check_history(register, "docs/examples/logs/stale_read.jsonl").verdict
-    'not linearizable'
-    """
-    limits = limits or Limits()
-    deadline = Deadline(limits.seconds)
-    if file is not None and not isinstance(file, File):
-        file = loader.load(file)
-    paths = [logs] if isinstance(logs, str | os.PathLike) else list(logs)
-    names = [os.fspath(each) for each in paths]
-    checker = HistoryChecker(load_object(object, file), limits, as_names(waive), skew)
-    try:
-        with checker.within(deadline):
-            histories = checker.read(names, fields=fields, map=map)
-    except OutOfTime:
-        return checker.unread(names, deadline)
-    if len(histories) != 1:
-        headline = f"expected the files of one history, found {len(histories)} histories"
-        advice = "give one file, or several whose events have a `time`"
-        raise SpecError([Diagnostic("unordered-histories", headline, help=(advice,))])
-    return checker.check(histories[0], deadline=deadline)
 
 
 class HistoryChecker:

@@ -16,7 +16,8 @@ from modelcheck.model.limits import Stop
 from modelcheck.model.model import Linearizable
 from modelcheck.model.values import State
 from modelcheck.results.caveats import Caveats
-from modelcheck.results.result import Result, Status
+from modelcheck.results.public_result import PublicResult
+from modelcheck.results.result import Status
 
 HistoryVerdict: TypeAlias = Literal["linearizable", "not linearizable", "undecided"]
 
@@ -70,8 +71,8 @@ class HistoryViolation:
         return self.history[self.position]
 
 
-@frozen
-class HistoryResult(Result):
+@frozen(repr=False)
+class HistoryResult(PublicResult):
     """The result of `modelcheck.check_history`. It is true only if "linearizable" without a gap.
 
     verdict     "not linearizable" only after a complete search

@@ -17,11 +17,10 @@ of the design*: it is not lifted, and the user is advised to set it.
 from __future__ import annotations
 
 import math
-import os
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import ExitStack, suppress
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from attrs import evolve
 
@@ -66,19 +65,17 @@ from modelcheck.conformance.tracking.transitions import Transitions, beyond_type
 from modelcheck.conformance.tracking.triggers import Triggers, property_lines
 from modelcheck.diagnose.disabled import GuardFalse, NothingToChoose
 from modelcheck.diagnostics import Diagnostic, SpecError, hint
-from modelcheck.loading import loader
 from modelcheck.loading.file import File
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits, Stop, StopReason
 from modelcheck.model.memory_watch import MemoryWatch
-from modelcheck.model.settings import Settings, SettingsLike, as_names
+from modelcheck.model.settings import Settings
 from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.model.terms import Truth, Universe
 from modelcheck.model.types import Range
 from modelcheck.model.visit import conjuncts, walk
 from modelcheck.recursion import (
     deep_recursion,
-    under_users_limit,
 )
 from modelcheck.results.caveats import Caveats, Gap
 
@@ -97,8 +94,6 @@ _MOST_NEW_MEMBERS = 3
 _VISITS_FOR_NEW_MEMBERS = 2000
 """Such a try may visit this many states, and twice as many as the search that has failed."""
 
-LogPath: TypeAlias = str | os.PathLike[str]
-
 
 class LogProgress(NamedTuple):
     """How far `conform` has got.
@@ -114,68 +109,38 @@ class LogProgress(NamedTuple):
 
 
 @deep_recursion()
-def conform(
-    file: File | LogPath,
+def check_logs(
+    file: File,
     check: str,
-    logs: LogPath | Iterable[LogPath],
+    paths: Sequence[str],
     *,
-    fields: Mapping[str, str] | None = None,
-    map: MappingFunction | None = None,
-    skew: float = 0,
-    unlogged: Iterable[str] = (),
-    opaque: Iterable[str] = (),
-    unordered: bool = False,
-    require_stop: bool = False,
-    waive: Iterable[str] = (),
-    settings: SettingsLike = None,
-    limits: Limits | None = None,
-    progress: Callable[[LogProgress], object] | None = None,
-    on_verdict: Callable[[LogResult], object] | None = None,
+    fields: Mapping[str, str],
+    map: MappingFunction | None,
+    skew: float,
+    unlogged: Sequence[str],
+    opaque: Sequence[str],
+    unordered: bool,
+    require_stop: bool,
+    waive: Sequence[str],
+    settings: Settings,
+    limits: Limits,
+    progress: Callable[[LogProgress], object],
+    on_verdict: Callable[[LogResult], object],
 ) -> LogResult:
-    """Check whether a run of a model explains the logs of a real system.
+    """Check whether a run of a model explains some logs. `api/logs.py` describes the options.
 
-    file      a loaded file, a path, or the name of a shipped protocol
-    check     the check that gives the parameters; its bounds are lifted
-    logs      files of JSON lines, each in the order in which its events took effect
-    fields    the names of the records' own fields for "step", "process", "key" and "time". Nested
-              fields have dotted names
-    map       maps a record to None, an event, or several. It is called once for each, in order
-    skew      the largest difference between two clocks: in seconds for ISO 8601 times, and else in
-              the unit of the times
-    unlogged  the actions that may happen without a line; "all" stands for every action
-    opaque    the number types whose values the system picks, so that only their order is compared
-    unordered  accept files that no times relate, whose events may then interleave in any order
-    require_stop  each run has to end in a state in which the model's `stops when` is true
-    waive     the names of the gaps to accept
-    settings  as for `File.instance`. These parameters and sorts are not lifted. A fault's budget
-              must be 0 or unlimited
-    limits    `seconds` and `memory` for the whole call, and `states` held at once (default 100,000)
-    progress  is called many times a second; if it returns true, the verdict is "undecided"
+    progress    is called many times a second; if it returns true, the verdict is "undecided"
     on_verdict  is called with the result as soon as its status is known, before it gets its hints
-
-    Raises SpecError if the file, an option or a line of a log is invalid, or if the logs have no
-    events. The logs are read twice. Time is linear in their length if the model's state stays small
-    and few runs fit them; memory is about 32 bytes for each event, plus the states.
-
-    >>> conform("fencing/fenced_leader", "fenced", "docs/examples/logs/store.jsonl").verdict
-    'explained'
     """
-    progress = under_users_limit(progress)
-    on_verdict = under_users_limit(on_verdict)
-    loaded = file if isinstance(file, File) else loader.load(file)
-    paths = [logs] if isinstance(logs, str | os.PathLike) else list(logs)
-    request = RequestedCheck(loaded, check, Settings.of(settings), require_stop=require_stop)
-    actions = list(as_names(unlogged))
-    types = list(as_names(opaque))
+    request = RequestedCheck(file, check, settings, require_stop=require_stop)
     with ExitStack() as stack:
         instance = WidenedCheck(request, {})
-        format = LogFormat(instance.checked, fields or {}, map, skew)
+        format = LogFormat(instance.checked, fields, map, skew)
         opened = [stack.enter_context(format.open(path)) for path in distinct_files(paths)]
-        checker = _LogChecker(instance, format, actions, types, limits or Limits(), progress)
-        waivers = tuple(as_names(waive))
+        checker = _LogChecker(instance, format, list(unlogged), list(opaque), limits, progress)
+        waivers = tuple(waive)
         result = checker.run(opened, unordered=unordered, waivers=waivers)
-        if on_verdict is not None:
-            on_verdict(result)
+        on_verdict(result)
         return checker.with_hints(result, opened)
 
 

@@ -18,7 +18,8 @@ from modelcheck.model.events import Reply
 from modelcheck.model.model import Action, Check, Model
 from modelcheck.model.values import State
 from modelcheck.results.caveats import Caveats
-from modelcheck.results.result import Result, Status
+from modelcheck.results.public_result import PublicResult
+from modelcheck.results.result import Status
 
 # --- why a run cannot take an event ----------------------------------------------------
 
@@ -95,8 +96,8 @@ class EarlyEnd:
 LogVerdict: TypeAlias = Literal["explained", "rejected", "undecided"]
 
 
-@frozen
-class LogResult(Result):
+@frozen(repr=False)
+class LogResult(PublicResult):
     """The result of `modelcheck.conform`. It is true only if it is "explained", with no open gap.
 
     verdict    "explained" if a run of the model explains the logs and violates no checked property;

@@ -8,8 +8,9 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck import Check, Limits, Outcome, Verdict
+from modelcheck import Check, Outcome, Verdict
 from modelcheck.checking.capacities import with_enough_capacity
+from modelcheck.model.limits import Limits
 from modelcheck.reference import engine as reference
 from modelcheck.results.reasons import NotWithinSteps, UndecidedReason
 from modelcheck.running.proofs import run_bounded

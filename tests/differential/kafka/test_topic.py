@@ -8,7 +8,7 @@ import pytest
 
 import modelcheck
 from examples.support.kafka import running_kafka
-from examples.support.ties import no_hints
+from examples.support.ties import NoHints
 from modelcheck.conformance.logs.result import LogResult
 from tests.differential.servers.mutants import beside_mutant
 from tests.system.examples.availability import require
@@ -55,7 +55,7 @@ MUTANTS = {
 
 
 def conform(model: Path, check: str, log: Path) -> LogResult:
-    return modelcheck.conform(model, check, log, unlogged=UNLOGGED, **no_hints())
+    return modelcheck.conform(model, check, log, unlogged=UNLOGGED, reporter=NoHints())
 
 
 @pytest.mark.parametrize("check", CHECKS)

@@ -16,7 +16,7 @@ from xml.etree import ElementTree
 import pytest
 
 import modelcheck
-from modelcheck import Limits, ProofOptions, Result, SimulationOptions, Status
+from modelcheck import Result, Status
 from modelcheck.cli import program
 from modelcheck.running.proofs import run_bounded
 from tests.command import run
@@ -124,21 +124,20 @@ def small(name: str) -> modelcheck.Check:
 
 
 def prove(name: str, seconds: float | None = None) -> Result:
-    return modelcheck.prove(name, None, ProofOptions().with_time_limit(seconds))
+    return modelcheck.prove(name, seconds=seconds)
 
 
 def conform(log: str, unlogged: tuple[str, ...] = (), states: int | None = None) -> Result:
-    return modelcheck.conform("right", "small", [log], unlogged=unlogged, limits=Limits(states))
+    return modelcheck.conform("right", "small", [log], unlogged=unlogged, states=states)
 
 
 def history(log: str, states: int | None = None) -> Result:
-    return modelcheck.check_history(REGISTER, [log], limits=Limits(states=states))
+    return modelcheck.check_history([log], REGISTER, states=states)
 
 
 def drive(top: int, steps: int | None = None) -> Result:
-    options = modelcheck.DriveOptions(steps=steps)
     try:
-        return modelcheck.drive("right", "small", Counter, top, options=options)
+        return modelcheck.drive("right", "small", Counter, top, steps=steps)
     except (modelcheck.Mismatch, modelcheck.Undecided) as raised:
         return raised.result
 
@@ -156,10 +155,10 @@ CASES: list[tuple[str, Status, Callable[[], Result] | None]] = [
     ("prove right", PASS, lambda: prove("right")),
     ("prove wrong", FAIL, lambda: prove("wrong")),
     ("prove right --seconds 0", UNDECIDED, lambda: prove("right", 0)),
-    ("simulate known", PASS, lambda: modelcheck.simulate(small("known"))),
-    ("simulate wrong", FAIL, lambda: modelcheck.simulate(small("wrong"))),
+    ("simulate known", PASS, lambda: modelcheck.simulate("known")),
+    ("simulate wrong", FAIL, lambda: modelcheck.simulate("wrong")),
     ("simulate right --runs 5", UNDECIDED,
-     lambda: modelcheck.simulate(small("right"), SimulationOptions(runs=5))),
+     lambda: modelcheck.simulate("right", runs=5)),
     (f"audit right --line {GUARD_LINE} --larger 0", PASS,
      lambda: modelcheck.audit("right", lines=[GUARD_LINE], larger=0)),
     ("audit wrong", FAIL, lambda: modelcheck.audit("wrong")),

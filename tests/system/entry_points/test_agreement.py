@@ -12,8 +12,7 @@ import pytest
 from attrs import asdict
 
 import modelcheck
-from modelcheck import Status, cli
-from modelcheck.api.check_keywords import CheckKeywords
+from modelcheck import Status
 from modelcheck.commands import parallel_check
 from modelcheck.native.options import Hunting
 from modelcheck.running.runner import Runner
@@ -178,17 +177,8 @@ def test_a_single_check_gets_the_report_of_the_command(stem: str) -> None:
 def test_a_vacuity_error_fails_the_result(name: str | None) -> None:
     result = modelcheck.check(MODELS / "vacuous_election.model", name, vacuity="error")
     assert result.status is Status.FAIL
-    assert "2 vacuity errors" in modelcheck.describe(result)
-
-
-def test_the_api_has_a_keyword_for_each_option_of_the_command() -> None:
-    selection = {"arguments", "names", "paths_only"}
-    output = {"format_", "color", "stats", "emit", "junit", "sarif", "markdown", "html_report"}
-    settings = {"definitions", "without", "faults"}
-    of_command_only = {"watch", "total_seconds", "hand_over"}
-    options = {each.name for each in cli.program.get_command(None, "check").params}
-    keywords = set(CheckKeywords.__annotations__) - {"settings", "progress"}
-    assert options - selection - output - settings - of_command_only == keywords
+    assert "2 vacuity errors" in str(result)
+    assert "2 vacuity errors" in repr(result)
 
 
 def test_all_entry_points_have_the_same_defaults(

@@ -20,6 +20,7 @@ import pytest
 import modelcheck
 from modelcheck.recursion import DEEPEST_RECURSION, deep_recursion, users_recursion_limit
 from tests.command import run
+from tests.reporters import StopWhen
 
 USERS_LIMIT = 400
 DEPTH = 150
@@ -69,6 +70,12 @@ def callback(*_: object) -> None:
 def mapping(record: object) -> object:
     callback()
     return record
+
+
+class Watcher(modelcheck.Reporter):
+    progress = callback
+    partial_result = callback
+    should_stop = callback
 
 
 class Counter:
@@ -126,20 +133,20 @@ def trace() -> modelcheck.Trace:
 
 
 WITH_USERS_CODE: dict[str, Callable[[], object]] = {
-    "check": lambda: modelcheck.check(FILE, progress=callback).warnings,
-    "simulate": lambda: modelcheck.simulate(modelcheck.load(FILE)["large"], progress=callback),
-    "prove": lambda: modelcheck.prove(FILE, progress=callback),
-    "audit": lambda: modelcheck.audit(
-        FILE, lines=[DEPTH + 8], larger=0, processes=1, progress=callback, on_section=callback
-    ),
+    "check": lambda: modelcheck.check(FILE, reporter=Watcher()).warnings,
+    "simulate": lambda: modelcheck.simulate(FILE, "large", reporter=Watcher()),
+    "prove": lambda: modelcheck.prove(FILE, reporter=Watcher()),
+    "audit": lambda: modelcheck.audit(FILE, lines=[DEPTH + 8], larger=0, reporter=Watcher()),
     "conform": lambda: modelcheck.conform(
-        FILE, "small", "log.jsonl", map=mapping, progress=callback, on_verdict=callback
+        FILE, "small", "log.jsonl", map=mapping, reporter=Watcher()
     ),
     "check_history": lambda: modelcheck.check_history(
-        "Register(Value = int, first = 0)", "history.jsonl", map=mapping
+        "history.jsonl", "Register(Value = int, first = 0)", map=mapping, reporter=Watcher()
     ),
-    "drive": lambda: modelcheck.drive(FILE, "small", Counter, steps=20),
-    "drive_async": lambda: asyncio.run(modelcheck.drive_async(FILE, "small", Counter, steps=20)),
+    "drive": lambda: modelcheck.drive(FILE, "small", Counter, steps=20, reporter=Watcher()),
+    "drive_async": lambda: asyncio.run(
+        modelcheck.drive_async(FILE, "small", Counter, steps=20, reporter=Watcher())
+    ),
     "through": lambda: modelcheck.drive(FILE, "small", CounterWithProxy, steps=20),
 }
 
@@ -150,8 +157,6 @@ CALLS: dict[str, Callable[[], object]] = {
     "describe_trace": lambda: modelcheck.describe_trace(violated(), "Low"),
     "violation_message": lambda: modelcheck.violation_message(violated(), "Low"),
     "walk": lambda: [callback() for _ in modelcheck.walk(violated().check.model, trace())],
-    "state_as_dict": lambda: modelcheck.state_as_dict(violated().check.model, trace().states[0]),
-    "arguments_as_dict": lambda: modelcheck.arguments_as_dict(trace().steps[0]),
     "reason_text": lambda: modelcheck.reason_text(violated()["Low"].reason),
     "pause": lambda: modelcheck.pause(),
     "must_take": lambda: modelcheck.must_take("up"),
@@ -177,6 +182,24 @@ def test_a_call_leaves_the_process_as_it_was(name: str, monkeypatch: pytest.Monk
         assert limits_seen
 
 
+@pytest.mark.parametrize("show", [repr, str, modelcheck.Outcome._repr_svg_])
+def test_showing_a_result_leaves_the_process_as_it_was(show: Callable[[object], str]) -> None:
+    before = process_settings()
+    assert "Low" in show(violated())
+    assert process_settings() == before
+
+
+def test_an_endless_recursion_of_the_user_is_an_ordinary_error_after_a_load() -> None:
+    class Proxy:
+        def __getattr__(self, name: str) -> object:
+            return getattr(self.target, name)
+
+    modelcheck.load(FILE)
+    assert sys.getrecursionlimit() == USERS_LIMIT  # under ours, Python 3.11 would crash below
+    with pytest.raises(RecursionError):
+        _ = Proxy().size
+
+
 def test_the_model_needs_more_than_the_users_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.recursion.DEEPEST_RECURSION", USERS_LIMIT)
     with pytest.raises(modelcheck.SpecError) as raised:
@@ -189,7 +212,7 @@ def test_a_call_that_raises_leaves_the_process_as_it_was() -> None:
     with pytest.raises(modelcheck.SpecError):
         modelcheck.check(FILE, "unknown")
     with pytest.raises(ZeroDivisionError):
-        modelcheck.check(FILE, engine="reference", progress=lambda _: 1 / 0)
+        modelcheck.check(FILE, engine="reference", reporter=StopWhen(lambda _: 1 / 0))
     with pytest.raises(modelcheck.Mismatch):
         modelcheck.drive(FILE, "small", Counter, settings={"MAX": 1}, svg="failure.svg")
     assert process_settings() == before

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from examples.support.ties import Event, no_hints, write_log
+from examples.support.ties import Event, NoHints, write_log
 
 
 def step(name: str, **arguments: object) -> Event:
@@ -21,7 +21,7 @@ def txn(checkpoint: int) -> dict[str, int]:
 def verdict(folder: Path, events: list[Event], **settings: bool) -> str:
     log = folder / "log.jsonl"
     write_log(log, events)
-    options = {"settings": {"IDLE_UNTIL": 5} | settings, **no_hints()}
+    options = {"settings": {"IDLE_UNTIL": 5} | settings, "reporter": NoHints()}
     return modelcheck.conform("streams/flink_2pc_db", "every_fault", log, **options).verdict
 
 

@@ -8,7 +8,7 @@ import pytest
 
 import modelcheck
 from examples.kafka_transactions.study import TIE
-from examples.support.ties import no_hints, read_log, write_log
+from examples.support.ties import NoHints, read_log, write_log
 
 
 @pytest.mark.parametrize(("version", "verdict"), [(1, "rejected"), (2, "explained")])
@@ -20,7 +20,7 @@ def test_only_in_version_2_a_producer_aborts_before_it_has_added_a_partition(
     log = tmp_path / "empty_abort.jsonl"
     write_log(log, [{"step": step} for step in steps])
     settings = modelcheck.Settings({"TRANSACTION_VERSION": version}, budgets={"abort": None})
-    result = modelcheck.conform(TIE.model, TIE.check, log, settings=settings, **no_hints())
+    result = modelcheck.conform(TIE.model, TIE.check, log, settings=settings, reporter=NoHints())
     assert result.verdict == verdict
 
 

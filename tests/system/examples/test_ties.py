@@ -13,6 +13,7 @@ import modelcheck
 from examples.support.ties import Tie, log_name
 from modelcheck.model.proof import Proof
 from modelcheck.resolve.proof import open_proof
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from tests.markers import nightly_after, release_after
 
@@ -103,5 +104,5 @@ def test_the_proof_is_about_one_effect_and_no_loss(tie: Tie) -> None:
 @each_tie
 def test_the_proof_goes_through_with_other_solver_seeds(tie: Tie, seed: int) -> None:
     options = ProofOptions(seconds=None, seed=seed, self_check=False)
-    result = modelcheck.prove(tie.model, tie.proof, options)
+    result = run_proofs(modelcheck.load(tie.model), tie.proof, options)
     assert result, str(result)

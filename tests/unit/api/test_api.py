@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -56,6 +57,8 @@ def test_an_argument_that_would_have_no_effect_is_rejected() -> None:
         modelcheck.check(check, settings={"Node": 3})
     with pytest.raises(ValueError, match="`vacuity` must be one of"):
         modelcheck.check(check, vacuity="errors")
+    with pytest.raises(ValueError, match="`disk` must be a directory"):
+        modelcheck.check(check, disk="off")
 
 
 def test_a_file_without_checks_does_not_pass(tmp_path: Path) -> None:
@@ -89,6 +92,17 @@ def test_every_public_name_exists() -> None:
         assert getattr(modelcheck, name) is not None
     with pytest.raises(AttributeError, match="nonsense"):
         _ = modelcheck.nonsense
+
+
+def test_a_type_checker_sees_the_same_public_names() -> None:
+    source = Path(modelcheck.__file__).read_text("utf-8")
+    imports = re.findall(r"from modelcheck\.(\S+) import \w+ as (\w+)", source)
+    assert {name: module for module, name in imports} == modelcheck._MODULES
+
+
+def test_every_public_name_is_in_the_reference() -> None:
+    page = Path(__file__).parents[3] / "docs" / "reference" / "api.md"
+    assert set(modelcheck.__all__) - set(re.findall(r"\w+", page.read_text("utf-8"))) == set()
 
 
 NOTHING = """\

@@ -12,7 +12,7 @@ from types import ModuleType
 import pytest
 
 import modelcheck
-from modelcheck.api import checks, readable
+from modelcheck.api import checks, histories, logs, readable, simulations
 from modelcheck.loading import file, loader
 from modelcheck.model import plain
 
@@ -21,7 +21,9 @@ ROOT = Path(__file__).resolve().parents[3]
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "module", [checks, readable, file, loader, plain], ids=lambda m: m.__name__
+    "module",
+    [checks, histories, logs, simulations, readable, file, loader, plain],
+    ids=lambda m: m.__name__,
 )
 def test_the_examples_of_a_module_run(module: ModuleType, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(ROOT)

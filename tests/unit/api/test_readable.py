@@ -8,7 +8,8 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck import Record, state_as_dict, walk
+from modelcheck import Record, walk
+from modelcheck.api.readable import state_as_dict
 from modelcheck.model.plain import Plain, plain
 from modelcheck.model.settings import Settings
 from modelcheck.model.types import (

@@ -37,7 +37,7 @@ def tokens(outcome: Outcome, trace: Trace) -> list[Plain]:
             found.append(role["token"])
         if position.step is not None:
             name: str = position.step.action.name
-            print(name, modelcheck.arguments_as_dict(position.step))
+            print(name, position.arguments)
     return found
 
 

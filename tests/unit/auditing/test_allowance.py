@@ -7,6 +7,7 @@ from attrs import evolve
 
 import modelcheck
 from modelcheck.auditing import queue
+from modelcheck.auditing.audit import run_audit
 from modelcheck.auditing.findings.missing_properties import awaited_by_protocol
 from modelcheck.auditing.mutation import searcher, targets
 from modelcheck.auditing.mutation.mutants import Mutation
@@ -15,6 +16,7 @@ from modelcheck.auditing.mutation.searcher import MutantSearcher
 from modelcheck.auditing.mutation.trials import MutantEffort, Trial
 from modelcheck.auditing.report.json_output import record
 from modelcheck.auditing.result import Section
+from modelcheck.auditing.settings import AuditSettings
 from modelcheck.checking.allowance import Allowance
 from modelcheck.model.settings import Settings
 from modelcheck.native import engine
@@ -180,9 +182,10 @@ def test_the_fault_budgets_and_the_fairness_beyond_the_allowance_are_not_claimed
 @pytest.mark.slow
 def test_each_part_is_reported_before_the_next_one_begins():
     events = []
-    modelcheck.audit(
+    run_audit(
         load(DEPOSITS),
-        larger=0,
+        (),
+        AuditSettings(larger=0),
         progress=lambda so_far: events.append(so_far.stage.split()[0]),
         on_section=lambda _, part: events.append(part),
     )

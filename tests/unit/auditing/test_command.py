@@ -11,6 +11,7 @@ import modelcheck
 from modelcheck.auditing.report.json_output import record
 from modelcheck.auditing.report.verdict import notes, verdict_text
 from tests.command import run
+from tests.reporters import StopWhen
 
 from .models import (
     DEPOSITS,
@@ -133,7 +134,10 @@ def test_a_larger_instance_in_which_the_protocol_has_a_runtime_error_is_not_clai
 
 @pytest.mark.parametrize(
     ("settings", "cause"),
-    [({"seconds": 0}, "seconds: 0"), ({"seconds": 60, "progress": bool}, "an interruption")],
+    [
+        ({"seconds": 0}, "seconds: 0"),
+        ({"seconds": 60, "reporter": StopWhen(lambda _: True)}, "an interruption"),
+    ],
     ids=["time limit", "interruption"],
 )
 def test_a_check_that_is_stopped_names_the_cause(settings, cause):

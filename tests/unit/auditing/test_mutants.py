@@ -12,6 +12,7 @@ from modelcheck.auditing.mutation import searcher as searcher_module
 from modelcheck.auditing.mutation import targets
 from modelcheck.auditing.mutation.result import MutantVerdict
 from modelcheck.model.settings import Settings
+from tests.reporters import StopWhen
 
 from .models import (
     PAYMENTS,
@@ -220,7 +221,8 @@ def test_a_stopped_audit_is_never_clean_and_counts_only_real_mutants():
         # The audit is stopped at the first report after this many different ones.
         seen = set()
         audit = audited(
-            ILL_TYPED, progress=lambda at, seen=seen, most=reports: seen.add(at) or len(seen) > most
+            ILL_TYPED,
+            reporter=StopWhen(lambda at, seen=seen, most=reports: seen.add(at) or len(seen) > most),
         )
         if not audit.stopped:
             break
@@ -314,7 +316,9 @@ def test_a_mutant_is_no_survivor_if_the_audit_stops_before_the_checks_that_expec
     text = UNCOVERED.replace("  when", "  capped: when")
     text = text.replace("  tank.level +=", "  limit tank.level < 3\n  tank.level +=")
     text += "\ncheck uncapped\n  without capped\n  expect Safe fails\n"
-    audit = audited(text, lines=[10], progress=lambda at: at.stage == "mutants in uncapped")
+    audit = audited(
+        text, lines=[10], reporter=StopWhen(lambda at: at.stage == "mutants in uncapped")
+    )
     assert (audit.verdict, audit.findings) == ("undecided", ())
 
 

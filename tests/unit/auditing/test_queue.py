@@ -12,6 +12,7 @@ from modelcheck.auditing.mutation.result import LargerInstance
 from modelcheck.auditing.mutation.searcher import MutantSearcher
 from modelcheck.auditing.mutation.trials import Trial
 from modelcheck.checking.allowance import COMPILING, Allowance
+from tests.reporters import StopWhen
 
 from .models import DRAIN, DRAINED, SEMAPHORE, TANK, audited, changed, default, findings, verdicts
 
@@ -64,7 +65,7 @@ def test_a_mutant_is_no_finding_if_the_audit_stops_while_a_search_is_awaited(mon
         return answer
 
     monkeypatch.setattr(MutantSearcher, "has_same_runs", comparing)
-    audit = audited(TWO_CHECKS, larger=0, progress=lambda _: bool(is_compared))
+    audit = audited(TWO_CHECKS, larger=0, reporter=StopWhen(lambda _: bool(is_compared)))
     assert (audit.verdict, audit.findings) == ("undecided", ())
     assert verdicts(audit) == [(8, "killed"), (8, "killed"), (9, "killed")]
 
@@ -118,7 +119,7 @@ def test_a_strict_audit_tries_a_larger_instance_that_may_be_beyond_the_limit(str
 def test_a_stopped_audit_reports_never_broken_once_the_checks_are_searched(stage, expected):
     text = changed(with_sorts(1), ("3 = 0\n", "3 = 0\n    sealed: bool = true\n"))
     text += "\ninvariant Sealed\n  tank.sealed\n"
-    audit = default(text, progress=lambda so_far: so_far.stage == stage)
+    audit = default(text, reporter=StopWhen(lambda so_far: so_far.stage == stage))
     assert audit.stopped
     assert [id for id, _ in findings(audit)] == expected
 

@@ -14,6 +14,7 @@ from modelcheck.auditing.report.json_output import record
 from modelcheck.auditing.report.verdict import verdict_text
 from modelcheck.model.settings import Settings
 from tests.command import run
+from tests.reporters import StopWhen
 
 from .models import TANK, audited, changed, default, findings
 
@@ -131,5 +132,7 @@ def test_the_verdict_says_sampled_only_if_every_unsearched_size_was():
 
 
 def test_an_audit_that_is_stopped_during_the_random_runs_does_not_pass():
-    audit = default(SOUND, states=1, lines=[17], progress=lambda at: at.stage == "random runs")
+    audit = default(
+        SOUND, states=1, lines=[17], reporter=StopWhen(lambda at: at.stage == "random runs")
+    )
     assert (audit.verdict, audit.stopped) == ("undecided", True)

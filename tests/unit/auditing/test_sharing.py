@@ -227,6 +227,7 @@ IN_WORKERS = """\
 import json, multiprocessing, os, signal, sys
 import modelcheck
 from modelcheck.auditing.report.json_output import record
+from tests.reporters import StopWhen
 
 def audit(event):
     most = 0
@@ -240,7 +241,8 @@ def audit(event):
         return at.stage == "types of mutants" and event == "stop"
 
     try:
-        result = record(modelcheck.audit(sys.argv[1], processes=2, max_faults=0, progress=progress))
+        reporter = StopWhen(progress)
+        result = record(modelcheck.audit(sys.argv[1], threads=2, max_faults=0, reporter=reporter))
     except MemoryError as error:
         result = str(error)
     return most, len(multiprocessing.active_children()), result
@@ -251,11 +253,13 @@ print(json.dumps([audit(event) for event in ("none", "stop", "kill")]))
 
 @pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux has workers")
-def test_two_workers_give_the_same_result_and_always_end(tmp_path):
+def test_two_workers_give_the_same_result_and_always_end(tmp_path, request):
     path = tmp_path / "store.model"
     path.write_text(STORE, "utf-8")
     command = [sys.executable, "-c", IN_WORKERS, str(path)]
-    runs = json.loads(subprocess.run(command, capture_output=True, check=True).stdout)
+    runs = json.loads(
+        subprocess.run(command, cwd=request.config.rootpath, capture_output=True, check=True).stdout
+    )
     assert [(most, left) for most, left, _ in runs] == [(2, 0)] * 3
     finished, stopped, killed = (result for _, _, result in runs)
     assert finished == json.loads(json.dumps(record(modelcheck.audit(path, max_faults=0))))

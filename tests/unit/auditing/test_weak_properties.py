@@ -10,6 +10,7 @@ from modelcheck.auditing.mutation.trials import MutationTarget
 from modelcheck.auditing.searcher import Searcher
 from modelcheck.model.limits import Limits
 from tests.loading import load
+from tests.reporters import StopWhen
 from tests.searching import plain_search
 
 from .models import TANK, audited, changed, default
@@ -102,7 +103,7 @@ def test_no_alternative_is_tried_after_the_audit_is_stopped(monkeypatch):
     tried = []
     monkeypatch.setattr(weak_properties, "_is_well_typed", lambda *given: tried.append(given))
     text = JOB.format(property=FINISHES) + WITH_CRASH
-    audit = audited(text, progress=lambda at: at.stage == "stronger properties")
+    audit = audited(text, reporter=StopWhen(lambda at: at.stage == "stronger properties"))
     assert (tried, audit.verdict) == ([], "undecided")
 
 

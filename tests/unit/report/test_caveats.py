@@ -5,9 +5,10 @@ from __future__ import annotations
 import pytest
 from attrs import frozen
 
-from modelcheck import Caveats, Gap, Result, Status
+from modelcheck import Result, Status
 from modelcheck.report.caveats import MOST_GAPS_SHOWN
 from modelcheck.report.reports import Report, ReportOptions, assemble
+from modelcheck.results.caveats import Caveats, Gap
 
 RETRY = Gap("Retry", "the action `Retry` was never taken", "raise the number of steps")
 TIME = Gap(None, "what was left when the time was up")

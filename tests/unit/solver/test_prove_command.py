@@ -55,7 +55,7 @@ def solver(monkeypatch: pytest.MonkeyPatch, here: Path) -> Solver:
     """A file `tokens.model`, and a solver played by hand."""
     Path("tokens.model").write_text(TOKENS + PROOF, "utf-8")
     played = Solver()
-    monkeypatch.setattr("modelcheck.proving.prove.prove", played.prove)
+    monkeypatch.setattr("modelcheck.running.proofs.prove", played.prove)
     return played
 
 
@@ -110,7 +110,7 @@ def test_a_certificate_that_cannot_be_written_is_told(
     def fail(*_: Any) -> ProofResult:
         raise PermissionError("no room in out")
 
-    monkeypatch.setattr("modelcheck.proving.prove.prove", fail)
+    monkeypatch.setattr("modelcheck.running.proofs.prove", fail)
     result = prove("tokens.model", "--certificate", "out")
     assert result.code == 2
     assert "cannot write the certificate: no room in out" in result.both

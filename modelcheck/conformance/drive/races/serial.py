@@ -83,7 +83,7 @@ class SerialSearch(Racer):
         super().__init__(system)
         self._calls = calls
         self._options = options
-        self._deadline = Deadline(options.seconds)
+        self._deadline = Deadline(options.seconds).interrupted_by(options.should_stop)
         # A second call shows what the first has changed, and the reverse order what it has hidden.
         twice = [call for call in reversed(calls) for _ in range(2)]
         self._probe = [] if can_observe else [*twice, *calls]
@@ -113,7 +113,7 @@ class SerialSearch(Racer):
         races = self._races()
         result = DriveResult(None, name, self.system.runs, self.system.overlapper.steps, 0)
         if races:
-            limit = "timeout" if hung else "seconds" if self._deadline.has_expired else "steps"
+            limit = "timeout" if hung else "seconds" if self._deadline.is_over() else "steps"
             gap = Gap(None, f"the search was cut short by `{limit}`, so other pairs may race too")
             gaps = (gap,) if reason or self.is_partial else ()
             return evolve(result, failure=races[0], races=races, gaps=gaps)
@@ -173,7 +173,7 @@ class SerialSearch(Racer):
         end = end if self._options.steps is None else self._options.steps
         self.race_further(
             lambda: self._race_all("further overlaps", further, is_required=False),
-            lambda: self.system.overlapper.steps >= end or self._deadline.has_expired,
+            lambda: self.system.overlapper.steps >= end or self._deadline.is_over(),
         )
 
     def _explore(self) -> None:
@@ -268,7 +268,7 @@ class SerialSearch(Racer):
     def _is_over_budget(self) -> bool:
         steps = self._options.steps
         is_spent = steps is not None and self.system.overlapper.steps >= steps
-        return is_spent or self._deadline.has_expired
+        return is_spent or self._deadline.is_over()
 
     # --- runs, and the comparison with serial ones ---
 
@@ -386,7 +386,7 @@ class SerialSearch(Racer):
             each if isinstance(each, Gap) else Gap(each.pair, f"`{each.schedule[-1]}` is a race")
             for each in self._closed.values()
         ]
-        if self._deadline.has_expired:
+        if self._deadline.is_over():
             gaps.append(OUT_OF_TIME)
         if self._options.schedule is not None:
             call_caveats = self.system.overlapper.caveats(frozenset())

@@ -24,11 +24,9 @@ Write = Callable[[str], Path]
 def driven(
     path: Path, adapter: type, *arguments: object, settings: Any = None, **options: Any
 ) -> modelcheck.DriveResult:
-    chosen = modelcheck.DriveOptions(**{"steps": 300} | options)
+    chosen = {"steps": 300} | options
     try:
-        return modelcheck.drive(
-            path, "correct", adapter, *arguments, options=chosen, settings=settings
-        )
+        return modelcheck.drive(path, "correct", adapter, *arguments, settings=settings, **chosen)
     except (modelcheck.Mismatch, modelcheck.Undecided) as error:
         return error.result
 

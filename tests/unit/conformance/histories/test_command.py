@@ -14,6 +14,7 @@ import modelcheck
 from modelcheck.conformance.histories.checker import HistoryChecker
 from modelcheck.conformance.histories.objects import load_object
 from modelcheck.model import memory_watch, stopping
+from modelcheck.model.limits import Limits, Stop
 from tests.command import Ran, run
 
 ROOT = Path(__file__).resolve().parents[4]
@@ -93,7 +94,7 @@ def test_a_pass_names_a_field_of_a_return_that_is_not_read(tmp_path: Path, field
 
 def test_a_file_that_is_named_twice_is_read_once(tmp_path: Path) -> None:
     (path,) = saved(tmp_path, write(1, time=1))
-    assert modelcheck.check_history(REGISTER, [path, f"{tmp_path}/./{path.name}"]).operations == 1
+    assert modelcheck.check_history([path, f"{tmp_path}/./{path.name}"], REGISTER).operations == 1
 
 
 @pytest.mark.parametrize(
@@ -127,7 +128,7 @@ def test_files_are_separate_histories_only_on_request(tmp_path: Path) -> None:
     assert ran.code == 1
     assert "2 passed, 1 failed" in ran.out
     with pytest.raises(modelcheck.SpecError, match="one history"):
-        modelcheck.check_history(REGISTER, saved(tmp_path, write(1), read(0)))
+        modelcheck.check_history(saved(tmp_path, write(1), read(0)), REGISTER)
 
 
 def test_equal_times_are_concurrent_except_within_a_caller(tmp_path: Path) -> None:
@@ -155,14 +156,14 @@ def test_a_timestamp_that_contradicts_the_lines_is_a_gap(tmp_path: Path) -> None
     ran = conform(tmp_path, early)
     assert ran.code == 3 and "--waive ts" in ran.out
     assert conform(tmp_path, early, options=("--waive", "ts")).code == 0
-    assert modelcheck.check_history(REGISTER, saved(tmp_path, early), waive="ts")
+    assert modelcheck.check_history(saved(tmp_path, early), REGISTER, waive="ts")
 
 
 def test_the_time_limit_covers_reading(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(stopping, "_BETWEEN_CHECKS_SECONDS", 0)
     paths = saved(tmp_path, [*write(1), "this line is never reached"])
-    result = modelcheck.check_history(REGISTER, paths, limits=modelcheck.Limits(seconds=0))
-    assert result.obstacle == modelcheck.Stop(modelcheck.StopReason.SECONDS, 0)
+    result = modelcheck.check_history(paths, REGISTER, seconds=0)
+    assert result.obstacle == Stop(modelcheck.StopReason.SECONDS, 0)
     assert modelcheck.describe(result).startswith("UNDECIDED")
 
 
@@ -170,9 +171,9 @@ def test_the_memory_limit_stops_a_history(tmp_path: Path, monkeypatch: pytest.Mo
     monkeypatch.setattr(stopping, "_BETWEEN_CHECKS_SECONDS", 0)
     monkeypatch.setattr(memory_watch, "_resident", count(0, 1000).__next__)
     paths = saved(tmp_path, write(1) + read(1))
-    assert modelcheck.check_history(REGISTER, paths, limits=modelcheck.Limits(memory=10**9))
-    result = modelcheck.check_history(REGISTER, paths, limits=modelcheck.Limits(memory=1500))
-    assert result.obstacle == modelcheck.Stop(modelcheck.StopReason.MEMORY, 1500)
+    assert modelcheck.check_history(paths, REGISTER, memory=10**9)
+    result = modelcheck.check_history(paths, REGISTER, memory=1500)
+    assert result.obstacle == Stop(modelcheck.StopReason.MEMORY, 1500)
 
 
 def test_an_unknown_result_matches_every_value(tmp_path: Path) -> None:
@@ -200,7 +201,7 @@ def test_any_number_of_reads_can_be_pending(tmp_path: Path, callers: int) -> Non
 @pytest.mark.slow
 def test_the_work_is_linear_in_the_length_of_the_history(tmp_path: Path) -> None:
     lines = [line for value in range(2000) for line in write(value) + read(value, 2)]
-    result = modelcheck.check_history(REGISTER, saved(tmp_path, lines + read(5)))
+    result = modelcheck.check_history(saved(tmp_path, lines + read(5)), REGISTER)
     assert result.verdict == "not linearizable" and not result
     assert result.states <= result.operations
 
@@ -233,10 +234,10 @@ def test_a_violation_outweighs_an_undecided_key(tmp_path: Path) -> None:
 
 
 def test_an_interrupted_search_is_undecided(tmp_path: Path) -> None:
-    checker = HistoryChecker(load_object(REGISTER), modelcheck.Limits())
+    checker = HistoryChecker(load_object(REGISTER), Limits())
     (history,) = checker.read([str(path) for path in saved(tmp_path, hard_history())])
     result = checker.check(history, lambda _: True)
-    assert result.obstacle == modelcheck.Stop(modelcheck.StopReason.INTERRUPTED)
+    assert result.obstacle == Stop(modelcheck.StopReason.INTERRUPTED)
     assert not result
 
 
@@ -382,7 +383,7 @@ def test_every_report_escapes_what_is_not_printable(tmp_path: Path, text: str) -
     object = "Register(Value = OptionalText, first = none)"
     ran = conform(tmp_path, lines, object=object, options=tuple(chain(*files.items())))
     assert ran.code == 1
-    described = modelcheck.describe(modelcheck.check_history(object, tmp_path / "0.jsonl"))
+    described = modelcheck.describe(modelcheck.check_history(tmp_path / "0.jsonl", object))
     for report in ran.out, described, *((tmp_path / f).read_text("utf-8") for f in files.values()):
         assert text not in report
         assert all(each.isprintable() for each in report.split("\n"))
@@ -421,7 +422,7 @@ def queued(folder: Path, type_: str, given: Any, returned: Any) -> str:
         {"return": returned, "by": 1},
     ]
     queue = f"Queue(Value = {type_}, CAPACITY = 2)"
-    result = modelcheck.check_history(queue, saved(folder, lines), file=file)
+    result = modelcheck.check_history(saved(folder, lines), queue, file=file)
     assert modelcheck.describe(result)
     return result.verdict
 
@@ -458,14 +459,14 @@ def test_a_map_with_all_keys_can_be_an_argument(tmp_path: Path) -> None:
 )
 def test_a_hidden_event_is_an_error(tmp_path: Path, lines: list[Any], message: str) -> None:
     with pytest.raises(modelcheck.SpecError, match=message):
-        modelcheck.check_history(REGISTER, saved(tmp_path, write(1) + lines))
+        modelcheck.check_history(saved(tmp_path, write(1) + lines), REGISTER)
 
 
 def test_a_number_is_not_taken_for_the_string_with_its_digits(tmp_path: Path) -> None:
     register = "Register(Value = OptionalText, first = none)"
-    assert modelcheck.check_history(register, saved(tmp_path, write(1) + read(1)))
+    assert modelcheck.check_history(saved(tmp_path, write(1) + read(1)), register)
     with pytest.raises(modelcheck.SpecError, match="both the number 1 and the string"):
-        modelcheck.check_history(register, saved(tmp_path, write(1) + read("1")))
+        modelcheck.check_history(saved(tmp_path, write(1) + read("1")), register)
 
 
 @pytest.mark.parametrize("result", [{}, {"a": 0}, {"a": 0, "b": "?"}])
@@ -473,14 +474,14 @@ def test_a_result_that_is_partly_unknown_is_counted(tmp_path: Path, result: Any)
     (types := tmp_path / "pair.model").write_text("type Pair(a: int, b: int)\n", "utf-8")
     register = "Register(Value = Pair, first = Pair(0, 0))"
     history = saved(tmp_path, read(result) + read({"a": 0, "b": 0}))
-    checked = modelcheck.check_history(register, history, file=types)
+    checked = modelcheck.check_history(history, register, file=types)
     assert checked.caveats.assumptions == ("any value for the missing parts of 1 result",)
 
 
 def test_unix_times_next_to_those_of_another_clock_are_undecided(tmp_path: Path) -> None:
     files = saved(tmp_path, write(1, time=1_700_000_000), read(0, by=2, time=5))
-    assert not modelcheck.check_history(REGISTER, files)
-    assert modelcheck.check_history(REGISTER, files, waive=["time"])
+    assert not modelcheck.check_history(files, REGISTER)
+    assert modelcheck.check_history(files, REGISTER, waive=["time"])
 
 
 def test_an_argument_of_the_object_cannot_be_given_twice() -> None:

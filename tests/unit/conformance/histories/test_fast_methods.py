@@ -15,13 +15,13 @@ import pytest
 from attrs import evolve
 
 import modelcheck
-from modelcheck import Limits
 from modelcheck.conformance.histories.checker import HistoryChecker
 from modelcheck.conformance.histories.objects import load_object
 from modelcheck.conformance.histories.reasons import result_notes
 from modelcheck.conformance.histories.result import HistoryResult
 from modelcheck.conformance.tracking.patterns import UNKNOWN
 from modelcheck.loading import shipped
+from modelcheck.model.limits import Limits
 from tests.markers import nightly_after
 from tests.random_logs import Line, write_log
 
@@ -123,7 +123,7 @@ def test_new_histories_get_the_verdict_of_the_general_search(
 
 
 def checked(folder: Path, object: str, lines: list[Line], **options: Any) -> HistoryResult:
-    return modelcheck.check_history(object, write_log(folder / "history.jsonl", lines), **options)
+    return modelcheck.check_history(write_log(folder / "history.jsonl", lines), object, **options)
 
 
 def call(name: str, *arguments: Any, result: Any = None, by: Any = 0, **more: Any) -> list[Line]:
@@ -174,7 +174,7 @@ def concurrent(name: str, values: Iterable[Any], result: Any, **more: Any) -> li
 
 def test_concurrent_appends_need_no_state_for_each_order(tmp_path: Path) -> None:
     lines = concurrent("append", "abcdefgh", None) + call("get", result="hgfedcbx")
-    result = checked(tmp_path, STORE, lines, limits=Limits(states=5000))  # 8! is 40,320
+    result = checked(tmp_path, STORE, lines, states=5000)  # 8! is 40,320
     assert result.verdict == "not linearizable"
     report = " ".join(modelcheck.describe(result).split())
     assert 'returns "hgfedcbx", which no valid order gives' in report
@@ -188,7 +188,7 @@ def test_a_report_shows_a_text_that_is_only_partly_known(tmp_path: Path) -> None
 
 def test_an_unknown_result_does_not_tell_the_orders_of_appends_apart(tmp_path: Path) -> None:
     lines = concurrent("append", "abcdef", None) + call("get", result="?") + call("get", result="x")
-    result = checked(tmp_path, STORE, lines, limits=Limits(states=500))  # 6! is 720
+    result = checked(tmp_path, STORE, lines, states=500)  # 6! is 720
     assert result.verdict == "not linearizable"
 
 

@@ -57,7 +57,7 @@ FORMATS = {
 
 def checked(folder: Path, text: str, object: str = REGISTER) -> HistoryResult:
     (folder / "history").write_bytes(text.encode("utf-8"))
-    return modelcheck.check_history(object, folder / "history")
+    return modelcheck.check_history(folder / "history", object)
 
 
 @pytest.mark.slow
@@ -195,7 +195,7 @@ def test_only_a_list_of_two_is_a_key_and_a_value(tmp_path: Path, value: list[int
 def test_named_fields_are_not_ignored_for_jepsen(tmp_path: Path, format: str) -> None:
     (tmp_path / "history").write_text(FORMATS[format](read(None, k=1)), "utf-8")
     with pytest.raises(SpecError, match="`--field`"):
-        modelcheck.check_history(REGISTER, tmp_path / "history", fields={"key": "k"})
+        modelcheck.check_history(tmp_path / "history", REGISTER, fields={"key": "k"})
 
 
 @pytest.mark.parametrize("format", ["EDN lines", "JSON lines"])
@@ -242,7 +242,7 @@ def test_no_verdict_depends_on_the_name_of_an_operation(
         model.write_text(CELL.format(name=name, update=update, result=result), "utf-8")
         swaps = both(0, "ok", name, [0, 1]) + both(1, "ok", name, [0, 2])
         history.write_text(FORMATS["EDN lines"](swaps), "utf-8")
-        assert modelcheck.check_history("Cell", history, file=model).status is status, name
+        assert modelcheck.check_history(history, "Cell", file=model).status is status, name
 
 
 @pytest.mark.slow
@@ -256,7 +256,7 @@ def test_a_renamed_object_of_the_library_gets_the_same_verdict(tmp_path: Path, n
     model = tmp_path / "renamed.model"
     model.write_text(text[0].replace("operation ", "operation my_"), "utf-8")
     history = write_log(tmp_path / "history", [each | {"f": f"my_{each['f']}"} for each in ops])
-    assert bool(modelcheck.check_history(object, history, file=model)) == is_linearizable
+    assert bool(modelcheck.check_history(history, object, file=model)) == is_linearizable
 
 
 @pytest.mark.parametrize("format", ["EDN lines", "JSON lines", "JSON array"])
@@ -271,7 +271,7 @@ def test_a_function_maps_the_operations_of_jepsen(tmp_path: Path, format: str) -
     path = tmp_path / "history"
     for seen, status in (2, Status.PASS), (1, Status.FAIL):
         path.write_text(FORMATS[format](ops + pair(0, "read", 7, None, seen)), "utf-8")
-        result = modelcheck.check_history(REGISTER, path, map=with_key)
+        result = modelcheck.check_history(path, REGISTER, map=with_key)
         assert (result.status, result.skipped) == (status, 2)
     with pytest.raises(SpecError) as raised:
         checked(tmp_path, FORMATS[format](ops[-2:]))
@@ -286,8 +286,8 @@ def test_a_function_maps_any_edn_to_events_with_named_fields(tmp_path: Path) -> 
     path = tmp_path / "history.edn"
     read_, write = "{:op :read :in [] :client 1 :at 2.5}", "{:op :write :in [1] :client 2 :at 1.5}"
     path.write_text(f"{read_}\n{write}", "utf-8")
-    assert modelcheck.check_history(REGISTER, path, map=events).status is Status.UNDECIDED
-    timed = modelcheck.check_history(REGISTER, path, map=events, fields={"time": "at"})
+    assert modelcheck.check_history(path, REGISTER, map=events).status is Status.UNDECIDED
+    timed = modelcheck.check_history(path, REGISTER, map=events, fields={"time": "at"})
     assert timed.status is Status.FAIL
 
 
@@ -320,8 +320,8 @@ def test_a_function_maps_one_record_to_a_call_and_its_return(tmp_path: Path) -> 
     lines = [record(1, 0, op="write", out=None) | {"in": [1]}]
     lines += [record(2, 1, op="read", out=None) | {"in": []}]
     path = write_log(tmp_path / "history.jsonl", lines)
-    assert modelcheck.check_history(REGISTER, path, map=events).verdict == "not linearizable"
-    assert not modelcheck.check_history(REGISTER, path, map=events, skew=0.499)
-    assert modelcheck.check_history(REGISTER, path, map=events, skew=0.5)
+    assert modelcheck.check_history(path, REGISTER, map=events).verdict == "not linearizable"
+    assert not modelcheck.check_history(path, REGISTER, map=events, skew=0.499)
+    assert modelcheck.check_history(path, REGISTER, map=events, skew=0.5)
     with pytest.raises(SpecError, match="cannot name a field for `step`"):
-        modelcheck.check_history(REGISTER, path, fields={"step": "op"})
+        modelcheck.check_history(path, REGISTER, fields={"step": "op"})

@@ -10,13 +10,14 @@ from typing import Any, TypeAlias
 import pytest
 
 import modelcheck
-from modelcheck import Limits, LogResult, SpecError, Status, Stop, StopReason
+from modelcheck import LogResult, SpecError, Status, StopReason
 from modelcheck.conformance.logs import checker
 from modelcheck.conformance.logs.report import record
 from modelcheck.conformance.tracking.bounds import WidenedCheck
 from modelcheck.conformance.tracking.obstacles import NeedsSettings
 from modelcheck.model import memory_watch, stopping
 from modelcheck.model.deadline import Deadline
+from modelcheck.model.limits import Stop
 from tests.command import run
 from tests.random_logs import Line, write_log
 
@@ -696,8 +697,8 @@ def test_the_memory_limit_stops_the_search(
 ) -> None:
     monkeypatch.setattr(memory_watch, "_resident", count(0, 1000).__next__)
     lines = [TAKE, FREE] * 1000
-    assert conform(lock(), lines, limits=Limits(memory=10**9))
-    result = conform(lock(), lines, limits=Limits(memory=1500))
+    assert conform(lock(), lines, memory=10**9)
+    result = conform(lock(), lines, memory=1500)
     assert result.obstacles == (Stop(StopReason.MEMORY, 1500),)
 
 
@@ -718,6 +719,6 @@ def test_the_time_limit_stops_the_lifting_of_bounds(
     monkeypatch.setattr(
         checker, "Deadline", lambda seconds: Deadline(seconds, clock=lambda: 3600 * len(changes))
     )
-    result = conform(COUNTER, [{"step": "up"}], limits=Limits(seconds=60))
+    result = conform(COUNTER, [{"step": "up"}], seconds=60)
     assert result.obstacles == (Stop(StopReason.SECONDS, 60),)
     assert len(changes) == 1

@@ -10,7 +10,7 @@ import pytest
 
 import modelcheck
 from benchmarks.real_code.workloads import write_counter_logs
-from modelcheck import Limits, LogResult, SpecError, Stop, StopReason
+from modelcheck import LogResult, SpecError, StopReason
 from modelcheck.conformance.logs import index, search
 from modelcheck.conformance.logs.result import Differs, OutOfOrder
 from modelcheck.conformance.tracking.obstacles import (
@@ -19,9 +19,11 @@ from modelcheck.conformance.tracking.obstacles import (
     TooManyChoices,
 )
 from modelcheck.conformance.tracking.properties import PropertyViolation
+from modelcheck.model.limits import Stop
 from modelcheck.model.settings import Settings
 from tests import corpus
 from tests.random_logs import Line, write_log
+from tests.reporters import ProgressCall, StopWhen
 
 FENCED = corpus.FENCED_LEADER
 Conform: TypeAlias = Callable[..., LogResult]
@@ -439,40 +441,40 @@ def test_a_broken_check_is_named_although_the_log_exceeds_its_limit(conform: Con
 
 def test_endless_unlogged_steps_are_undecided(conform: Conform) -> None:
     model = counter("limit s.x < MAX", more="action probe\n  when s.x == 50\n  s.x := 0")
-    assert conform(model, [step("probe")], unlogged=["up"], limits=Limits(states=60))
-    result = conform(model, [step("probe")], unlogged=["up"], limits=Limits(states=40))
+    assert conform(model, [step("probe")], unlogged=["up"], states=60)
+    result = conform(model, [step("probe")], unlogged=["up"], states=40)
     assert (result.verdict, result.obstacles) == ("undecided", (Stop(StopReason.STATES, 40),))
 
 
 def test_a_gap_that_the_search_did_not_try_is_not_blamed(conform: Conform) -> None:
     model = "state\n  s\n    x: 0..9 = 0\naction put(n in 0..9)\n  s.x := n\n"
     lines = [step("put"), {"step": "?"}]
-    result = conform(f"{model}check small\n  expect holds\n", lines, limits=Limits(states=5))
+    result = conform(f"{model}check small\n  expect holds\n", lines, states=5)
     assert result.obstacles == (Stop(StopReason.STATES, 5),)
     assert "no action is enabled" not in modelcheck.describe(result)
 
 
 def test_an_interruption_says_how_far_the_search_got(conform: Conform) -> None:
-    def stop(so_far: modelcheck.LogProgress) -> bool:
-        return so_far.stage == "checking" and so_far.events > 1000
+    def stop(so_far: ProgressCall) -> bool:
+        return so_far.stage == "checking" and so_far.done > 1000
 
-    result = conform(counter("limit s.x < MAX"), UP * 3000, progress=stop)
+    result = conform(counter("limit s.x < MAX"), UP * 3000, reporter=StopWhen(stop))
     assert (result.verdict, result.obstacles) == ("undecided", (Stop(StopReason.INTERRUPTED),))
     assert 1000 < result.explained < 3000
     assert f"after {result.explained:,} of 3,000 events" in modelcheck.describe(result)
 
 
 def test_an_interruption_is_reported_although_an_earlier_key_is_undecided(conform: Conform) -> None:
-    def stop(so_far: modelcheck.LogProgress) -> bool:
-        return so_far.stage == "checking" and so_far.events > 100
+    def stop(so_far: ProgressCall) -> bool:
+        return so_far.stage == "checking" and so_far.done > 100
 
     lines = [step("write", v=9) | {"key": "a"}, *[step("read", v=0) | {"key": "b"}] * 1100]
-    result = conform(REGISTER, lines, settings={"VALUES": 2}, progress=stop)
+    result = conform(REGISTER, lines, settings={"VALUES": 2}, reporter=StopWhen(stop))
     assert result.obstacles == (Stop(StopReason.INTERRUPTED),)
 
 
 def test_a_time_limit_is_undecided(conform: Conform) -> None:
-    result = conform(counter("limit s.x < MAX"), UP * 2000, limits=Limits(seconds=0))
+    result = conform(counter("limit s.x < MAX"), UP * 2000, seconds=0)
     assert (result.verdict, result.obstacles) == ("undecided", (Stop(StopReason.SECONDS, 0),))
 
 

@@ -7,7 +7,7 @@ from unittest.mock import Mock
 import pytest
 from attrs import evolve
 
-from modelcheck import load, simulate
+from modelcheck import load
 from modelcheck.diagnostics import SpecError
 from modelcheck.model import stopping
 from modelcheck.model.deadline import Deadline
@@ -20,6 +20,7 @@ from modelcheck.reference.replay import replay
 from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.sample import SimulationResult
+from modelcheck.running.simulation import run_simulation
 from tests import corpus
 from tests.markers import nightly_after
 
@@ -76,7 +77,7 @@ BROKEN = [
 def test_a_broken_variant_is_found_out(path: str, name: str, broken: str) -> None:
     check = load(path)[name]
     samples = [
-        simulate(check, SimulationOptions(runs=500_000, seed=seed, steps=60, threads=2))
+        run_simulation(check, SimulationOptions(runs=500_000, seed=seed, steps=60, threads=2))
         for seed in range(3)
     ]
     for sampled in samples:
@@ -90,7 +91,7 @@ def test_every_expected_failure_of_a_file_is_found_or_left_open() -> None:
         file = load(path)
         for name in list(file)[:2]:
             check = file[name]
-            sampled = simulate(check, SimulationOptions(runs=300, steps=60))
+            sampled = run_simulation(check, SimulationOptions(runs=300, steps=60))
             assert sampled.outcome.as_expected is not False
             assert sampled.outcome.verdict != "holds"
 
@@ -99,24 +100,26 @@ def test_every_expected_failure_of_a_file_is_found_or_left_open() -> None:
 @pytest.mark.parametrize("seed", nightly_after(1, [0, 1, 2]))
 def test_the_threads_do_not_show(seed: int, threads: int) -> None:
     check = load(corpus.FENCED_LEADER)["reused_token"]
-    alone = simulate(check, SimulationOptions(runs=100_000, seed=seed, steps=60))
-    assert same(alone, simulate(check, SimulationOptions(100_000, seed, 60, threads=threads)))
-    everything = simulate(check, SimulationOptions(5000, seed, 80, keep_going=True))
+    alone = run_simulation(check, SimulationOptions(runs=100_000, seed=seed, steps=60))
+    assert same(alone, run_simulation(check, SimulationOptions(100_000, seed, 60, threads=threads)))
+    everything = run_simulation(check, SimulationOptions(5000, seed, 80, keep_going=True))
     assert everything.runs == 5000
-    assert same(everything, simulate(check, SimulationOptions(5000, seed, 80, None, threads, True)))
+    assert same(
+        everything, run_simulation(check, SimulationOptions(5000, seed, 80, None, threads, True))
+    )
 
 
 def test_the_same_seed_gives_the_same_and_another_something_else() -> None:
     check = texts.check_of(texts.COUNTER)
-    one, again = (simulate(check, SimulationOptions(seed=5)) for _ in range(2))
+    one, again = (run_simulation(check, SimulationOptions(seed=5)) for _ in range(2))
     assert same(one, again)
-    assert not same(one, simulate(check, SimulationOptions(seed=6)))
+    assert not same(one, run_simulation(check, SimulationOptions(seed=6)))
 
 
 def test_what_holds_is_never_said_to_hold() -> None:
     for path, name in ((corpus.FENCED_LEADER, "fenced"), (corpus.TWO_PHASE, "correct")):
         check = load(path)[name]
-        sampled = simulate(check, SimulationOptions(runs=50, keep_going=True))
+        sampled = run_simulation(check, SimulationOptions(runs=50, keep_going=True))
         outcome = sampled.outcome
         assert outcome.as_expected is None
         assert not outcome.complete
@@ -125,7 +128,7 @@ def test_what_holds_is_never_said_to_hold() -> None:
 
 def test_a_violation_that_is_not_expected_ends_it() -> None:
     check = texts.check_of(texts.COUNTER.replace("Low fails", "holds"))
-    sampled = simulate(check, SimulationOptions())
+    sampled = run_simulation(check, SimulationOptions())
     assert sampled.outcome.as_expected is False
     assert sampled.runs < 20
     assert_sound(check, sampled)
@@ -135,27 +138,29 @@ def test_a_violation_that_is_not_expected_ends_it() -> None:
 def test_a_number_of_steps_is_refuted_but_not_confirmed() -> None:
     for steps, expected in ((3, None), (4, None), (5, False)):
         text = texts.COUNTER.replace("Low fails", f"Low fails in {steps} steps")
-        sampled = simulate(texts.check_of(text))
+        sampled = run_simulation(texts.check_of(text))
         assert sampled.outcome["Low"].steps == 4
         assert sampled.outcome.as_expected is expected
 
 
 def test_counts_are_not_decided() -> None:
-    sampled = simulate(texts.check_of(texts.CHOICES), SimulationOptions(20))
+    sampled = run_simulation(texts.check_of(texts.CHOICES), SimulationOptions(20))
     assert sampled.outcome.as_expected is None
     assert sampled.runs == 20
 
 
 def test_what_is_reachable_is_confirmed_when_it_is_met_and_else_left_open() -> None:
-    reached = simulate(texts.check_of(texts.ENDS)).outcome
+    reached = run_simulation(texts.check_of(texts.ENDS)).outcome
     assert reached["Top"].verdict is Verdict.HOLDS and reached.as_expected is None
     text = texts.ENDS.replace("expect holds", "expect Top fails")
-    assert simulate(texts.check_of(text)).outcome.as_expected is False
-    assert simulate(texts.check_of(text), SimulationOptions(steps=2)).outcome.as_expected is None
+    assert run_simulation(texts.check_of(text)).outcome.as_expected is False
+    assert (
+        run_simulation(texts.check_of(text), SimulationOptions(steps=2)).outcome.as_expected is None
+    )
 
 
 def test_states_outside_the_constraint_are_checked_but_not_expanded() -> None:
-    sampled = simulate(texts.check_of(texts.INSIDE), SimulationOptions(10, keep_going=True))
+    sampled = run_simulation(texts.check_of(texts.INSIDE), SimulationOptions(10, keep_going=True))
     assert sampled.outcome["Outside"].verdict is Verdict.HOLDS
     assert sampled.outcome["Beyond"].verdict is Verdict.UNDECIDED
     assert sampled.longest == 3
@@ -176,7 +181,7 @@ ERRORS = [
 @pytest.mark.parametrize(("setting", "kind", "where"), ERRORS)
 def test_errors_and_deadlocks_are_met(setting: str, kind: str, where: str | None) -> None:
     check = texts.check_of(texts.ERRORS, **{setting: "true"})
-    sampled = simulate(check, SimulationOptions(200))
+    sampled = run_simulation(check, SimulationOptions(200))
     found = sampled.outcome[kind]
     assert sampled.outcome.as_expected is False
     assert found.verdict is Verdict.FAILS
@@ -195,7 +200,9 @@ def test_errors_and_deadlocks_are_met(setting: str, kind: str, where: str | None
 def test_initial_states_that_are_rare_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.native.simulation.walker.TRIES", 3)
     check = texts.check_of(texts.RARE, Node="2")
-    outcomes = [simulate(check, SimulationOptions(20, threads=n, keep_going=True)) for n in (1, 3)]
+    outcomes = [
+        run_simulation(check, SimulationOptions(20, threads=n, keep_going=True)) for n in (1, 3)
+    ]
     assert same(*outcomes)
     assert outcomes[0].runs == 20
     assert outcomes[0].lost == 0
@@ -223,7 +230,7 @@ def test_a_listed_initial_state_is_as_likely_as_the_others(
 
 def test_runs_without_an_initial_state_are_no_runs(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.native.simulation.walker.TRIES", 3)
-    sampled = simulate(texts.check_of(texts.RARE, Node="20"), SimulationOptions(20))
+    sampled = run_simulation(texts.check_of(texts.RARE, Node="20"), SimulationOptions(20))
     assert (sampled.runs, sampled.lost) == (0, 20)
     assert sampled.outcome.as_expected is None
     assert "20 runs found no combination" in sampled.outcome.warnings[0].headline
@@ -263,7 +270,7 @@ check c
 @pytest.mark.parametrize("nodes", ["8", "9", "64"])  # 8^8 is the most that is listed
 def test_a_rejected_candidate_is_repaired_if_there_are_too_many_to_list(nodes: str) -> None:
     check = texts.check_of(PLACES, Node=nodes)
-    one, other = (simulate(check, SimulationOptions(20, steps=2, threads=n)) for n in (1, 3))
+    one, other = (run_simulation(check, SimulationOptions(20, steps=2, threads=n)) for n in (1, 3))
     assert same(one, other)
     assert (one.runs, one.lost, one.outcome.verdict) == (20, 0, "undecided")
 
@@ -272,7 +279,7 @@ def test_a_repair_starts_again_if_no_value_fits_the_earlier_ones() -> None:
     in_order = "a.place == b.place implies a == b\n  exists n in Node: n.place == 40"
     text = PLACES.replace("a.place == b.place implies a == b", in_order)
     text = text.replace("1..size(Node) in 1..size(Node)", "1..40 in 1..40")
-    sampled = simulate(
+    sampled = run_simulation(
         texts.check_of(text, Node="30"), SimulationOptions(20, steps=0, keep_going=True)
     )
     assert (sampled.runs, sampled.lost) == (20, 0)
@@ -283,7 +290,7 @@ def test_a_repair_starts_again_if_no_value_fits_the_earlier_ones() -> None:
 
 def test_no_initial_state_is_noticed() -> None:
     text = texts.RARE.replace("n.mark in {7}", "n.mark > 200")
-    sampled = simulate(texts.check_of(text), SimulationOptions(20))
+    sampled = run_simulation(texts.check_of(text), SimulationOptions(20))
     assert sampled.empty
     assert sampled.runs == 0
     assert sampled.outcome.as_expected is None
@@ -291,7 +298,7 @@ def test_no_initial_state_is_noticed() -> None:
 
 def test_an_instance_that_nobody_could_exhaust() -> None:
     check = texts.check_of(texts.HUGE)
-    sampled = simulate(check, SimulationOptions(100, steps=2000, threads=2))
+    sampled = run_simulation(check, SimulationOptions(100, steps=2000, threads=2))
     found = sampled.outcome["FewKnow"]
     assert sampled.outcome.as_expected is True
     assert found.trace is not None
@@ -302,11 +309,11 @@ def test_an_instance_that_nobody_could_exhaust() -> None:
 
 def test_a_state_with_a_million_successors() -> None:
     check = texts.check_of(texts.WIDE, MAX="999999")
-    sampled = simulate(check, SimulationOptions(1, keep_going=True))
+    sampled = run_simulation(check, SimulationOptions(1, keep_going=True))
     assert (sampled.runs, sampled.steps) == (1, 3)
     assert dict(sampled.outcome.stats.enabled) == {"jump": 3_000_000}
     broken = texts.WIDE.replace("store.value < 2", "store.value == 2")
-    sampled = simulate(texts.check_of(broken, MAX="999999"), SimulationOptions(2))
+    sampled = run_simulation(texts.check_of(broken, MAX="999999"), SimulationOptions(2))
     found = sampled.outcome["Small"]
     assert found.trace is not None
     assert len(found.trace.steps) == 3
@@ -314,7 +321,7 @@ def test_a_state_with_a_million_successors() -> None:
 
 def test_time_is_a_limit() -> None:
     check = load(corpus.FENCED_LEADER)["fenced"]
-    sampled = simulate(check, SimulationOptions(seconds=0.5, threads=2))
+    sampled = run_simulation(check, SimulationOptions(seconds=0.5, threads=2))
     assert stop_texts(sampled.outcome.limits) == ("seconds: 0.5",)
     assert sampled.runs > 0
     assert sampled.wanted is None
@@ -325,7 +332,7 @@ def test_a_model_that_has_no_native_code_is_refused() -> None:
     wide = "value: 0..3 = 0\n    list: seq of 0..255 up to 200000 = []"
     text = texts.ENDS.replace("value: 0..3 = 0", wide)
     with pytest.raises(SpecError) as refused:
-        simulate(texts.check_of(text))
+        run_simulation(texts.check_of(text))
     assert [each.id for each in refused.value.diagnostics] == ["not-native"]
 
 
@@ -338,7 +345,7 @@ def test_an_interruption_ends_it_and_nothing_is_lost() -> None:
         if runs > 1000:
             raise KeyboardInterrupt
 
-    sampled = simulate(check, SimulationOptions(1 << 40, threads=2), interrupt)
+    sampled = run_simulation(check, SimulationOptions(1 << 40, threads=2), interrupt)
     assert sampled.interrupted
     assert sampled.runs > 1000
     assert sampled.steps >= sampled.runs
@@ -366,7 +373,7 @@ action never
 check c
   expect range
 """
-    sampled = simulate(texts.check_of(model))
+    sampled = run_simulation(texts.check_of(model))
     failure = sampled.outcome["range"].failure
     assert failure is not None
     assert failure.reason == "`v.x` would become 4, outside 0..3"
@@ -377,7 +384,9 @@ def test_shortening_a_trace_starts_no_thread_for_each_state(
 ) -> None:
     monkeypatch.setattr(threads, "start_threads", started := Mock(wraps=threads.start_threads))
     check = load(corpus.PAXOS).instance("forgets", {"Acceptor": 5, "BALLOTS": 4})
-    assert simulate(check, SimulationOptions(steps=250)).outcome["Agreement"].trace is not None
+    assert (
+        run_simulation(check, SimulationOptions(steps=250)).outcome["Agreement"].trace is not None
+    )
     assert 0 < started.call_count < 1000  # the search for shortcuts expands over 10,000 states
 
 
@@ -411,7 +420,7 @@ def test_a_shortcut_to_a_later_state_keeps_the_rest_of_the_run(
     monkeypatch.setattr(shorten, "_ROUND", 50)
     monkeypatch.setattr(shorten, "_FROM_FIRST", 50)
     check = texts.check_of(LADDER)
-    sampled = simulate(check, NO_JUMPS)
+    sampled = run_simulation(check, NO_JUMPS)
     assert sampled.outcome["Low"].steps == 1 + 197
     assert_sound(check, sampled)
 
@@ -428,7 +437,7 @@ def test_the_time_limit_ends_the_shortening_of_a_trace(monkeypatch: pytest.Monke
     monkeypatch.setattr(verdicts, "NOTE_GRACE_SECONDS", 0)
     monkeypatch.setattr(verdicts, "TRACE_GRACE_SECONDS", 1000)
     monkeypatch.setattr(verdicts, "in_cancellable_thread", too_late)
-    sampled = simulate(texts.check_of(LADDER), evolve(NO_JUMPS, seconds=1000))
+    sampled = run_simulation(texts.check_of(LADDER), evolve(NO_JUMPS, seconds=1000))
     assert (finished, sampled.outcome["Low"].steps) == ([], 200)
 
 

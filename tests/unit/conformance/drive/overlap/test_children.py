@@ -12,9 +12,10 @@ import psutil
 import pytest
 
 import modelcheck
-from modelcheck import DriveOptions, SpecError, Status
+from modelcheck import SpecError, Status
 from modelcheck.conformance.drive.adapters.json_lines import child_adapter
 from modelcheck.conformance.drive.driver import drive_adapter
+from modelcheck.conformance.drive.options import DriveOptions
 from modelcheck.conformance.drive.subject import Subject
 
 from .subjects import COUNTER, with_impatient_waits

@@ -9,11 +9,11 @@ from collections.abc import Callable, Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from contextvars import ContextVar, copy_context
+from itertools import count
 from pathlib import Path
-from typing import Any
 
-from attrs import evolve
-
+from modelcheck.api.arguments import StrPath, as_file, require_range
+from modelcheck.api.reporter import Relay, Reporter
 from modelcheck.conformance.drive.adapters.python_adapter import PythonAdapter
 from modelcheck.conformance.drive.driver import drive_adapter, drive_without_model
 from modelcheck.conformance.drive.options import Cover, DriveOptions
@@ -21,8 +21,8 @@ from modelcheck.conformance.drive.report import picture
 from modelcheck.conformance.drive.result import DriveResult
 from modelcheck.conformance.drive.subject import Subject
 from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.model.settings import SettingsLike
+from modelcheck.loading.file import File
+from modelcheck.model.settings import SettingsLike, as_names
 from modelcheck.recursion import (
     deep_recursion,
 )
@@ -56,30 +56,28 @@ class Undecided(AssertionError):
         self.result = result
 
 
-_DEFAULTS = DriveOptions()
-
 _ASYNC_TEST: ContextVar[tuple[asyncio.AbstractEventLoop | None, Callable[[], None]]]
 _ASYNC_TEST = ContextVar("the test that awaits drive", default=(None, lambda: None))
 """The event loop of `drive_async`, and a function that raises once its task is cancelled."""
 
 
 def drive(
-    subject: str | os.PathLike[str] | type,
+    subject: File | StrPath | type,
     /,
     *arguments: object,
-    options: DriveOptions = _DEFAULTS,
-    cover: Cover | None = None,
+    settings: SettingsLike = None,
+    cover: Cover = "guards",
     steps: int | None = None,
     seconds: float | None = None,
-    seed: int | None = None,
-    patience: float | None = None,
-    timeout: float | None = None,
-    waive: str | Iterable[str] | None = None,
-    overlap: bool | None = None,
+    seed: int = 0,
+    patience: float = 2,
+    timeout: float = 30,
+    waive: str | Iterable[str] = (),
+    overlap: bool = True,
     schedule: Sequence[str] | None = None,
     reproduce: str | None = None,
-    settings: SettingsLike = None,
-    svg: str | os.PathLike[str] | None = None,
+    svg: StrPath | None = None,
+    reporter: Reporter | None = None,
 ) -> DriveResult:
     """Test a real system for races, or against a check of a model, and return what was covered.
 
@@ -93,31 +91,44 @@ def drive(
 
     docs/reference/drive.md describes adapters.
 
-    options   what to cover, and for how long. The keywords from `cover` to `reproduce` replace the
-              fields of the same names; see `DriveOptions`
-    settings  parameters, sorts, rules and fault budgets to override, as for `File.instance`
-    svg       a file to which the picture of a failed run is written
+    settings   as for `check`
+    cover      the required goals: "guards" (each outcome of each guard, and again after each kind
+               of fault) or "transitions"; or "random" for unplanned, enabled steps
+    steps      the budget of the whole test, in calls of step methods. Without it the required
+               goals are finished, and optional ones are added up to 1,000 steps in total
+    seconds    a time limit; a test that reaches it is undecided
+    seed       for the random choices among the optional goals
+    patience   the seconds to wait for a fair step of `by_itself`
+    timeout    the seconds that one call of the adapter may take
+    waive      the names of the gaps to accept; without a model, also those of races
+    overlap    false to make one call at a time, and to patch nothing in this process
+    schedule   the schedule from the report of a failure, to run nothing but that
+    reproduce  a property that fails in the check, to run nothing but its counterexample
+    svg        a file to which the picture of a failed run is written
+    reporter   gets the number of steps, in which the start of each run counts as one
 
     Raises `Mismatch` if the system differs from the model, or a step raises; `Undecided` if time
     runs out, nothing was observed, or the result has a gap that is not waived; `SpecError` if the
     model or the adapter is invalid; and ValueError for an invalid option.
     """
     __tracebackhide__ = True
-    options = _overridden(
-        options,
+    require_range("seed", seed, 0)
+    relay = Relay(reporter)
+    options = DriveOptions(
         cover=cover,
         steps=steps,
         seconds=seconds,
         seed=seed,
         patience=patience,
         timeout=timeout,
-        waive=waive,
+        waive=as_names(waive),
         overlap=overlap,
-        schedule=schedule,
+        schedule=_as_schedule(schedule),
         reproduce=reproduce,
+        should_stop=lambda: relay.is_stopped,
     )
     try:
-        result = _run(subject, arguments, options, settings)
+        result = _run(subject, arguments, options, settings, relay)
     except SpecError as error:
         error.add_note(snippet.diagnostics(error.diagnostics, _WIDTH))
         raise error.with_traceback(None) from error.__cause__
@@ -132,7 +143,22 @@ def drive(
 
 
 async def drive_async(
-    subject: str | os.PathLike[str] | type, /, *arguments: object, **keywords: Any
+    subject: File | StrPath | type,
+    /,
+    *arguments: object,
+    settings: SettingsLike = None,
+    cover: Cover = "guards",
+    steps: int | None = None,
+    seconds: float | None = None,
+    seed: int = 0,
+    patience: float = 2,
+    timeout: float = 30,
+    waive: str | Iterable[str] = (),
+    overlap: bool = True,
+    schedule: Sequence[str] | None = None,
+    reproduce: str | None = None,
+    svg: StrPath | None = None,
+    reporter: Reporter | None = None,
 ) -> DriveResult:
     """Do the same as `drive`, with the same arguments, but in the running event loop.
 
@@ -143,14 +169,30 @@ async def drive_async(
     loop = asyncio.get_running_loop()
     cancelled = threading.Event()
 
-    def on_step() -> None:
+    def raise_if_cancelled() -> None:
         if cancelled.is_set():
             raise InterruptedError
 
     def run() -> DriveResult:
         __tracebackhide__ = True
-        _ASYNC_TEST.set((loop, on_step))
-        return drive(subject, *arguments, **keywords)
+        _ASYNC_TEST.set((loop, raise_if_cancelled))
+        return drive(
+            subject,
+            *arguments,
+            settings=settings,
+            cover=cover,
+            steps=steps,
+            seconds=seconds,
+            seed=seed,
+            patience=patience,
+            timeout=timeout,
+            waive=waive,
+            overlap=overlap,
+            schedule=schedule,
+            reproduce=reproduce,
+            svg=svg,
+            reporter=reporter,
+        )
 
     # In the default executor, the driver would occupy a thread that overlapping calls may need.
     pool = ThreadPoolExecutor(1, "drive")
@@ -167,25 +209,29 @@ async def drive_async(
         pool.shutdown(wait=work.done() and not work.cancelled())
 
 
-def _overridden(options: DriveOptions, **keywords: Any) -> DriveOptions:
-    """Replace the fields for which a keyword argument was given. Raises ValueError."""
-    given = {name: value for name, value in keywords.items() if value is not None}
-    if "waive" in given:
-        names = given["waive"]
-        given["waive"] = (names,) if isinstance(names, str) else tuple(names)
-    if isinstance(given.get("schedule"), list):
-        given["schedule"] = tuple(given["schedule"])
-    return evolve(options, **given)
+def _as_schedule(schedule: Sequence[str] | None) -> tuple[str, ...] | None:
+    if schedule is None:
+        return None
+    if not isinstance(schedule, list | tuple):  # a string would be split into its characters
+        raise ValueError("`schedule` must be a list of strings, as a report prints it")
+    return tuple(schedule)
 
 
 def _run(
-    subject: str | os.PathLike[str] | type,
+    subject: File | StrPath | type,
     arguments: Sequence[object],
     options: DriveOptions,
     settings: SettingsLike,
+    relay: Relay,
 ) -> DriveResult:
-    loop, on_step = _ASYNC_TEST.get()
-    if not isinstance(subject, str | os.PathLike):
+    loop, raise_if_cancelled = _ASYNC_TEST.get()
+    counter = count()
+
+    def on_step() -> None:
+        raise_if_cancelled()
+        relay.progress("steps", next(counter))
+
+    if not isinstance(subject, File | str | os.PathLike):
         if (
             settings is not None
             or options.reproduce
@@ -199,6 +245,6 @@ def _run(
     if len(arguments) < 2 or not isinstance(check := arguments[0], str):
         raise TypeError("the path of a model must be followed by a check's name and an adapter")
     with deep_recursion():
-        tested = Subject(loader.load(subject), check, settings)
+        tested = Subject(as_file(subject), check, settings)
         with PythonAdapter(arguments[1], arguments[2:], options.timeout, loop) as adapter:
             return drive_adapter(tested, adapter, options, width=_WIDTH, on_step=on_step)
