@@ -2,6 +2,11 @@
 
 The lists are over-approximations: two members or keys count as equal unless they are different
 literals, or a condition such as `a != b` separates them.
+
+A *place* is a variable with a path into it. In `n.log[i].term`, the variable is `log`, and the path
+has three `Key`s: the member `n` of an `each` group, the position `i`, and the field `term`.
+`sequential.py` compares the accesses of the lines of an action, to find one that depends on a write
+above it.
 """
 
 from __future__ import annotations

@@ -1,4 +1,9 @@
-"""Elaborates `assumption` declarations, and decides which of them apply to a check or proof."""
+"""Elaborates `assumption` declarations, and decides which of them apply to a check or proof.
+
+`assumption name unless condition` names something that a result relies on. It applies unless the
+condition is known to be true, or the check removes it with `without`. In the condition, the name of
+a fault is a Boolean: whether the settings let that fault happen.
+"""
 
 from __future__ import annotations
 

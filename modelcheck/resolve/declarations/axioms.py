@@ -1,4 +1,8 @@
-"""Validates an instance against the axioms, and the domains of its temporal `forall`s."""
+"""Validates what can be evaluated as soon as the settings of a check or proof are known.
+
+The settings must satisfy the file's axioms. And the domain of each `forall` around a liveness
+formula, which is a constant, must not cause a runtime error.
+"""
 
 from __future__ import annotations
 
@@ -30,6 +34,7 @@ def validate_choices(
         assert line.span is not None
         sizes = (cardinality(each.type) for each in line.binders if is_finite(each.type))
         if errors_of(line.binders) and dependence(line.binders) is None and prod(sizes) <= most:
+            # Counting visits every binding. Only the errors matter, not the result.
             evaluate(Count(line.binders, Truth(False), type=INT), collector, line.span)
 
 

@@ -1,7 +1,13 @@
-"""Finds the values as which each action is a client of a module, or uses volatile state.
+"""Finds the clients in whose name each action calls a module or uses volatile state.
 
-This is constant propagation over the shapes of values. It follows `let`s, the arguments of effects
-and functions, and the stored locals of processes.
+A module may keep state for each value of a type, which a crash of that value (`lose`) resets. Such
+a value is a *client*: in `db.begin(Relay)`, the action acts as the client `Relay`. `ownership.py`
+concludes from these uses which clients crash together with a process.
+
+The analysis is constant propagation. It follows `let`s, the arguments of effects and functions, and
+the stored locals of processes. Its values are *shapes*: `Known(tag, fields)` for a literal or a
+constructor, and otherwise `Unknown.MEMBER` (the member that runs the process), `Unknown.VARYING` (a
+constant that depends on a setting or on the path taken) or `Unknown.ANY`.
 """
 
 from __future__ import annotations
@@ -212,7 +218,13 @@ class _EnteredStep:
 
 
 def _entered(step: Action, points: Mapping[int, Shape]) -> _EnteredStep:
-    """Take apart a step as `processes/expansion.py` builds it."""
+    """Take apart a step as `processes/expansion.py` builds it.
+
+    Its first line tests the control point, which is the variant of the process's variable. Further
+    down, a `let` reads each stored local from a field. The last line assigns the next state.
+
+    points  the shape of that variable at each control point that has been reached so far
+    """
     control, *lines = step.body
     move = lines[-1]
     assert isinstance(control, stmt.Guard) and isinstance(control.condition, core.IsVariant)

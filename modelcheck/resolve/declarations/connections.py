@@ -3,6 +3,9 @@
 Clients of several kinds share a module through a union, such as
 `type Connection = Of(w: Worker) | Janitor`. `Of(w)` is then a connection of the member `w`.
 `Janitor` is one of the process that calls the module with it, which `ownership.py` finds.
+
+A connection is yielded as a `Bind` that names the one value, or as a `Binder` that ranges over all
+matching values of a type. The caller builds the crash for that name.
 """
 
 from __future__ import annotations
@@ -64,6 +67,7 @@ def every_value(name: str, key: Type, span: Span, where: core.Term | None = None
 
 
 def _has_shape(value: core.Term, shape: Shape, member: core.Term | None) -> core.Term:
+    """Build the condition that a value matches a shape, which is a pattern like `Pooled(_, 1)`."""
     span = value.span
     if shape is Unknown.ANY:
         return core.Truth(True, span=span)
@@ -131,6 +135,7 @@ def _containing(key: Union, number: int, test: _Test, span: Span) -> Iterator[co
 def _in_variant(
     value: core.Term, union: Union, number: int, test: _Test, span: Span
 ) -> core.Term | None:
+    """Build the condition that a value has the variant `number` and contains what crashes."""
     fields = (
         core.Get(value, f.name, type=f.type, span=span) for f in union.variants[number].fields
     )
@@ -141,6 +146,7 @@ def _in_variant(
 
 
 def _in_value(value: core.Term, test: _Test, span: Span) -> core.Term | None:
+    """Build the condition that a value is or contains what crashes; None if its type cannot."""
     type_ = value.type
     if isinstance(type_, Option):
         inside = _in_value(core.Item(value, type=type_.item, span=span), test, span)

@@ -1,4 +1,9 @@
-"""Elaborates fairness declarations: `fair`, `fair per`, `fair one of` and `fair process`."""
+"""Elaborates fairness declarations: `fair`, `fair per`, `fair one of` and `fair process`.
+
+Each fair action gets a `Fairness(strong, per, among)`. `per` has the positions of the parameters
+for whose values fairness is assumed separately; a plain `fair` means all of them. `among` names the
+actions that share one assumption, which a step of any of them satisfies.
+"""
 
 from __future__ import annotations
 

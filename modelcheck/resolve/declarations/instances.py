@@ -1,4 +1,9 @@
-"""Decides which modules a check or proof has, and with which arguments."""
+"""Decides which modules a check or proof has, and with which arguments.
+
+`use ... as cache if CACHED` is left out if the settings make its condition false. A module is
+instantiated when it is first needed, because a condition or argument may read another module's
+constants.
+"""
 
 from __future__ import annotations
 

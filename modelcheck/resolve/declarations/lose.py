@@ -1,4 +1,16 @@
-"""Type-checks `lose`, and expands it into resets and the `on lose` blocks of modules."""
+"""Type-checks `lose`, and expands it into resets and the `on lose` blocks of modules.
+
+`lose x` is a crash of `x`. That is a named group of variables, a module instance, or a *member*: a
+value of the *key* type of an `each` group. The class of all groups is `Owner`. The statement
+
+- resets the volatile variables of `x` and restarts its processes;
+- for a member, calls each `on lose` block for its type, here called a *reaction*;
+- does the same for each *connection* of `x`: a value that contains the member, such as `Of(x)`, or
+  under which only the process of `x` calls a module. `lose only x` leaves these out.
+
+Inside a module, the crash of a member is limited to the variables of that module and of those
+inside it, unless it is written `lose all x`.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,10 @@
 """Type-checks the messages of a property: its `otherwise` lines.
 
-A placeholder sees the names that are bound on the way to the part of a line that is false. Each way
-that binds all the names which the message needs becomes one `ViolationMessage`.
+The placeholders of a message may read *witnesses*: the values of bound names for which the property
+is false. A *way* is one case in which a line is false, written as a condition that binds them. For
+example, `forall n in Node: n.up implies n.ok` has the way `exists n in Node: n.up and not n.ok`, so
+its message can show `{n}`. An `and` or an `if` can have several ways. Each way that binds all the
+names which the message needs becomes one `ViolationMessage`.
 
 A message must not change the model, so it is elaborated by a copy of the type checker. Its errors
 are reported once for the file. An error that only the settings of a check cause must not reject
@@ -96,6 +99,7 @@ def _having(
     """Yield the ways in which a condition can have the truth value `value`."""
 
     def given(premise: tree.Term, truth: bool, rest: tree.Term) -> Iterator[_Way]:
+        """Yield the ways in which `premise` has the value `truth`, and `rest` has `value`."""
         first, known = _whole(e, premise, truth, scope)
         for second, inner in _having(e, rest, value, known, needed):
             yield core.And((first, second)), inner

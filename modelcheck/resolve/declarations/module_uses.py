@@ -157,6 +157,7 @@ class ModuleUse:
         library = self.template.module
         parameters = self.template.declaration.parameters
         made = Module(library.source, None, library, instance=self.name.name)
+        # These are shared, not copied: the instance adds its state to that of the protocol.
         made.owners = user.owners
         made.variables = user.variables
         made.initial = user.initial

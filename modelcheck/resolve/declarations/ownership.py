@@ -1,9 +1,17 @@
 """Decides which connections each `lose` of a process crashes, from the calls of that process.
 
-A process owns a value such as `Relay` if it calls a module as that client, and nothing else does.
+A module may keep state, such as locks, for each value of a client type. If the process `relay`
+calls `db.begin(Relay)` and nothing else uses `Relay`, then the process *owns* that *connection*,
+and the crash `lose relay` applies to `Relay` too.
+
 Where the calls do not decide it, the file must say what it means: by a `lose` of the connection
 beside that of the process, or by `lose only`. To guess would be unsound either way: state that
 survives a crash hides bugs, and so does a lock that a crash releases by mistake.
+
+use     a call of a module, or an access to a volatile variable, for some client
+shape   what the text shows of that client's value: a pattern such as `Pooled(_, true)`
+rival   a use of a possibly equal value by another process, or by an action outside processes
+beside  in the same block, or in one around or inside it
 """
 
 from __future__ import annotations
@@ -44,7 +52,7 @@ class Ownership:
     """The analysis of one protocol, whose actions have been type-checked without errors.
 
     crashes  all its `lose` statements, also those of modules
-    keys     as in `ClientUses`
+    keys     each type with volatile variables or an `on lose` block, and the instance with these
     """
 
     protocol: Module
@@ -69,6 +77,7 @@ class Ownership:
         return found
 
     def _of_crash(self, crash: Crash) -> list[OwnedConnection]:
+        """Return the connections that a `lose` crashes implicitly; none after an ambiguity."""
         processes = [each for each in self.protocol.processes if each.owner in crash.groups]
         owned: list[OwnedConnection] = []
         undecided: list[tuple[ClientUse, ClientUse | None]] = []
@@ -94,6 +103,7 @@ class Ownership:
             undecided += ((use, None) for use in self._of_group(crash))
 
         named = [e.member for e in self.crashes if e.member and e.is_beside(crash)]
+        # The file settles an undecided use by a `lose` of that value beside this one.
         for use, rival in undecided:
             shapes = (shape for _, shape in self._loses_beside(crash, use.type))
             if not any(overlap(each, use.shape) for each in shapes):

@@ -1,4 +1,10 @@
-"""Elaborates properties from syntax trees into a model, and binds template parameters."""
+"""Elaborates properties from syntax trees into a model, and binds template parameters.
+
+`use Template(...)` gets a symbol table (`Module`) of its own, called `instance` here, in which each
+parameter stands for its argument. The arguments are resolved in the table `user`, which contains
+the `use`. To check a template without any use, its parameters are left *open*: they are bound to
+placeholders that have a type but no value.
+"""
 
 from __future__ import annotations
 
@@ -180,6 +186,7 @@ class Properties:
         first_event: tree.Event,
         event: tree.Event,
     ) -> dict[str, Bound]:
+        """Merge the names that two events after `on` bind; report it if they differ."""
         joined: dict[str, Bound] = {}
         same = set(first) == set(second)
         for name, bound in {**second, **first}.items():

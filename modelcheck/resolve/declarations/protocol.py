@@ -2,6 +2,10 @@
 
 This runs once with the parameters unset, to find the errors that do not depend on a check, and once
 for each check or proof with its settings, to build its model.
+
+`terms.instantiated` is false in the first case and true in the second. The declarations of the file
+and of its modules are processed as one list, `placed`, in which each is paired with the symbol
+table (`Module`) that resolves its names.
 """
 
 from __future__ import annotations
@@ -459,6 +463,7 @@ class Protocol:
         return None, None
 
     def _bound(self, declared: tree.Action, module: Module) -> int | None:
+        """Return how often a fault may happen; None if that is unlimited or has no value yet."""
         own: int | None = None
         if declared.at_most is not None:
             elaborated = self.terms.number(declared.at_most, Scope(module, BOUND))
@@ -504,6 +509,7 @@ class Protocol:
         return (*early, *self.computed, *self.init[len(early) :])
 
     def _may_stop(self) -> core.Term | None:
+        """Build the condition that excuses a deadlock: `stops when`, or a `limit` that blocks."""
         held = [term for each in self.actions if self.only is None and (term := _held_back(each))]
         return core.Or((*held, *filter(None, [self.stops]))) if held else self.stops
 

@@ -1,4 +1,10 @@
-"""Elaborates the ranking function after `by rank`, in the scope of a liveness property's line."""
+"""Elaborates the ranking function after `by rank`, in the scope of a liveness property's line.
+
+A ranking function proves `P ~> Q` by measuring the work that is left until `Q` holds. A tuple is
+ordered lexicographically. The function may read the names of the line's `forall`, and those that
+the patterns of `P` bind. If the goal has a condition of its own that lasts until `Q`
+(`goal.lasting`), the patterns of that condition take the place of those of `P`.
+"""
 
 from __future__ import annotations
 

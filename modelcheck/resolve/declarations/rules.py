@@ -1,4 +1,8 @@
-"""Named rules: the lines, conditions and actions that a check can remove with `without`."""
+"""Named rules: the lines, conditions and actions that a check can remove with `without`.
+
+In `fenced: when token >= store.fence`, the label `fenced` names the rule. Several lines may share a
+label, and `without fenced` removes them all. A rule of the module instance `db` is `db.fenced`.
+"""
 
 from __future__ import annotations
 

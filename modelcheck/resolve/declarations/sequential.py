@@ -3,6 +3,15 @@
 Every expression of an action reads the state from before the step, `lose` is applied first, and the
 writes are combined. But a process looks like sequential code, and so does a series of calls of
 modules. The rules here accept a body only if both readings agree.
+
+Where a line may touch a place that a line above it writes, these cases are errors:
+
+- It reads the place, and is in a process or is the call of an operation (`read-below-write`).
+- One of the two accesses is made by another module or an `on lose` block, and running them in
+  order could give another result (`dependent-calls`; `_depends_on` has the exact rule).
+
+The second rule also applies between the iterations of a `for` block. Throughout, `keys` holds what
+is known about the local names, such as `a != b`, by which `a.x` and `b.x` are different places.
 """
 
 from __future__ import annotations

@@ -1,4 +1,12 @@
-"""Elaborates the `state` block: groups, variables and initial values."""
+"""Elaborates the `state` block: groups, variables and initial values.
+
+A group (`Owner`) has either a name, as in `store.fence`, or a *key* type, as in `each Node`. Then
+each *member*, a value of that type, has its own copy of the variables.
+
+An initial value is a constant (`= 0`), a choice (`in S`), or computed from the member or from
+variables above it. A computed one is expressed as a choice of any value of the type, together with
+an `init` line `variable == value`.
+"""
 
 from __future__ import annotations
 
@@ -262,7 +270,10 @@ class StateBlock:
         return Initial(initial, choice)
 
     def _is_volatile(self, declared: tree.Variable) -> bool:
-        """Return true if a variable is volatile in this check, or in any if none is chosen yet."""
+        """Return true if a variable is volatile in this check, or in any if none is chosen yet.
+
+        If the declaration is a named rule, `without` swaps volatile and durable.
+        """
         if declared.rule is not None and not self.terms.instantiated:
             return True
         is_volatile = declared.modifier == "volatile"

@@ -1,4 +1,11 @@
-"""Type-checks the bodies of actions, effects and operations, and builds model statements."""
+"""Type-checks the bodies of actions, effects and operations, and builds model statements.
+
+An *effect* is a named block of updates. An *operation* of a module can also have guards and a
+result. Both are elaborated once for each combination of argument types and ghost arguments.
+
+Ghost variables must not affect behaviour. So `scope.site` says whether an expression may read them,
+and inside an `if` or `for` that has read one (`under_ghost`), only ghosts may be written.
+"""
 
 from __future__ import annotations
 
@@ -507,6 +514,10 @@ class Statements:
     def _effect(
         self, entity: EffectEntity, types: tuple[Type, ...], ghosts: tuple[bool, ...], span: Span
     ) -> tuple[ModuleOperation, BodyWrites] | None:
+        """Elaborate the body of an effect or operation, with memoisation; None after an error.
+
+        ghosts  for each argument, whether it depends on a ghost variable
+        """
         key = (entity, types, ghosts)
         if key in self._effects:
             return self._effects[key]

@@ -1,6 +1,8 @@
 """Finds the declarations of a module instance on which the rest of a protocol depends.
 
-This answers `used(...)`. It is a cone of influence: it starts from all that the lines outside the
+A module asks this with `used(name)`, so that it can leave out a feature that nobody needs.
+
+The answer is reachability in a dependency graph. It starts from all that the lines outside the
 module read or call, and from the module's own properties. A `let` depends on what it reads. A
 variable depends on what its updates read, with the guards and conditions above them.
 

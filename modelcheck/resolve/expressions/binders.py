@@ -1,4 +1,7 @@
-"""Type-checks binders, their domains, and the quantifiers, including `count`, `sum` and `the`."""
+"""Type-checks binders, their domains, and the quantifiers, including `count`, `sum` and `the`.
+
+A *binder* is `x in D where P`: it gives `x` each value of the *domain* `D` that satisfies `P`.
+"""
 
 from __future__ import annotations
 
@@ -118,6 +121,7 @@ def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple
 
 
 def _interval_type(e: ElaborationContext, low: Type, high: Type, span: Span, wide: bool) -> Type:
+    """Return the type of `x in low..high`; unless `wide`, report a range too large to enumerate."""
     if not isinstance(low, Range) or not isinstance(high, Range):
         return INT
     if e.instantiated and not wide and high.high - low.low >= LARGEST_DOMAIN:
@@ -134,6 +138,11 @@ def subsets_of(element: Type, span: Span) -> core.Subsets:
 def _subsets(
     e: ElaborationContext, domain: tree.InSubsets, scope: Scope
 ) -> tuple[core.Domain, Type]:
+    """Elaborate `subset of D`; return the domain and the type of one subset.
+
+    All 2^n subsets are enumerated, so n must be small: either the element type has few values, or
+    `D` is known to hold only few of them at a time.
+    """
     of, element = domain_of(e, domain.of, scope)
     whole = as_set(of, element)
     values = number_of_values(element)
@@ -182,6 +191,7 @@ def as_set(domain: core.Domain, element: Type) -> core.Term:
 
 
 def _collected(domain: core.Domain, element: Type) -> core.Term:
+    """Build `{x | x in domain}`."""
     # This name cannot be written in a file, so it captures no user's name.
     binder = core.Binder("<member>", domain, type=element, span=domain.span)
     member = core.Name(binder.name, type=element, span=domain.span)

@@ -1,4 +1,8 @@
-"""Type-checks calls of built-in functions and of `let`s, which are specialised by argument type."""
+"""Type-checks calls of built-in functions and of `let`s, which are specialised by argument type.
+
+The type of a number is its interval. So `let next(n: int) = n + 1` becomes one function for an
+argument in `0..3`, with a result in `1..4`, and another function for an argument in `0..9`.
+"""
 
 from __future__ import annotations
 
@@ -201,6 +205,7 @@ def wrong_count(
 def _apply_opaque(
     e: ElaborationContext, entity: OpaqueFunction, term: tree.Call, scope: Scope
 ) -> core.Term:
+    """Type-check a call of a function parameter, in a template that is checked on its own."""
     parameters = entity.declaration.parameters
     if len(parameters) != len(term.arguments):
         wrong_count(e, entity.name, term.span, entity.span, len(term.arguments), len(parameters))

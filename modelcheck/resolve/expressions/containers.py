@@ -163,6 +163,7 @@ def index_of(e: ElaborationContext, term: tree.Index, scope: Scope) -> core.Term
 
 def membership(e: ElaborationContext, term: tree.In, scope: Scope) -> core.Term:
     """Elaborate a membership test, `x in S`, or its negation."""
+    # In `x in {Idle}`, several unions may declare `Idle`. The type of `x` then selects one.
     items = getattr(bare(term.collection), "items", ())
     shared = any(is_shared_variant(each, scope.module) for each in items)
     hint = Set(e.term(term.element, scope).type) if shared else None

@@ -1,5 +1,6 @@
 """The context of type checking: diagnostics, coercions, and the variables read.
 
+To *elaborate* is to type-check syntax (`tree`) and build the typed expression (`core`) for it.
 `ElaborationContext` is the part of the elaborator that all kinds of expressions share. Each kind is
 a function in a neighbouring module, and `modelcheck/resolve/expressions/terms.py` dispatches to
 them. One traversal resolves names, types and intervals. It runs once for the file with its

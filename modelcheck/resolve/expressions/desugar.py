@@ -1,4 +1,11 @@
-"""Desugaring: rewrites some expressions into simpler ones, so that no engine has to know them."""
+"""Desugaring: rewrites some expressions into simpler ones, so that no engine has to know them.
+
+    max v in S by key(v)      the v in S: forall w in S: key(v) >= key(w)
+    [f(i) | i in 1..n]        (if 1 <= n then [f(1)] else []) ++ (if 2 <= n then ...) ++ ...
+    m is A(x) or m is B(x)    binds `x` to the field of whichever side has matched
+
+The comprehension is unrolled up to the greatest value that the type of `n` allows.
+"""
 
 from __future__ import annotations
 
@@ -104,6 +111,7 @@ def seq_comprehension(
         body = core.If(binder.where, body, nothing, type=one)
 
     def joined(some: Sequence[tuple[core.Term, core.Term]]) -> core.Term:
+        """Concatenate the pieces for some positions as a balanced tree, to keep it shallow."""
         if half := len(some) // 2:
             type_ = Seq(head.type, len(some))
             return core.Concat(joined(some[:half]), joined(some[half:]), type=type_)

@@ -1,4 +1,13 @@
-"""Type-checks the expressions that look at a process from outside: `h at charge` and `h.k`."""
+"""Type-checks the expressions that look at a process from outside: `h at charge` and `h.k`.
+
+A process waits at a *control point*: before an action, before an `either`, or at its end. Its state
+is one variable of a union type, with a variant for each control point and a field for each local
+that is stored there. So `h at charge` tests the variant, and `h.k` reads a field. Here `h` is a
+single process, or a *member*: one value of a type whose values each run the process.
+
+`h.k` is valid only if `k` has a value at every control point that the enclosing tests leave
+possible, as in `h at charge implies h.k > 0`.
+"""
 
 from __future__ import annotations
 
@@ -92,6 +101,7 @@ def at(e: ElaborationContext, term: tree.At, scope: Scope) -> TypedCondition:
         return TypedCondition(e.wrong(term.span))
     state = _state(e, process, member, term.subject.span, scope)
     if not isinstance(state.type, Union):
+        # The variable has no type yet, or may not be read here: use an unknown Boolean.
         return TypedCondition(core.Parameter("at", type=BOOL, span=term.span))
     points = frozenset(point for each in term.actions for point in process.points[each.name])
     tests = tuple(core.IsVariant(state, point, span=term.span) for point in sorted(points))

@@ -3,6 +3,8 @@
 Modules pass records to each other, such as the stream between two stages of a pipeline. Without
 this, each `input.writer` would build the whole record of every stage before it, and would not be a
 constant. The field keeps its bounds check. The other fields are checked wherever they are read.
+
+For example, the field `writer` of `if c then Stream(w, xs) else Stream(w, ys)` is just `w`.
 """
 
 from __future__ import annotations
@@ -66,6 +68,7 @@ def _of_call(
     given = dict(zip(dict(function.parameters), call.arguments, strict=True))
     records = _records(given, known)
     key = id(function), name
+    # Record arguments are substituted into the body, so such a function suits only this call.
     if records or key not in e.projections:
         body = projected(e, function.body, name, records)
         read = {each.name for each in free_names(body)}

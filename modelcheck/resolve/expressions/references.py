@@ -1,4 +1,14 @@
-"""Resolves lower-case names and dots: bound names, variables, fields, `x'`."""
+"""Resolves lower-case names and dots: bound names, variables, fields, `x'`.
+
+A dot has several meanings, which `get` tries in this order:
+
+    db.size        a `let` of the module instance `db`
+    store.fence    a variable of the named group `store`, or a local of its process
+    c.s3.reply     the variable `reply` that the module instance `s3` keeps for the member `c`
+    x.name         a variable of the member `x`, a field of the record `x`, or a local of a process
+
+A *member* is a value of a type that has an `each` group, and so has its own copy of the variables.
+"""
 
 from __future__ import annotations
 
@@ -341,10 +351,11 @@ def record_groups(e: ElaborationContext, term: tree.Term, scope: Scope) -> None:
 
 def _module_variable(e: ElaborationContext, term: tree.Get, scope: Scope) -> core.Term | None:
     """Elaborate `c.s3.reply`, a variable that a module gives to a member; None if it is not one."""
+    # For `c.s3.reply`, `dots` becomes [`c.s3`, `c.s3.reply`].
     dots = [term]
     while isinstance(dots[0].subject, tree.Get):
         dots.insert(0, dots[0].subject)
-    # From left to right, because `c.s3` has no value by itself.
+    # Try each prefix as the member, from left to right, because `c.s3` has no value by itself.
     while len(dots) > 1:
         subject = dots[0].subject
         names = [each.field for each in dots]
@@ -480,6 +491,7 @@ def _group_variable(
 def _field(
     e: ElaborationContext, subject: core.Term, type_: Union, term: tree.Get, scope: Scope
 ) -> core.Term:
+    """Build the read of a field, which every variant that `subject` may have here must declare."""
     name = term.field.name
     e.uses.add_field(term.field.span, type_)
     possible = scope.facts.get(subject, frozenset(range(len(type_.variants))))

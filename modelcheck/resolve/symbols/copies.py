@@ -1,4 +1,9 @@
-"""Copies the symbol table of a protocol, so that no check sees what another one has resolved."""
+"""Copies the symbol table of a protocol, so that no check sees what another one has resolved.
+
+Elaboration fills a symbol table (`Module`) with state variables and module instances, which depend
+on the settings. So each check starts from a copy that has only the declared names. An entry points
+to the table in which it is resolved, so the file's own entries are copied to point to the new one.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,9 @@
 """What type-checking a file finds out for the models of its checks and proofs.
 
-Nothing else passes from one elaboration to another, and only type-checking writes it.
+A file is elaborated several times: once without settings, to type-check it, and then once for each
+check or proof. The later passes need answers that depend on the whole file, such as which locals of
+a process must be stored because a property reads them. The first pass writes these answers into
+`FileFacts`. Nothing else passes from one elaboration to another.
 """
 
 from __future__ import annotations

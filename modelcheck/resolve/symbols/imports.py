@@ -2,6 +2,9 @@
 
 An import without a list brings all names of a library, including those that the library imports.
 The file's own names hide these, so a library can grow without breaking its users.
+
+Names that come in this way are called *unlisted*. A symbol table (`Module`) keeps upper-case names,
+such as types and parameters, in `upper`, and lower-case ones, such as `let`s, in `lower`.
 """
 
 from __future__ import annotations

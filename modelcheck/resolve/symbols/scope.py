@@ -1,4 +1,9 @@
-"""Scopes for type checking: bound names, facts from pattern matches, and what may be read."""
+"""Scopes for type checking: bound names, facts from pattern matches, and what may be read.
+
+In `m is Vote(t) and t > 0`, the left operand is a `TypedCondition`. It binds `t` to the field of
+`m` (its `lets`), and establishes the *fact* that `m` has the variant `Vote` (its `when_true`). The
+right operand is checked in a `Scope` that has both.
+"""
 
 from __future__ import annotations
 

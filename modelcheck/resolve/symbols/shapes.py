@@ -1,4 +1,13 @@
-"""What is known about a value before a check sets any parameter: `Relay`, or `Pooled(_, true)`."""
+"""Shapes: partly known values, for the analysis of which clients of a module a process owns.
+
+A shape says what the text shows about a value before a check sets any parameter. With
+`type Client = Relay | Pooled(slot: Slot, busy: bool)`:
+
+    Relay              Known(0)
+    Pooled(s, true)    Known(1, (Unknown.ANY, Known(1))), if the step chooses `s`
+
+A *connection* is a value under which a process calls a module, and which crashes with the process.
+"""
 
 from __future__ import annotations
 

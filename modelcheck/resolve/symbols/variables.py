@@ -1,4 +1,20 @@
-"""Looks up the state variables that are visible in a scope, or that a member of a group has."""
+"""Looks up state variables, above all those that `x.name` can mean, given the type of `x`.
+
+State variables are declared in groups, and each group is an `Owner`:
+
+    state
+      store                     # a named group: one `store.fence`; its key is None
+        fence: 0..3 = 0
+      each Node                 # an `each` group: one `n.token` for each `n` in `Node`
+        token: 0..3 = 0
+
+The *key* of an `each` group is the type after `each`, and its *members* are the values of that
+type. A module instance (`use ... as s3`) can give members further variables. These are read as
+`n.s3.reply`, or by their *short name* as `n.reply`.
+
+The class `Module` is a symbol table. Its `instance` is the name of the module instance that it
+belongs to, such as "s3", or "" for a file.
+"""
 
 from __future__ import annotations
 
@@ -19,10 +35,10 @@ from modelcheck.source import Span
 
 
 def groups_of(type_: Type, owners: Sequence[Owner]) -> list[Owner]:
-    """Return those of some groups that a value of a type is a member of.
+    """Return the `each` groups among `owners` that a value of `type_` may be a member of.
 
-    If the type has no group of its own, a number may be a member of any group over a range, and
-    the value of a union of any group over a union with the same variants.
+    These are the groups whose key is that very type. If there are none, any compatible key will do:
+    a range for a number, and for a union another union with the same variants.
     """
     keyed = [(owner, owner.key) for owner in owners if owner.key is not None]
     if own := [owner for owner, key in keyed if is_member(type_, key)]:
@@ -31,7 +47,7 @@ def groups_of(type_: Type, owners: Sequence[Owner]) -> list[Owner]:
 
 
 def member_variables(table: Module, type_: Type) -> list[Variable]:
-    """Return the variables that a protocol or module instance, or its modules, give to a type.
+    """Return the variables of a member of `type_` that `table` or a module inside it declares.
 
     The state of a process is not among them, because it is read with `at` and never by its name.
     """
@@ -41,17 +57,20 @@ def member_variables(table: Module, type_: Type) -> list[Variable]:
 
 
 def has_short_name(variable: Variable, table: Module) -> bool:
-    """Return true if a protocol or module can read a member's variable without naming a module."""
+    """Return true if the code of `table` may write `n.reply` in place of `n.s3.reply`."""
     return variable.module == table.instance or not variable.private
 
 
 def qualified_name(variable: Variable, module: Module) -> str:
-    """Return the name that identifies a member's variable in a symbol table: `s3.reply`."""
+    """Return a variable's name relative to `module`: `db.s3.reply` is `s3.reply` inside `db`."""
     return variable.qualified_name.removeprefix(f"{module.instance}.")
 
 
 def readable_variables(module: Module, type_: Type) -> dict[str, Variable]:
-    """Return the variables of a type's values, by what is written after the value to read them."""
+    """Return the variables of a member `n` of `type_`, by the text that `module` puts after `n.`.
+
+    The variables of the enclosing module instance hide those of the file.
+    """
     found: dict[str, Variable] = {}
     for table in module.enclosing():
         for each in member_variables(table, type_):
@@ -82,7 +101,11 @@ def ambiguous_member(collector: Collector, what: str, owners: Sequence[Owner], s
 
 
 def is_member(type_: Type, key: Type) -> bool:
-    """Return true if values of `type_` are members of the `each` groups keyed by `key`."""
+    """Return true if values of `type_` are members of the `each` groups keyed by `key`.
+
+    Ranges and unions must come from the same `type` declaration. So with `type Disk = 0..2` and
+    `type Slot = 0..2`, a `Slot` is no member of `each Disk`, and neither is a plain number.
+    """
     if is_number(type_) and is_number(key):
         return type_.declared is not None and type_.declared == key.declared
     if isinstance(type_, Union) and isinstance(key, Union):

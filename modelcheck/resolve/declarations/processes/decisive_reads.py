@@ -1,7 +1,10 @@
-"""Finds the reads that can affect what a protocol does, as opposed to its ghosts and properties.
+"""Finds the *decisive* reads: those that can affect what a protocol does.
 
-This is a backward slice from the guards and the updates of ordinary variables. A stored local
-without such a read is a *ghost local*: see `model/stuttering.py`.
+This is a backward slice from the guards and the updates of ordinary variables. In `let a = k`
+followed by `store.x := a`, the reads of `a` and `k` are decisive, unless `store.x` is a ghost.
+
+A local that a process stores, but that has no decisive read, matters only to ghosts and properties.
+`model/stuttering.py` calls it a *ghost local*.
 """
 
 from __future__ import annotations

@@ -3,6 +3,15 @@
 While an action is elaborated, each jump becomes a placeholder with the jump's number. The last
 statement of the body is then a placeholder, or an `if` whose blocks end in the same way. In the
 model, the placeholders are gone, and one assignment moves the process.
+
+    if found                   if found
+      store.x := 1               store.x := 1
+      <jump 0>          =>     process := if found then <target of 0> else <target of 1>
+    else
+      <jump 1>
+
+`replaced` gives the updates on the right, and `chosen` the assigned value. A placeholder is encoded
+as `returns <number>`, a statement that an action cannot otherwise have.
 """
 
 from __future__ import annotations

@@ -8,6 +8,10 @@ next control point. The statements between actions become functions that this up
       when h.handler is `at claim`(k)
       let found = db.row[k]
       h.handler := if found == Started then `at accept` else `at charge`(k)
+
+A *control point* is a place where the process waits for its next step. A local is *live* there if
+it may still be read, and *decisive* if it can affect more than ghosts and properties. The *member*
+is the parameter of the process, `h` above.
 """
 
 from __future__ import annotations

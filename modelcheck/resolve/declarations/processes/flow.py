@@ -1,4 +1,12 @@
-"""Builds the control-flow graph of a process, and reports errors in its control statements."""
+"""Builds the control-flow graph of a process, and reports errors in its control statements.
+
+Only actions take a step, and the process waits only at a `ControlPoint`. The other nodes (tests,
+`let`s, renamings and loop heads) are passed as a part of the step that leads to them. So every
+cycle must contain an action.
+
+The input is a *lowered* process: its `for` loops are `Iteration`s, its procedure calls are
+`Inlined`, and every path through an action ends with a jump, if only with `Proceed`.
+"""
 
 from __future__ import annotations
 
@@ -409,6 +417,8 @@ class _Builder:
 
     def validate_paths(self, process: tree.Process) -> None:
         """Report a cycle without a step, and too many or too long paths between two steps."""
+        # Depth-first search over the edges that take no step. For each finished node, these are the
+        # number of paths to a point where the process waits, and the length of the longest.
         paths: dict[Node, int] = {}
         length: dict[Node, int] = {}
         for root in self.graph.nodes:

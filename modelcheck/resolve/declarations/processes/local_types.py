@@ -240,6 +240,7 @@ class LocalTypes:
         after: dict[int, Locals] = {}
 
         def own(line: tree.Statement, scope: Scope) -> tuple[list[stmt.Statement], Scope] | None:
+            """Elaborate a jump or the `let` of a local; return None for any other line."""
             if isinstance(line, tree.Jump):
                 number = next(n for n, each in enumerate(jumps) if each is line)
                 after[number] = Locals(scope, dict(declared))
@@ -270,6 +271,7 @@ class LocalTypes:
         if let.type is not None:
             declared[name] = let.type
         old = scope.names.get(name)
+        # Each new binding within a node appends a `#`: `k`, `k#`, `k##`.
         unique = name if old is None else f"{old.alias or name}#"
         renamed = evolve(let.name, name=unique)
         return tree.LocalLet(renamed, let.value, declared.get(name), rule=let.rule, span=let.span)

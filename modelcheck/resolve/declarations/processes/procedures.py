@@ -2,6 +2,10 @@
 
 A procedure is not recursive, so a process needs no stack: each call has its own copy of the steps,
 and the procedure's parameters and locals become locals of the process.
+
+If the caller `worker` and the procedure both have a local `k`, the caller's is renamed to
+`worker_k` for the duration of the call. The *member* is the parameter of the process, as `w` in
+`process worker(w in Worker)`.
 """
 
 from __future__ import annotations

@@ -1,9 +1,11 @@
 """Names the steps of processes. The name of an action is local to its process or procedure.
 
-A step has three kinds of names. In the model it has its own name, `commit`, if no other action of
-the file has that name, and otherwise its whole path, `worker.put_2.commit`. After `at`, every end
-of that path refers to it, with or without the numbers. A trace shows the shortest end that refers
-to no other step of the same member.
+The *path* of a step consists of its process, the calls that lead to it, and its action:
+`worker.put_2.commit` is the action `commit` in the second call of the procedure `put`.
+
+- The model calls it `commit` if no other action of the file has that name, and else by its path.
+- After `at`, every suffix of the path refers to it, with or without the numbers (its spellings).
+- A trace shows the shortest suffix that refers to no other step of the same group's processes.
 """
 
 from __future__ import annotations
@@ -55,7 +57,7 @@ def _runner(process: tree.Process) -> str:
 
 
 def _ends(names: Sequence[str]) -> list[str]:
-    """Return the ends of a path, from the shortest."""
+    """Return the suffixes of a path, from the shortest."""
     return [".".join(names[start:]) for start in reversed(range(len(names)))]
 
 
