@@ -263,11 +263,11 @@ class Accesses:
             else:
                 found = self.reads(called.body, {})
             own: dict[Hashable, Key] = {name: Key(name) for name in names}
-            self._summaries[id(called)] = list(dict.fromkeys(_outside(e, own) for e in found))
+            self._summaries[id(called)] = list(dict.fromkeys(_in_caller(e, own) for e in found))
         given: dict[Hashable, Key] = {
             name: _key(argument, keys) for name, argument in zip(names, arguments, strict=False)
         }
-        return (_outside(each, given) for each in self._summaries[id(called)])
+        return (_in_caller(each, given) for each in self._summaries[id(called)])
 
 
 def _lines_using(name: str, block: Sequence[stmt.Statement]) -> list[stmt.Statement]:
@@ -289,7 +289,7 @@ def below(line: stmt.Statement, keys: Keys) -> Keys:
     return assuming(keys, line.condition) if isinstance(line, stmt.Guard) else keys
 
 
-def _outside(access: Access, given: Mapping[Hashable, Key]) -> Access:
+def _in_caller(access: Access, given: Mapping[Hashable, Key]) -> Access:
     """Replace the parameters in an access by their arguments, and forget all other names."""
 
     def replaced(key: Key) -> Key:

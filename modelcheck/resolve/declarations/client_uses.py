@@ -63,7 +63,7 @@ class ClientUses:
 
     def of_action(self, action: Action) -> list[ClientUse]:
         """Return the uses in an action that is no step of a process."""
-        return self._in((action.binders, action.body), {})
+        return self._uses_in((action.binders, action.body), {})
 
     def of_process(self, process: ProcessEntity, steps: Sequence[Action]) -> list[ClientUse]:
         """Return the uses in the steps of a process."""
@@ -85,7 +85,7 @@ class ClientUses:
         uses = []
         for step in steps:
             entered = _entered(step, points)
-            uses += self._in((step.binders, entered.body), {**outer, **entered.locals})
+            uses += self._uses_in((step.binders, entered.body), {**outer, **entered.locals})
         return uses
 
     def _names_after(self, step: _EnteredStep, outer: _Names, *, is_removable: bool) -> _Names:
@@ -116,7 +116,9 @@ class ClientUses:
                 shapes = tuple(self.shape(each, names) for each in arguments)
                 if (function, shapes) not in seen:
                     seen.add((function, shapes))
-                    self._add_points(function.body, _bound(function, shapes), points, seen)
+                    self._add_points(
+                        function.body, _parameter_shapes(function, shapes), points, seen
+                    )
 
     def shape(self, term: core.Term, names: _Names) -> Shape:
         """Return what is known about the value of an expression."""
@@ -148,12 +150,12 @@ class ClientUses:
             case core.Call(function, arguments):
                 shapes = tuple(self.shape(each, names) for each in arguments)
                 if (function, shapes) not in self._results:
-                    result = self.shape(function.body, _bound(function, shapes))
+                    result = self.shape(function.body, _parameter_shapes(function, shapes))
                     self._results[function, shapes] = result
                 return self._results[function, shapes]
         return Unknown.ANY
 
-    def _in(self, part: object, names: _Names) -> list[ClientUse]:
+    def _uses_in(self, part: object, names: _Names) -> list[ClientUse]:
         """Return the uses in a part of a model."""
         uses: list[ClientUse] = []
         match part:
@@ -161,21 +163,21 @@ class ClientUses:
                 return []  # to crash a client is not to act as it
             case core.Let(name, value, body):
                 inner = {**names, name: self.shape(value, names)}
-                return self._in(value, names) + self._in(body, inner)
+                return self._uses_in(value, names) + self._uses_in(body, inner)
             case core.Call() | stmt.Invoke():
-                uses += self._in_call(part, names)
+                uses += self._uses_in_call(part, names)
             case core.Read(variable, index) | stmt.Place(variable, index):
                 if index and variable.owner.key and variable.volatile and not variable.is_process:
                     shape = self.shape(index, names)
                     writes = isinstance(part, stmt.Place)
                     uses.append(ClientUse(variable.owner.key, shape, "", writes, part.span))
         for child in children(part, called=False):
-            uses += self._in(child, names)
+            uses += self._uses_in(child, names)
             if isinstance(child, stmt.Bind):
                 names = {**names, child.name: self.shape(child.value, names)}
         return uses
 
-    def _in_call(self, call: core.Call | stmt.Invoke, names: _Names) -> list[ClientUse]:
+    def _uses_in_call(self, call: core.Call | stmt.Invoke, names: _Names) -> list[ClientUse]:
         """Return the client that a call of a module names, or else the uses in the callee."""
         callee = call.function if isinstance(call, core.Call) else call.effect
         declared = self.effects.get(Declared(callee.module, callee.span), callee)
@@ -193,7 +195,7 @@ class ClientUses:
                 return [ClientUse(type_, shape, callee.module, writes, call.span)]
         shapes = tuple(self.shape(each, names) for each in call.arguments)
         if (id(callee), shapes) not in self._uses:
-            inside = self._in(callee.body, _bound(callee, shapes))
+            inside = self._uses_in(callee.body, _parameter_shapes(callee, shapes))
             self._uses[id(callee), shapes] = list(dict.fromkeys(inside))
         inside = self._uses[id(callee), shapes]
         if not callee.module:
@@ -203,7 +205,7 @@ class ClientUses:
         return [evolve(each, module=callee.module, span=call.span) for each in named]
 
 
-def _bound(callee: core.Function | stmt.Effect, arguments: Sequence[Shape]) -> _Names:
+def _parameter_shapes(callee: core.Function | stmt.Effect, arguments: Sequence[Shape]) -> _Names:
     return {name: each for (name, _), each in zip(callee.parameters, arguments, strict=True)}
 
 

@@ -121,17 +121,17 @@ class Losing:
         group = module.find_lower(global_name(owner, scope) or "")
         if isinstance(group, GroupEntity):
             record_groups(self.terms, owner, scope)
-            return self._of_group(lose, group)
+            return self._crash_of_group(lose, group)
         member = self.terms.plain(owner, scope)
         if isinstance(member.type, Nothing):
             return []
         owners = self._owners(member.type)
-        resets, reactions, types = self._of_member(lose, member)
+        resets, reactions, types = self._crash_of_member(lose, member)
         own = resets + self._calls(lose, reactions, owner, scope)
         place = Declared(module.instance, lose.span)
-        restarted = [] if _within(lose, module) else owners
+        restarted = [] if _limiting_instance(lose, module) else owners
         self.crashes[place] = Crash(lose, place, self.block, restarted, member)
-        linked = list(self._owned(place, lose, member))
+        linked = list(self._owned_connections(place, lose, member))
         if not lose.only:
             linked += connections.of_member(member, types, self._keys(), lose.span)
         made = self._with_connections(lose, own, linked)
@@ -149,10 +149,12 @@ class Losing:
                 help=("name a group, or a member of an `each` group",),
             )
         else:
-            self._reject_nothing_to_lose(lose, owners[0].name, module, _within(lose, module))
+            self._reject_nothing_to_lose(
+                lose, owners[0].name, module, _limiting_instance(lose, module)
+            )
         return []
 
-    def _of_group(self, lose: tree.Lose, group: GroupEntity) -> list[stmt.Statement]:
+    def _crash_of_group(self, lose: tree.Lose, group: GroupEntity) -> list[stmt.Statement]:
         """Build the crash of a named group or a module, with the modules inside it."""
         module = self.scope.module
         named = (each for each in module.owners if each.key is None)
@@ -160,7 +162,7 @@ class Losing:
         place = Declared(module.instance, lose.span)
         instance = group.name if group.is_module else ""
         self.crashes[place] = Crash(lose, place, self.block, owners, module=instance)
-        linked = list(self._owned(place, lose, None))
+        linked = list(self._owned_connections(place, lose, None))
         # The values of a type that a module declares are its parts. A type that it gets as an
         # argument is not: its values are clients, which crash by themselves.
         for position, key in enumerate(self._keys()):
@@ -175,7 +177,7 @@ class Losing:
             self._reject_nothing_to_lose(lose, lose.owner.span.text, module, "")
         return made
 
-    def _owned(
+    def _owned_connections(
         self, place: Declared, lose: tree.Lose, member: core.Term | None
     ) -> Iterator[stmt.Bind | core.Binder]:
         """Yield the connections that type checking has found in the calls of the process."""
@@ -199,7 +201,7 @@ class Losing:
         origin = origin_of(type_)
         return origin is None or origin.instance in ("", self.scope.module.instance)
 
-    def _of_member(
+    def _crash_of_member(
         self, lose: tree.Lose, member: core.Term
     ) -> tuple[list[stmt.Statement], list[EffectEntity], list[Type]]:
         """Return the resets and the `on lose` blocks for a member, and the types it belongs to."""
@@ -209,7 +211,7 @@ class Losing:
         losing = [each.owner for each in resets if isinstance(each, stmt.Lose)] or owners
         types = [member.type, *(each.key for each in losing if each.key is not None)]
         # The blocks of the module to which the `lose` is limited do not run.
-        within = _within(lose, self.scope.module)
+        within = _limiting_instance(lose, self.scope.module)
         reactions = [
             reaction
             for reaction in self.reactions
@@ -247,7 +249,9 @@ class Losing:
         at = lose.owner.span
         for each in linked:
             type_ = each.type if isinstance(each, core.Binder) else each.value.type
-            resets, reactions, _ = self._of_member(lose, core.Name(each.name, type=type_, span=at))
+            resets, reactions, _ = self._crash_of_member(
+                lose, core.Name(each.name, type=type_, span=at)
+            )
             scope = self.scope.bind(each.name, Bound(type_, at))
             crash = resets + self._calls(lose, reactions, tree.Name(each.name, span=at), scope)
             if crash and isinstance(each, core.Binder):
@@ -263,7 +267,7 @@ class Losing:
     ) -> list[stmt.Statement]:
         """Build the statements that reset the volatile variables and processes of some groups."""
         module = self.scope.module
-        within = "" if member is None else _within(lose, module)
+        within = "" if member is None else _limiting_instance(lose, module)
         volatile = [
             v
             for v in module.variables
@@ -304,6 +308,6 @@ class Losing:
         )
 
 
-def _within(lose: tree.Lose, module: Module) -> str:
+def _limiting_instance(lose: tree.Lose, module: Module) -> str:
     """Return the module instance to which a `lose` of a member is limited; "" if there is none."""
     return "" if lose.everything else module.instance

@@ -45,14 +45,20 @@ def messages_of(
         covered = declared.body[: message.after]
         mentioned = {each.name for each in tree.nodes(message) if isinstance(each, tree.Name)}
         needed = (mentioned - tree.names_bound_in(message)) & tree.names_bound_in(covered)
-        aside = e.for_message()
-        ways = list(_ways(aside, declared, range(start, message.after), scope, needed))
-        complete = [(line, way) for line, way in ways if needed <= way[1].names.keys()]
+        message_context = e.for_message()
+        ways = list(_ways(message_context, declared, range(start, message.after), scope, needed))
+        complete = [
+            (line, (applies, inner))
+            for line, (applies, inner) in ways
+            if needed <= inner.names.keys()
+        ]
         # Without a complete way, the last one gives the error about the missing name.
         for line, (applies, inner) in complete or ways[-1:]:
-            if not (e.instantiated and aside.collector.errors):
+            if not (e.instantiated and message_context.collector.errors):
                 made.append(
-                    ViolationMessage(line, applies, text_of(aside, message.text, inner, user))
+                    ViolationMessage(
+                        line, applies, text_of(message_context, message.text, inner, user)
+                    )
                 )
         start = message.after
     return tuple(made)
@@ -84,7 +90,7 @@ def _ways(
                 lets = (*lets, (line.name.name, value))
                 continue
             if number in covered:
-                for term, inner in _having(e, line, value=False, scope=scope, needed=needed):
+                for term, inner in _ways_to_have(e, line, value=False, scope=scope, needed=needed):
                     yield len(above), (core.And((*above, wrap(lets, term))), inner)
             if number + 1 < covered.stop:
                 condition = e.condition(line, scope)
@@ -93,7 +99,7 @@ def _ways(
                 lets = lets + condition.lets
 
 
-def _having(
+def _ways_to_have(
     e: ElaborationContext, term: tree.Term, value: bool, scope: Scope, needed: set[str]
 ) -> Iterator[_Way]:
     """Yield the ways in which a condition can have the truth value `value`."""
@@ -101,32 +107,32 @@ def _having(
     def given(premise: tree.Term, truth: bool, rest: tree.Term) -> Iterator[_Way]:
         """Yield the ways in which `premise` has the value `truth`, and `rest` has `value`."""
         first, known = _whole(e, premise, truth, scope)
-        for second, inner in _having(e, rest, value, known, needed):
+        for second, inner in _ways_to_have(e, rest, value, known, needed):
             yield core.And((first, second)), inner
 
     # Splitting a condition changes which witness is found first, so do it only to reach a name.
-    has_more = bool(needed - scope.names.keys()) and not needed.isdisjoint(
+    binds_missing_name = bool(needed - scope.names.keys()) and not needed.isdisjoint(
         tree.names_bound_in(term)
     )
     match term := bare(term):
         case tree.Quantified(word, binders, body) if word == _WITH_WITNESS[value]:
             made, bound = bind(e, binders, scope)
-            for each, inner in _having(e, body, value, bound, needed):
+            for each, inner in _ways_to_have(e, body, value, bound, needed):
                 yield core.Exists(made, each), inner
         case tree.LetTerm():
             named, bound = e.local(term, scope)
-            for each, inner in _having(e, term.body, value, bound, needed):
+            for each, inner in _ways_to_have(e, term.body, value, bound, needed):
                 yield wrap(((term.name.name, named),), each), inner
         case tree.Implies(left, right) if not value:
             yield from given(left, truth=True, rest=right)
         case tree.Not(operand):
-            yield from _having(e, operand, not value, scope, needed)
-        case tree.Or(left, right) if has_more and not value:
+            yield from _ways_to_have(e, operand, not value, scope, needed)
+        case tree.Or(left, right) if binds_missing_name and not value:
             yield from given(left, truth=False, rest=right)
-        case tree.And(left, right) if has_more and not value:
-            yield from _having(e, left, value=False, scope=scope, needed=needed)
+        case tree.And(left, right) if binds_missing_name and not value:
+            yield from _ways_to_have(e, left, value=False, scope=scope, needed=needed)
             yield from given(left, truth=True, rest=right)
-        case tree.If(test, then, otherwise) if has_more:
+        case tree.If(test, then, otherwise) if binds_missing_name:
             yield from given(test, truth=True, rest=then)
             yield from given(test, truth=False, rest=otherwise)
         case _:

@@ -136,13 +136,13 @@ def _guards_in(block: Block) -> list[stmt.Guard]:
         elif isinstance(statement, stmt.Choice):
             test = statement.condition
             true = core.Truth(True)
-            found = [
-                evolve(each, condition=core.If(test, *branches, type=BOOL, span=each.span))
-                for each, branches in (
-                    *((each, (each.condition, true)) for each in _guards_in(statement.then)),
-                    *((each, (true, each.condition)) for each in _guards_in(statement.otherwise)),
-                )
-            ]
+            # A guard in a branch applies only if that branch is taken.
+            for guard in _guards_in(statement.then):
+                lifted = core.If(test, guard.condition, true, type=BOOL, span=guard.span)
+                found.append(evolve(guard, condition=lifted))
+            for guard in _guards_in(statement.otherwise):
+                lifted = core.If(test, true, guard.condition, type=BOOL, span=guard.span)
+                found.append(evolve(guard, condition=lifted))
         guards += (evolve(e, condition=with_lets(block[:index], e.condition)) for e in found)
     return guards
 

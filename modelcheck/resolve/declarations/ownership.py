@@ -72,22 +72,24 @@ class Ownership:
         found = {}
         if any(not self._has_owner(key) for key, _ in self.keys):
             for crash in self.crashes:
-                if not crash.statement.only and (owned := self._of_crash(crash)):
+                if not crash.statement.only and (owned := self._connections_of(crash)):
                     found[crash.place] = owned
         return found
 
-    def _of_crash(self, crash: Crash) -> list[OwnedConnection]:
+    def _connections_of(self, crash: Crash) -> list[OwnedConnection]:
         """Return the connections that a `lose` crashes implicitly; none after an ambiguity."""
         processes = [each for each in self.protocol.processes if each.owner in crash.groups]
         owned: list[OwnedConnection] = []
         undecided: list[tuple[ClientUse, ClientUse | None]] = []
-        for use in (use for each in processes for use in self._of_processes[each]):
-            if self._is_foreign(use) or not _may_be_own(use, crash):
+        for use in (use for each in processes for use in self._uses_by_process[each]):
+            if self._belongs_to_member(use) or not _may_be_own(use, crash):
                 continue
-            rivals = [each for each in self._of_other_processes(processes) if _contests(each, use)]
+            rivals = [
+                each for each in self._uses_by_other_processes(processes) if _contests(each, use)
+            ]
             if not use.writes and any(e.writes and isinstance(e.shape, Known) for e in rivals):
                 continue  # it only looks at the connection of another process
-            rivals += (each for _, each in self._of_actions if _contests(each, use))
+            rivals += (each for _, each in self._uses_by_plain_actions if _contests(each, use))
             origin = origin_of(use.type)
             if origin is None or rivals or not _is_definite(use, crash):
                 undecided.append((use, next(iter(rivals), None)))
@@ -100,7 +102,7 @@ class Ownership:
             else:
                 owned.append(OwnedConnection(origin, use.shape))
         if crash.member is None:
-            undecided += ((use, None) for use in self._of_group(crash))
+            undecided += ((use, None) for use in self._possible_uses_by_group(crash))
 
         named = [e.member for e in self.crashes if e.member and e.is_beside(crash)]
         # The file settles an undecided use by a `lose` of that value beside this one.
@@ -143,27 +145,27 @@ class Ownership:
                 yield other, self._finder.shape(other.member, {})
 
     @cached_property
-    def _of_processes(self) -> dict[ProcessEntity, list[ClientUse]]:
+    def _uses_by_process(self) -> dict[ProcessEntity, list[ClientUse]]:
         found = {}
         for process, lowered in zip(self.protocol.processes, self.protocol.lowered, strict=True):
             steps = [each for each in self.actions if each.name in lowered.steps]
             found[process] = self._finder.of_process(process, steps)
         return found
 
-    def _of_other_processes(self, processes: Sequence[ProcessEntity]) -> Iterator[ClientUse]:
-        for process, uses in self._of_processes.items():
+    def _uses_by_other_processes(self, processes: Sequence[ProcessEntity]) -> Iterator[ClientUse]:
+        for process, uses in self._uses_by_process.items():
             if process not in processes:
                 yield from uses
 
     @cached_property
-    def _of_actions(self) -> list[tuple[Action, ClientUse]]:
+    def _uses_by_plain_actions(self) -> list[tuple[Action, ClientUse]]:
         """The uses by the protocol's own actions outside processes. A fault is nobody's step."""
         steps = {name for each in self.protocol.lowered for name in each.steps}
         own = (each for each in self.actions if "." not in each.name and not each.fault)
         plain = (each for each in own if each.name not in steps)
         return [(action, use) for action in plain for use in self._finder.of_action(action)]
 
-    def _of_group(self, crash: Crash) -> list[ClientUse]:
+    def _possible_uses_by_group(self, crash: Crash) -> list[ClientUse]:
         """Return the calls by actions that may be those of a group, as they use its variables."""
         found = []
         for action, use in self._calls_outside_processes():
@@ -174,9 +176,9 @@ class Ownership:
 
     def _calls_outside_processes(self) -> Iterator[tuple[Action, ClientUse]]:
         """Yield the calls of modules whose client is a constant that no process or member owns."""
-        of_processes = [use for uses in self._of_processes.values() for use in uses]
-        for action, use in self._of_actions:
-            if not use.module or not isinstance(use.shape, Known) or self._is_foreign(use):
+        of_processes = [use for uses in self._uses_by_process.values() for use in uses]
+        for action, use in self._uses_by_plain_actions:
+            if not use.module or not isinstance(use.shape, Known) or self._belongs_to_member(use):
                 continue
             if not any(each.writes and _contests(each, use) for each in of_processes):
                 yield action, use
@@ -199,7 +201,7 @@ class Ownership:
         keys = (each.owner.key for each in self.protocol.processes)
         return any(key is not None and is_member(type_, key) for key in keys)
 
-    def _is_foreign(self, use: ClientUse) -> bool:
+    def _belongs_to_member(self, use: ClientUse) -> bool:
         """Return true if a value is or contains a member, whose `lose` applies to it anyway."""
         lost = [each.member.type for each in self.crashes if each.member]
         for position, (shape, type_) in enumerate(parts(use.shape, use.type)):

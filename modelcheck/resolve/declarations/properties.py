@@ -469,11 +469,22 @@ def _bind_one(
                 _validate_range(name, parameter.span, type_, value, span, terms.collector)
             instance.upper[name] = BoundValue(name, span, hygienic(value, name))
         case tree.ValueParameter(_, ref), tree.ValueBinding(_, None, body):
-            instance.lower[name] = LetEntity(name, span, user, (), ref, body, signature=instance)
+            instance.lower[name] = LetEntity(
+                name, span, module=user, parameters=(), result=ref, value=body, signature=instance
+            )
         case tree.FunctionParameter(_, own, ref), tree.ValueBinding(_, names, body) if (
             names is not None and len(names) == len(own)
         ):
-            instance.lower[name] = LetEntity(name, span, user, own, ref, body, names, instance)
+            instance.lower[name] = LetEntity(
+                name,
+                span,
+                module=user,
+                parameters=own,
+                result=ref,
+                value=body,
+                renamed=names,
+                signature=instance,
+            )
         case _:
             _reject_kind(parameter, binding, terms.collector)
             _open_one(parameter, instance, terms)

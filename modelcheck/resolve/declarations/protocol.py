@@ -317,7 +317,7 @@ class Protocol:
             if isinstance(each, Named) and each.name.name in self.left_out:
                 continue
             match each:
-                case tree.Refines() if self._lacks(each):
+                case tree.Refines() if self._is_refinement_ruled_out(each):
                     pass
                 case tree.Invariant(lemma=True) if module.instance and self.terms.is_for_check:
                     pass  # the lemmas of a module exist only in proofs
@@ -347,7 +347,7 @@ class Protocol:
                     if (claim := self.objects.bind(each, self.module)) is not None:
                         self.properties.append(claim)
 
-    def _lacks(self, declared: tree.Refines) -> bool:
+    def _is_refinement_ruled_out(self, declared: tree.Refines) -> bool:
         """Return true if the settings do not satisfy the condition of a `refines`."""
         if declared.condition is None or self.refine is None:
             return False
@@ -431,22 +431,25 @@ class Protocol:
             never = core.Truth(False, span=declared.rule.span)
             body = (stmt.Guard(never, span=never.span), *body)
         self.returns[name] = written.returns
-        at_most = self._bound(declared, module)
+        at_most = self._fault_budget(declared, module)
+        fairness = fairness_of(declared, binders, self.collector)
+        member_position, group = self._acting_member(binders, body)
         return Action(
             name,
-            declared.fault,
-            binders,
-            body,
-            fairness_of(declared, binders, self.collector),
-            at_most,
-            None,
-            *self._process(binders, body),
+            fault=declared.fault,
+            binders=binders,
+            body=body,
+            fairness=fairness,
+            at_most=at_most,
+            counter=None,
+            process=member_position,
+            group=group,
             has_open_budget=self.terms.general and declared.at_most is not None and at_most is None,
             doc=declared.doc,
             span=declared.name.span,
         )
 
-    def _process(
+    def _acting_member(
         self, binders: tuple[core.Binder, ...], body: tuple[stmt.Statement, ...]
     ) -> tuple[int | None, str | None]:
         """Return the position of the first argument that indexes an `each` group, and the group.
@@ -458,11 +461,13 @@ class Protocol:
             for owner in self.module.owners:
                 if owner.key is not None and is_member(binder.type, owner.key):
                     return position, owner.name
-            if is_number(binder.type) and (group := _indexed(binder.name, (binders, body), set())):
+            if is_number(binder.type) and (
+                group := _group_indexed_by(binder.name, (binders, body), set())
+            ):
                 return position, group
         return None, None
 
-    def _bound(self, declared: tree.Action, module: Module) -> int | None:
+    def _fault_budget(self, declared: tree.Action, module: Module) -> int | None:
         """Return how often a fault may happen; None if that is unlimited or has no value yet."""
         own: int | None = None
         if declared.at_most is not None:
@@ -527,17 +532,19 @@ class Protocol:
         claims = tuple(each for each in self.properties if isinstance(each, Claim))
         uses = (each for each in self.module.declarations if isinstance(each, tree.Use))
         model = Model(
-            self.module.protocol or "",
-            settings,
-            tuple(self.module.owners),
-            tuple(self.module.variables),
-            tuple(self.module.initial),
-            self._init_lines(),
-            tuple(actions),
-            tuple(e for e in self.properties if not (self.terms.is_for_check and is_for_proofs(e))),
-            self._may_stop(),
-            self.constraint,
-            History(claims) if claims else None,
+            name=self.module.protocol or "",
+            settings=settings,
+            owners=tuple(self.module.owners),
+            variables=tuple(self.module.variables),
+            initial=tuple(self.module.initial),
+            init=self._init_lines(),
+            actions=tuple(actions),
+            properties=tuple(
+                e for e in self.properties if not (self.terms.is_for_check and is_for_proofs(e))
+            ),
+            stops=self._may_stop(),
+            constraint=self.constraint,
+            history=History(claims) if claims else None,
             declared_stops=self.stops,
             assumptions=tuple(dict.fromkeys(self.assumptions)),
             uses=tuple(((each.alias or each.template).name, _head(each)) for each in uses),
@@ -592,7 +599,7 @@ def _held_back(action: Action) -> core.Term | None:
     return core.Exists(action.binders, term) if action.binders else term
 
 
-def _indexed(name: str, part: object, seen: set[tuple[int, str]]) -> str | None:
+def _group_indexed_by(name: str, part: object, seen: set[tuple[int, str]]) -> str | None:
     """Return the first `each` group that `name` indexes, following calls of `let`s and effects."""
     for node in walk(part, called=False):
         match node:
@@ -611,6 +618,6 @@ def _indexed(name: str, part: object, seen: set[tuple[int, str]]) -> str | None:
                         and (id(called), inner) not in seen
                     ):
                         seen.add((id(called), inner))
-                        if group := _indexed(inner, called.body, seen):
+                        if group := _group_indexed_by(inner, called.body, seen):
                             return group
     return None

@@ -76,7 +76,11 @@ def validate_order(
         return
     accesses = _accesses_for(terms, tuple(module.variables))
     checker = _SequentialChecker(
-        accesses, module.instance, terms.collector, sequential, not terms.instantiated
+        accesses,
+        module=module.instance,
+        collector=terms.collector,
+        sequential=sequential,
+        warns=not terms.instantiated,
     )
     checker.block(body, with_binders({}, binders), [])
 

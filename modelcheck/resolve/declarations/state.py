@@ -107,11 +107,11 @@ class StateBlock:
                 help=("name such a type, or keep a set of records in a single group instead",),
             )
             key = Range(0, 0)
-        called = self._called(name)
+        called = self._name_in_model(name)
         known = (each for each in self.module.owners if each.name == called and each.key)
         return next(known, None) or self._add(Owner(called, "each", key, span=name.span))
 
-    def _called(self, name: tree.Identifier) -> str:
+    def _name_in_model(self, name: tree.Identifier) -> str:
         return self.names.get(Declared(self.module.instance, name.span), name.name)
 
     def _clash(self, declared: tree.Variable, owner: Owner) -> Span | None:
@@ -146,18 +146,18 @@ class StateBlock:
             if each.private and not instance:
                 reject_private_outside_module(each, self.terms.collector)
             type_ = self.terms.types.of(each.type, self.module)
-            called = self._called(name)
+            called = self._name_in_model(name)
             type_ = self.terms.types.sized(type_, owner.name, called)
             self._validate_type(type_, each, owner)
             variable = Variable(
                 called,
                 owner,
                 type_,
-                len(self.module.variables),
-                self._is_volatile(each),
-                each.modifier in ("ghost", "proof"),
-                each.modifier == "proof",
-                instance,
+                position=len(self.module.variables),
+                volatile=self._is_volatile(each),
+                ghost=each.modifier in ("ghost", "proof"),
+                for_proofs=each.modifier == "proof",
+                module=instance,
                 private=each.private,
                 doc=each.doc,
                 span=name.span,

@@ -160,7 +160,13 @@ class Statements:
                 spans = [span, *(each.span for each in beside if not isinstance(each, tree.Jump))]
                 lines = Span(span.source, min(e.start for e in spans), max(e.end for e in spans))
                 losing = Losing(
-                    terms, scope, lines, self.crashes, self.reactions, self._note, self._call
+                    terms,
+                    scope,
+                    block=lines,
+                    crashes=self.crashes,
+                    reactions=self.reactions,
+                    note_write=self._note_write,
+                    call=self._call,
                 )
                 return losing.elaborate(statement), scope
             case tree.EffectCall():
@@ -271,7 +277,7 @@ class Statements:
         validate_write(place.variable, update.place.span, scope.module, self.terms.collector)
         if place.variable.for_proofs and terms.is_for_check:
             return []
-        self._note(place.variable, update.place.span, scope)
+        self._note_write(place.variable, update.place.span, scope)
         # Under a condition that reads a ghost, the whole update has been reported already.
         ghosts = place.variable.ghost or scope.site.under_ghost is not None
         reading = scope.at(_site(scope, "an update of a non-ghost variable", ghosts=ghosts))
@@ -341,7 +347,7 @@ class Statements:
                 return []
         return [stmt.Change(place, operator, value, span=span)]
 
-    def _note(self, variable: Variable, span: Span, scope: Scope) -> None:
+    def _note_write(self, variable: Variable, span: Span, scope: Scope) -> None:
         """Record a write; report it if the variable is ordinary and a condition reads a ghost."""
         if not variable.ghost:
             self.written.real = self.written.real or span

@@ -34,7 +34,7 @@ _LONGEST_UNROLLED = 8
 """Unrolling copies the source for each position, so nested comprehensions grow exponentially."""
 
 
-def _apart(part: Any, names: Collection[str]) -> Any:
+def _renamed_apart(part: Any, names: Collection[str]) -> Any:
     """Copy an expression, renaming the bound `names`: engines keep all names in one table."""
     return renamed(part, lambda name: f"{name}'" if name.rstrip("'") in names else name)
 
@@ -53,7 +53,7 @@ def bound_by_both(left: TypedCondition, right: TypedCondition) -> Lets:
         a, b = (wrap(e.lets, core.Name(name, type=dict(e.lets)[name].type)) for e in (left, right))
         return core.If(left.term, a, b, type=type_, span=ours[name].span)
 
-    return tuple((name, _apart(either(name), common)) for name in common)
+    return tuple((name, _renamed_apart(either(name), common)) for name in common)
 
 
 def extreme(e: ElaborationContext, term: tree.Extreme, scope: Scope) -> core.Term:
@@ -67,10 +67,12 @@ def extreme(e: ElaborationContext, term: tree.Extreme, scope: Scope) -> core.Ter
             is_ordered(e, key, each.span, term.which)
             return e.wrong(term.span)
         keys += numbers
-    other, its = _apart((binder, tuple(keys)), inner.names.keys() - scope.names.keys())
-    beats = core.Compare(">=" if term.which == "max" else "<=", tuple(keys), its)
+    other_binder, other_keys = _renamed_apart(
+        (binder, tuple(keys)), inner.names.keys() - scope.names.keys()
+    )
+    beats = core.Compare(">=" if term.which == "max" else "<=", tuple(keys), other_keys)
     return core.The(
-        binder, core.Forall((other,), beats), term.which, type=binder.type, span=term.span
+        binder, core.Forall((other_binder,), beats), term.which, type=binder.type, span=term.span
     )
 
 
@@ -83,7 +85,7 @@ def seq_comprehension(
     """
     (binder,), inner = bind(e, (term.binder,), scope)
     head = e.term(term.head, inner)
-    places = _places(binder, e.instantiated)
+    positions = _positions(binder, e.instantiated)
     match binder.domain:
         case core.Values(core.Typed(type=Seq(Nothing()) | Set(Nothing())) as empty):
             # The accumulator of a fold has such a type at first. Evaluating it may still fail.
@@ -91,10 +93,10 @@ def seq_comprehension(
     if isinstance(binder.type, Nothing) or isinstance(head.type, Nothing):
         return e.wrong(term.span)
     has_any_length = e.for_proof and has_order(binder) and most_choices((binder,)) is None
-    is_long = not e.for_proof and len(places or ()) > _LONGEST_UNROLLED
+    is_long = not e.for_proof and len(positions or ()) > _LONGEST_UNROLLED
     if is_ordered_set(binder) or has_any_length or is_long:
         return folded_comprehension(e, binder, head, term.span)
-    if places is None:
+    if positions is None:
         return e.error(
             "seq-domain",
             "a sequence comprehension needs an ordered, bounded source",
@@ -104,25 +106,25 @@ def seq_comprehension(
                 "over a set of values that `<` compares",
             ),
         )
-    one = Seq(head.type, 1)
-    nothing = core.SeqOf((), type=one)
-    body = wrap(binder.lets, core.SeqOf((head,), type=one))
+    piece_type = Seq(head.type, 1)
+    nothing = core.SeqOf((), type=piece_type)
+    body = wrap(binder.lets, core.SeqOf((head,), type=piece_type))
     if binder.where is not None:
-        body = core.If(binder.where, body, nothing, type=one)
+        body = core.If(binder.where, body, nothing, type=piece_type)
 
     def joined(some: Sequence[tuple[core.Term, core.Term]]) -> core.Term:
         """Concatenate the pieces for some positions as a balanced tree, to keep it shallow."""
         if half := len(some) // 2:
             type_ = Seq(head.type, len(some))
             return core.Concat(joined(some[:half]), joined(some[half:]), type=type_)
-        ((is_there, value),) = some
-        return core.If(is_there, wrap(((binder.name, value),), body), nothing, type=one)
+        ((is_present, value),) = some
+        return core.If(is_present, wrap(((binder.name, value),), body), nothing, type=piece_type)
 
-    whole = evolve(joined(places) if places else nothing, span=term.span)
+    whole = evolve(joined(positions) if positions else nothing, span=term.span)
     return whole if e.instantiated else evolve(whole, type=Seq(head.type))
 
 
-def _places(binder: core.Binder, instantiated: bool) -> list[tuple[core.Term, core.Term]] | None:
+def _positions(binder: core.Binder, instantiated: bool) -> list[tuple[core.Term, core.Term]] | None:
     """Return (is present, value) for each position of a binder's domain; None if unsupported."""
     match binder.domain:
         case core.Interval(low, high):

@@ -55,7 +55,13 @@ def pattern_test(e: ElaborationContext, term: tree.Is, scope: Scope) -> TypedCon
         whole = e.wrong(term.span)
     if not term.negated:
         lets = tuple(matcher.lets.items())
-        return TypedCondition(whole, lets, matcher.facts, excluded, tuple(places.values()))
+        return TypedCondition(
+            whole,
+            lets=lets,
+            when_true=matcher.facts,
+            when_false=excluded,
+            places=tuple(places.values()),
+        )
     if first := next(iter(places), None):
         e.error(
             "binding-under-not",
@@ -63,7 +69,9 @@ def pattern_test(e: ElaborationContext, term: tree.Is, scope: Scope) -> TypedCon
             places[first],
             help=("after `is not`, write `_` for the fields of a variant",),
         )
-    return TypedCondition(core.Not(whole, span=term.span), (), excluded, matcher.facts)
+    return TypedCondition(
+        core.Not(whole, span=term.span), lets=(), when_true=excluded, when_false=matcher.facts
+    )
 
 
 @define
@@ -94,7 +102,7 @@ class _Matcher:
                     self.test(core.IsPresent(subject, span=pattern.span))
                     self.match(item, core.Item(subject, type=option.item, span=subject.span))
                 else:
-                    self.lost(item)
+                    self.bind_placeholders(item)
             case tree.NonePattern():
                 if self.option(subject, pattern.span) is not None:
                     present = core.IsPresent(subject, span=pattern.span)
@@ -123,7 +131,7 @@ class _Matcher:
             self.lets[name] = subject
             self.places[name] = span
 
-    def lost(self, pattern: tree.Pattern) -> None:
+    def bind_placeholders(self, pattern: tree.Pattern) -> None:
         """Bind the names of an erroneous pattern to placeholders, to avoid follow-up errors."""
         for each in tree.nodes(pattern):
             if isinstance(each, tree.BindPattern):
@@ -133,7 +141,7 @@ class _Matcher:
         """Compile a sequence pattern: a test of the length, then a match of each element."""
         if not isinstance(subject.type, Seq):
             self.mismatch(subject.type, Seq(subject.type), pattern.span)
-            self.lost(pattern)
+            self.bind_placeholders(pattern)
             return
         length = core.Size(subject, type=size_interval(subject))
         count = core.literal(len(pattern.items))
@@ -196,12 +204,12 @@ class _Matcher:
             subject = core.Item(subject, type=type_.item, span=subject.span)
             type_ = type_.item
         if reject_inspection(self.e.collector, type_, pattern.span):
-            self.lost(pattern)
+            self.bind_placeholders(pattern)
             return
         index = type_.variant_index(name) if isinstance(type_, Union) else None
         if index is None:
             self.not_a_variant(pattern, subject, type_)
-            self.lost(pattern)
+            self.bind_placeholders(pattern)
             return
         assert isinstance(type_, Union)
         if pattern.arguments is None:
@@ -228,7 +236,7 @@ class _Matcher:
                     ),
                 ),
             )
-            self.lost(pattern)
+            self.bind_placeholders(pattern)
             return
         for argument, each in zip(pattern.arguments, variant.fields, strict=True):
             part = core.Get(subject, each.name, type=each.type, span=subject.span)

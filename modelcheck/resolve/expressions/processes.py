@@ -107,7 +107,7 @@ def at(e: ElaborationContext, term: tree.At, scope: Scope) -> TypedCondition:
     tests = tuple(core.IsVariant(state, point, span=term.span) for point in sorted(points))
     test = tests[0] if len(tests) == 1 else core.Or(tests, span=term.span)
     others = frozenset(range(len(state.type.variants))) - points
-    return TypedCondition(test, (), {state: points}, {state: others})
+    return TypedCondition(test, lets=(), when_true={state: points}, when_false={state: others})
 
 
 def _subject(

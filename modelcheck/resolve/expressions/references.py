@@ -574,7 +574,7 @@ def _no_field(e: ElaborationContext, type_: Type, term: tree.Get, scope: Scope) 
     if is_number(type_) and type_.declared is not None:
         other = readable_variables(scope.module, INT).get(name)
         if other is not None:
-            _of_another(e, type_.declared.name, other, term.field.span)
+            _reject_variable_of_other_range(e, type_.declared.name, other, term.field.span)
             return
     names = (
         [f.name for variant in type_.variants for f in variant.fields]
@@ -595,7 +595,9 @@ def _no_field(e: ElaborationContext, type_: Type, term: tree.Get, scope: Scope) 
     )
 
 
-def _of_another(e: ElaborationContext, type_: str, variable: Variable, span: Span) -> None:
+def _reject_variable_of_other_range(
+    e: ElaborationContext, type_: str, variable: Variable, span: Span
+) -> None:
     """Report the read of a variable that belongs to the members of a different named range."""
     owner = variable.owner.name
     e.error(

@@ -69,7 +69,9 @@ class Elaborator(ElaborationContext):
                 inside = self.condition(operand, scope)
                 negation = core.Not(inside.term, span=term.span)
                 when_false = outside(inside.lets, inside.when_true)
-                return TypedCondition(negation, (), inside.when_false, when_false)
+                return TypedCondition(
+                    negation, lets=(), when_true=inside.when_false, when_false=when_false
+                )
             case tree.Implies(left, right):
                 premise = self.condition(left, scope)
                 conclusion = self.condition(right, self.after(premise, scope, left.span))
@@ -196,7 +198,9 @@ class Elaborator(ElaborationContext):
         conjunction = core.And((*first, wrap(left.lets, right.term)), span=term.span)
         known = both(left.when_true, right.when_true)
         places = left.places + right.places
-        return TypedCondition(conjunction, left.lets + right.lets, known, places=places)
+        return TypedCondition(
+            conjunction, lets=left.lets + right.lets, when_true=known, places=places
+        )
 
     def _alternative(self, term: tree.Term, scope: Scope) -> TypedCondition:
         if self.leaves_out(bare(term), scope.module):
@@ -213,10 +217,10 @@ class Elaborator(ElaborationContext):
         hidden = tuple(each for each in left.lets + right.lets if each[0] not in dict(lets))
         return TypedCondition(
             disjunction,
-            lets,
-            outside(hidden, either(left.when_true, right.when_true)),
-            both(left.when_false, right.when_false),
-            tuple(each for each in left.places + right.places if each.text in dict(lets)),
+            lets=lets,
+            when_true=outside(hidden, either(left.when_true, right.when_true)),
+            when_false=both(left.when_false, right.when_false),
+            places=tuple(each for each in left.places + right.places if each.text in dict(lets)),
         )
 
     def _only_branch(

@@ -38,15 +38,15 @@ def unelaborated(file: Module, check: Iterable[Span] = ()) -> Module:
     )
 
     @cache  # a variant and the table must get the same copy of a type
-    def moved(entity: Any) -> Any:
+    def for_copy(entity: Any) -> Any:
         if isinstance(entity, VariantEntity):
-            first, *others = map(moved, entity.types)
+            first, *others = map(for_copy, entity.types)
             return VariantEntity(entity.name, entity.span, first, tuple(others))
         if getattr(entity, "module", None) is file:
             return evolve(entity, module=copy)
         return entity
 
-    copy.upper = {name: moved(entity) for name, entity in file.upper.items()}
+    copy.upper = {name: for_copy(entity) for name, entity in file.upper.items()}
     # A name with a dot belongs to a module instance.
-    copy.lower = {name: moved(entity) for name, entity in file.lower.items() if "." not in name}
+    copy.lower = {name: for_copy(entity) for name, entity in file.lower.items() if "." not in name}
     return copy

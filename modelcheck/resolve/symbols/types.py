@@ -170,10 +170,10 @@ class TypeTable:
                 return Map(key, self.sized(value, owner, name))
             case Set(element, bound) | Bag(element, bound) | Seq(element, bound):
                 inner = self.sized(element, owner, name)
-                few = self.interpreted or (
+                needs_no_capacity = self.interpreted or (
                     is_finite(inner) and cardinality(inner) <= WIDEST_BIT_SET
                 )
-                if bound is not None or (isinstance(type_, Set) and few):
+                if bound is not None or (isinstance(type_, Set) and needs_no_capacity):
                     return type(type_)(inner, bound)
                 elements = Inferred("capacity", owner, name)
                 size = capacities.setdefault(elements, self.first_sizes["capacity"])
@@ -332,7 +332,7 @@ class TypeTable:
         self._open.append(entity)
         result = self._elaborate(entity)
         self._open.pop()
-        parts = self._parts(result)
+        parts = self._count_parts(result)
         if parts > MOST_PARTS:
             self.collector.error(
                 "too-deep",
@@ -348,7 +348,7 @@ class TypeTable:
         self._sizes[id(result)] = parts
         return result
 
-    def _parts(self, type_: Type) -> int:
+    def _count_parts(self, type_: Type) -> int:
         """Count the variants and leaf fields of a type with all nested types expanded."""
         # The id is that of a declared type, which `_done` keeps alive.
         if id(type_) in self._sizes:
@@ -356,13 +356,13 @@ class TypeTable:
         match type_:
             case Union(_, variants):
                 fields = (each for variant in variants for each in variant.fields)
-                return len(variants) + sum(self._parts(each.type) for each in fields)
+                return len(variants) + sum(self._count_parts(each.type) for each in fields)
             case Option(item):
-                return self._parts(item)
+                return self._count_parts(item)
             case Set(element) | Bag(element) | Seq(element):
-                return self._parts(element)
+                return self._count_parts(element)
             case Map(key, value):
-                return self._parts(key) + self._parts(value)
+                return self._count_parts(key) + self._count_parts(value)
             case _:
                 return 1
 

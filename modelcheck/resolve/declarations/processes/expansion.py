@@ -117,7 +117,7 @@ def check_procedures(module: Module, statements: Statements) -> None:
         for parameter, type_ in zip(procedure.parameters, types, strict=True):
             scope = terms.declare(parameter.name, type_, scope)
         owner = Owner(procedure.name.name, "single")
-        entity = ProcessEntity(alone, owner, {}, (), all_locals(alone.body))
+        entity = ProcessEntity(alone, owner, points={}, labels=(), locals=all_locals(alone.body))
         inferred = LocalTypes(entity, graph, module, statements)
         inferred.infer(scope)
         for point in graph.points:
@@ -136,7 +136,9 @@ def _entity(lowered: LoweredProcess, graph: FlowGraph, owner: Owner) -> ProcessE
         labels.append([each.label for each in steps])
         for spelling in (name for each in steps for name in each.spellings):
             points[spelling] = points.get(spelling, frozenset()) | {point.number}
-    return ProcessEntity(declared, owner, points, labels, all_locals(declared.body))
+    return ProcessEntity(
+        declared, owner, points=points, labels=labels, locals=all_locals(declared.body)
+    )
 
 
 def _owner(declared: tree.Process, module: Module, terms: Elaborator) -> Owner:
@@ -216,8 +218,8 @@ class Expansion(LocalTypes):
             name,
             entity.owner,
             self._type,
-            len(self.module.variables),
-            is_constant,
+            position=len(self.module.variables),
+            volatile=is_constant,
             ghost_locals=self._ghost_locals(),
             span=span,
         )
@@ -360,9 +362,8 @@ class Expansion(LocalTypes):
         return self.terms.fit(value, type_, at)
 
     def _reject_untyped(self, name: str, span: Span) -> None:
-        if (
-            not self.terms.collector.errors
-        ):  # otherwise the type may be unknown because of that error
+        # After another error, the type may be unknown because of that error.
+        if not self.terms.collector.errors:
             self.terms.collector.error(
                 "local-needs-type",
                 f"cannot infer the type of the local `{name}`",

@@ -83,7 +83,18 @@ class Inliner:
         path = CallPath((), ()).then("").then(name.name)
         body = self._body(procedure.body, path, [each.name for each in parameters])
         result = result_name(name.name) if procedure.result else None
-        call = Inlined(name, (), None, (), body, parameters, {}, {}, result, span=name.span)
+        call = Inlined(
+            name,
+            arguments=(),
+            let=None,
+            values=(),
+            body=body,
+            parameters=parameters,
+            on_entry={},
+            on_exit={},
+            result=result,
+            span=name.span,
+        )
         return evolve(self.process, body=(call,))
 
     def _body(
@@ -135,14 +146,14 @@ class Inliner:
         discarded = dict.fromkeys(own - {result} if call.let else own)
         return Inlined(
             call.procedure,
-            (),
-            call.let,
-            values,
-            self._body(procedure.body, path, {*callers, *own}),
-            parameters,
-            {**hidden, **arguments},
-            {**discarded, **{new: old for old, new in hidden.items()}},
-            result,
+            arguments=(),
+            let=call.let,
+            values=values,
+            body=self._body(procedure.body, path, {*callers, *own}),
+            parameters=parameters,
+            on_entry={**hidden, **arguments},
+            on_exit={**discarded, **{new: old for old, new in hidden.items()}},
+            result=result,
             span=call.span,
         )
 

@@ -45,7 +45,7 @@ def named(
         steps: dict[str, StepNames] = {}
         for whole, path in paths.items():
             names[whole] = path.plain[-1] if uses[path.plain[-1]] == 1 else whole
-            unique = (e for e in _ends(path.numbered) if matches[_runner(process), e] == 1)
+            unique = (e for e in _suffixes(path.numbered) if matches[_runner(process), e] == 1)
             steps[names[whole]] = StepNames(next(unique, whole), _spellings(path))
         lowered.append(LoweredProcess(_with_names(process, names), steps))
     return lowered
@@ -56,13 +56,13 @@ def _runner(process: tree.Process) -> str:
     return process.name.name if process.member is None else process.member.domain.span.text
 
 
-def _ends(names: Sequence[str]) -> list[str]:
+def _suffixes(names: Sequence[str]) -> list[str]:
     """Return the suffixes of a path, from the shortest."""
     return [".".join(names[start:]) for start in reversed(range(len(names)))]
 
 
 def _spellings(path: CallPath) -> tuple[str, ...]:
-    return tuple(dict.fromkeys([*_ends(path.plain), *_ends(path.numbered)]))
+    return tuple(dict.fromkeys([*_suffixes(path.plain), *_suffixes(path.numbered)]))
 
 
 def _with_names(process: tree.Process, names: Mapping[str, str]) -> tree.Process:
