@@ -6,6 +6,9 @@ until one of these satisfies the condition:
     chosen     the domain of the outermost quantifier is not empty
     triggered  the antecedent, the left side of an implication or of `~>`, is true
     needed     the line without its antecedent is false, so the antecedent is needed
+
+For `forall m in net: m.ok implies m.fresh`, they are `exists m in net: true`,
+`exists m in net: m.ok`, and the negation of `forall m in net: m.fresh`.
 """
 
 from __future__ import annotations

@@ -1,4 +1,10 @@
-"""Detects actions whose steps belong to no one process, as they write in a loop over members."""
+"""Detects *collective* actions: those whose steps cannot be attributed to one process.
+
+Unless an action belongs to a process or has one as a parameter, its step is attributed to the owner
+of the first variable that it writes, not counting channels. If that write is inside
+`for n in Node`, the owner is whichever node comes first. But the members of a sort are
+interchangeable, so nothing may depend on their order.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Finds the equations in `init`, so that initial values are computed instead of tried."""
+"""Finds the equations in `init`, so that initial values are computed instead of tried.
+
+With `x in 0..9`, `y in 0..9` and the line `y == x`, ten values of `x` are tried instead of a
+hundred pairs. In an `each` group, which has a copy of its variables for each *member* of its *key*
+type, an equation has the form `forall n in Node: n.y == ...`.
+"""
 
 from __future__ import annotations
 
@@ -23,6 +28,7 @@ def with_equations(model: Model) -> Model:
     """
     found = dict[Variable, Equation]()
     read = set[Variable]()
+    # The variables that must be enumerated: a line that may fail, or one above it, reads them.
     tried = set[Variable]()
     for line in _lines(*model.init):
         if may_fail := errors_of(line):

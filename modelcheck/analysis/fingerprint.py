@@ -1,4 +1,8 @@
-"""Describes a check or model by its content, without doc comments and source positions."""
+"""Describes a check or model by its content, without doc comments and source positions.
+
+So editing a comment or moving a declaration down by a line does not change the description.
+`Content` gives it as text, and `digest` as a hash. A *plain* value is described by its `repr`.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,13 @@
-"""Over-approximates, from types alone, the runtime errors an expression or update can raise."""
+"""Over-approximates, from types alone, the runtime errors an expression or update can raise.
+
+range       a number does not fit its type
+capacity    a collection has more elements than its type allows
+undefined   an expression has no value, such as `first([])`
+two-writes  two writes of one step conflict
+
+For example, passing a `0..4` for a parameter of type `0..3` may raise `range`, whether or not the
+value 4 is reachable.
+"""
 
 from __future__ import annotations
 
@@ -119,6 +128,7 @@ def _may_be_undefined(node: Any) -> bool:
 
 
 def _may_be_missing(place: Place) -> bool:
+    """Return true if a key, position or field on the path to a written place may not exist."""
     type_ = place.variable.type
     for step in place.path:
         match type_, step:
@@ -166,6 +176,7 @@ def _write_errors(write: Assign | Change) -> set[ErrorKind]:
 
 
 def _misfits(target: Type, source: Type | None) -> set[ErrorKind]:
+    """Return the errors of storing a `source` as a `target`; None stands for any source type."""
     if source is not None and covers(target, source):
         return set()
     return {

@@ -35,7 +35,10 @@ class Frame:
 # `Any` and not `Value`: the resolver guarantees that a value matches its expression's type,
 # and repeating that in casts would obscure the semantics.
 Evaluator: TypeAlias = Callable[[Frame], Any]
+"""A compiled expression: returns its value in a frame, or raises `Failed`."""
+
 Of: TypeAlias = Callable[[Term], Evaluator]
+"""Compiles an expression: `of(term)` is the evaluator of `term`."""
 
 
 class Failed(Exception):

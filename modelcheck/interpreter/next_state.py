@@ -1,12 +1,15 @@
 """Computes the next state from the old state and the writes of a step.
 
-All writes are relative to the old state, after the volatile variables of lost owners have been
-reset. Writes to one place combine: numbers and bags add up, and a set first loses everything that
+All writes are relative to the old state, after each `lose` has reset its volatile variables.
+Writes to one place combine: numbers and bags add up, and a set first loses everything that
 is removed and then gains everything that is added. A second write that does not combine is the
 runtime error `two-writes`. Bounds are checked last, on the values after the step.
 
 A step reports its first runtime error in this order: a missing place or a conflicting write, in the
 order of execution; then a value out of bounds, in the order of each place's first write.
+
+A state is nested tuples: indexed by variable, in an `each` group then by member, and then by key,
+position or field. A union value is `(variant, field, ...)`, so its field i has the index i + 1.
 """
 
 from __future__ import annotations

@@ -1,7 +1,8 @@
 """Handles the settings that name a module which a false `use ... if` leaves out.
 
-Such a setting has no effect, so a result never shows it. It is an error, unless it is also meant
-for other designs, as one that a check inherits through `like` is.
+With `use ... as cache if CACHED` and `CACHED = false`, the setting `faults cache.evict = 1` has no
+effect, so a result never shows it. It is an error, unless it may also be meant for configurations
+that have the module, as a setting that a check inherits through `like` is.
 """
 
 from __future__ import annotations

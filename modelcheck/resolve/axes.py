@@ -1,4 +1,8 @@
-"""The axes of a file's configuration matrix, and the position of each check in the matrix."""
+"""The axes of a file's configuration matrix, and the position of each check in the matrix.
+
+An *axis* is a parameter declared with `axis`, or a named rule that is tried both `with` and
+`without`. `modelcheck matrix` checks the combinations of their values.
+"""
 
 from __future__ import annotations
 
@@ -60,7 +64,7 @@ def _is_listable(type_: Type) -> bool:
 
 
 def set_apart(file: ResolvedFile, settings: Settings) -> frozenset[tuple[str, str]]:
-    """Return the (name, value text) settings in which a design differs from the file's."""
+    """Return the settings that differ from the file's defaults, as (name, text of the value)."""
     defaults = {
         (each.name, each.default.span.text)
         for each in _parameters(file)

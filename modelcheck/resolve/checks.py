@@ -1,4 +1,9 @@
-"""Validates the `check` blocks of a file, and reads their settings and expectations."""
+"""Validates the `check` blocks of a file, and reads their settings and expectations.
+
+A check sets sorts and parameters (`Node = 2`), removes named rules or properties
+(`without fenced`), and says how often each fault may happen (its *budget*). With `like other` it
+inherits the settings of another check, but not its expectations.
+"""
 
 from __future__ import annotations
 
@@ -70,6 +75,7 @@ class CheckTable:
                 self.validate_left_out(check, self.settings(check), self.collector)
 
     def _like(self, check: tree.Check, circles: set[str]) -> None:
+        """Report an unknown check or a cycle after `like`; `circles` has the reported checks."""
         seen = [check.name.name]
         while check.like is not None:
             name = check.like.name

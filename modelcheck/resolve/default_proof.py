@@ -1,12 +1,18 @@
 """Writes the proof that `prove` attempts for a file without a `proof` block.
 
-The settings come from a check that is expected to hold. Sizes are left open: sorts, and the numbers
-that bound a type or a `limit`. Any other parameter, such as a quorum or a switch, selects a design
-and not an instance, so it keeps its value unless an axiom describes it.
+The settings come from one check that is expected to hold, the *basis*. Its *sizes* are left *open*,
+which means that the proof covers any value of them. Sizes are the sorts, and the numbers that bound
+a type or a `limit`. Any other parameter, such as a quorum or a switch, selects a *design* and not
+an instance, so it keeps its value unless an axiom mentions it. The result is an ordinary proof:
 
-The goals are what the checks of that design expect to hold. Any other safety property that a check
-expects to hold is a gap, and so is a fault budget of these checks that exceeds the declared one.
-The result is an ordinary proof, which states what it covers.
+    proof AnySize
+      for any Node, MAX_TERM
+      with QUORUM = 2
+      OneLeader by pdr
+
+The goals are what the checks of that design expect to hold. A *gap* is something that a check
+claims but this proof does not cover: another safety property, or a fault budget that exceeds the
+declared one. The gaps are returned in `ChosenScope`, so that the result can state them.
 """
 
 from __future__ import annotations

@@ -1,4 +1,9 @@
-"""Gives every sort its size and every parameter its value, for a check or a proof."""
+"""Gives every sort its size and every parameter its value, for a check or a proof.
+
+Values are computed on demand, because one setting may refer to another: `TOP = MAX + 1`. A proof
+can also leave a name *open* with `for any`, so that it has no value. A *finite instance* of that
+proof gives values to its open sorts, numbers and Booleans.
+"""
 
 from __future__ import annotations
 

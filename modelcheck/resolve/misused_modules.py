@@ -2,6 +2,8 @@
 
 A library is type-checked by itself when it is imported. An error that appears inside one of its
 modules afterwards is therefore caused by the arguments, and the user cannot repair it there.
+
+Below, `user` is the symbol table of the file that has the `use`.
 """
 
 from __future__ import annotations

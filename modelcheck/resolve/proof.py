@@ -1,4 +1,8 @@
-"""Entry points that build a file's proofs: the general proof, and finite instances of it."""
+"""Entry points that build a file's proofs: the general proof, and finite instances of it.
+
+The *general* proof leaves the sorts and parameters after `for any` *open*, that is, symbolic. A
+*finite instance* gives them sizes, such as `{"Node": 3}`, so that its states can be enumerated.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Builds the model, goals and lemmas of a `proof` block, in general or for a finite instance."""
+"""Builds the model, goals and lemmas of a `proof` block, in general or for a finite instance.
+
+The *general* proof leaves the sorts and parameters after `for any` *open*, that is, symbolic. A
+*finite instance* gives them sizes. Each line such as `Safe by induction using L` becomes one
+`Argument`: its goals, its lemmas and its method.
+"""
 
 from __future__ import annotations
 

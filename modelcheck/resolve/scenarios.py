@@ -1,4 +1,8 @@
-"""Type-checks the scenarios of a check, in which members of sorts have names: `n1`, `n2`."""
+"""Type-checks the scenarios of a check, in which members of sorts have names: `n1`, `n2`.
+
+A scenario is a run that is written out by hand. Each line takes a step (`Take`), states a condition
+on the state that has been reached (`Then`), or says that a step is not possible (`Cannot`).
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""The sizes of an instance: its sorts, its fault budgets, and the parameters that bound it."""
+"""The sizes of an instance: its sorts, its fault budgets, and the parameters that bound it.
+
+A parameter counts as a size if a `limit` or the member type of an `each` group depends on it, as on
+`MAX` in `limit term < MAX`. This is decided from the names in the syntax tree. `--grow` also raises
+the other upper bounds, such as that of `0..MAX`.
+"""
 
 from __future__ import annotations
 
@@ -86,6 +91,8 @@ def size_names(module: Module, ranges: bool) -> set[str]:
     waiting = _bounds(module.file)
     if ranges:
         waiting += (e.high for e in tree.nodes(module.file) if isinstance(e, tree.RangeType))
+    # For each module, and None for the file: the arguments that it passes on as sizes to its own
+    # modules. The file's list is `waiting` itself, which therefore grows in this loop.
     passed = defaultdict[ModuleUse | None, list[tree.Node]](list, {None: waiting})
     for module_use in reversed(
         module_uses(module)
