@@ -68,7 +68,7 @@ def lines_of(each: Property) -> tuple[VacuityTest, ...]:
             return tuple(_obligation(obligation) for obligation in each.obligations)
         case Linearizable() | SequentiallyConsistent():
             # The steps show whether an operation was called, so no expression has to test it.
-            return (VacuityTest(each.span, None, Truth(True), None),)
+            return (VacuityTest(each.span, chosen=None, triggered=Truth(True), stronger=None),)
         case _:
             return ()
 
@@ -78,43 +78,51 @@ def _line(term: Term) -> VacuityTest:
     match term:
         case Implies(left, right):
             stronger = None if _is_switched_off(right) else right
-            return VacuityTest(term.span, None, left, stronger, left.span)
+            return VacuityTest(
+                term.span, chosen=None, triggered=left, stronger=stronger, condition=left.span
+            )
         case And((only,)):
             return evolve(_line(only), span=term.span)
         case Forall(binders, body):
             inner = _line(body)
-            chosen = inner.chosen or (None if _always_some(binders) else Truth(True))
+            chosen = inner.chosen or (None if _is_never_empty(binders) else Truth(True))
             return VacuityTest(
                 term.span,
-                chosen and Exists(binders, chosen),
-                inner.triggered and Exists(binders, inner.triggered),
-                inner.stronger and Forall(binders, inner.stronger),
-                inner.condition,
+                chosen=chosen and Exists(binders, chosen),
+                triggered=inner.triggered and Exists(binders, inner.triggered),
+                stronger=inner.stronger and Forall(binders, inner.stronger),
+                condition=inner.condition,
             )
         case Let(name, value, body):
             inner = _line(body)
             return VacuityTest(
                 term.span,
-                inner.chosen and Let(name, value, inner.chosen),
-                inner.triggered and Let(name, value, inner.triggered),
-                inner.stronger and Let(name, value, inner.stronger),
-                inner.condition,
+                chosen=inner.chosen and Let(name, value, inner.chosen),
+                triggered=inner.triggered and Let(name, value, inner.triggered),
+                stronger=inner.stronger and Let(name, value, inner.stronger),
+                condition=inner.condition,
             )
         case _:
-            return VacuityTest(term.span, None, None, None)
+            return VacuityTest(term.span, chosen=None, triggered=None, stronger=None)
 
 
 def _obligation(each: Obligation) -> VacuityTest:
     """Build the vacuity tests of a liveness line, which is vacuous if it is never pending."""
     binders = each.binders
     premise = each.premise
-    some = Exists(binders, Truth(True)) if binders and not _always_some(binders) else None
+    some = Exists(binders, Truth(True)) if binders and not _is_never_empty(binders) else None
     if premise is None:
         left = None
     else:
         left = Exists(binders, premise) if binders else premise
     goal = Forall(binders, each.goal) if binders else each.goal
-    return VacuityTest(each.span, some, left, goal, None if premise is None else premise.span)
+    return VacuityTest(
+        each.span,
+        chosen=some,
+        triggered=left,
+        stronger=goal,
+        condition=None if premise is None else premise.span,
+    )
 
 
 def _is_switched_off(claim: Term) -> bool:
@@ -130,7 +138,7 @@ def _is_switched_off(claim: Term) -> bool:
             return False
 
 
-def _always_some(binders: tuple[Binder, ...]) -> bool:
+def _is_never_empty(binders: tuple[Binder, ...]) -> bool:
     """Return true if every binder ranges, without a filter, over a non-empty type."""
     return all(
         binder.where is None

@@ -73,11 +73,11 @@ def errors_that_hide_each_other(model: Model) -> set[ErrorKind]:
     order.
     """
     parts = model.init, model.actions, model.properties, model.stops, model.constraint
-    rivals = (kinds for node in walk(parts) for kinds in _rivals(node))
-    return {kind for kinds in rivals if len(kinds) > 1 for kind in kinds}
+    competing = (kinds for node in walk(parts) for kinds in _competing_errors(node))
+    return {kind for kinds in competing if len(kinds) > 1 for kind in kinds}
 
 
-def _rivals(node: Any) -> Iterator[set[ErrorKind]]:
+def _competing_errors(node: Any) -> Iterator[set[ErrorKind]]:
     """Yield the sets of error kinds that a node may raise while it iterates over sort members."""
     binders = (node.binder,) if isinstance(node, The) else getattr(node, "binders", ())
     loops = not isinstance(node, Action | Obligation) and any(map(is_unordered, binders))

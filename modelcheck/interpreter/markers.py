@@ -79,7 +79,7 @@ def _call(statement: CallOperation, of: Of, tracker: Tracker) -> Execution:
 
     def call(frame: Frame, written: Written) -> None:
         event = Called(claim, number, tuple(bind(frame).values()), Caller(kind, who(frame)))
-        _follow(event, statement.span, tracker, frame, written)
+        _record_event(event, statement.span, tracker, frame, written)
 
     return call
 
@@ -107,7 +107,7 @@ def _return(
             raise Failed(Failure("two-writes", RETURNS_TWICE, first, statement.span))
         if tracker is not None and caller is not None:
             event = Returned(answer, kind, caller)
-            before = _follow(event, statement.span, tracker, frame, written)
+            before = _record_event(event, statement.span, tracker, frame, written)
             holder = tracker.holder(before, caller)
             assert holder is not None, "who has nothing open does not return"
             returned.add(holder)
@@ -121,12 +121,12 @@ def _abandon(statement: AbandonOperation, of: Of, tracker: Tracker) -> Execution
 
     def abandon(frame: Frame, written: Written) -> None:
         event = Abandoned(Caller(kind, who(frame)))
-        _follow(event, statement.span, tracker, frame, written)
+        _record_event(event, statement.span, tracker, frame, written)
 
     return abandon
 
 
-def _follow(
+def _record_event(
     event: Event, span: Span | None, tracker: Tracker, frame: Frame, written: Written
 ) -> int:
     """Extend the step's history by an event, and return the previous history's number.

@@ -74,7 +74,7 @@ def write_all(base: State, writes: Sequence[Write]) -> State:
         for other, earlier in groups.items():
             if other[0] == target[0] and (_covers(target, other) or _covers(other, target)):
                 for each in earlier:
-                    _combinable(each, other, write, target)
+                    _check_combinable(each, other, write, target)
         groups.setdefault(target, []).append(write)
     after = base
     for target, group in groups.items():
@@ -152,15 +152,17 @@ def place_name(write: Write) -> str:
 # --- combination -------------------------------------------------------------------
 
 
-def _combinable(first: Write, at: _Target, second: Write, where: _Target) -> None:
+def _check_combinable(
+    first: Write, first_target: _Target, second: Write, second_target: _Target
+) -> None:
     """Raises Failed(two-writes) unless the two writes, to overlapping places, can both happen."""
-    if at == where:
+    if first_target == second_target:
         both_change = first.operator != ":=" and second.operator != ":="
         fine = both_change and not isinstance(second.place.type, Seq)
         if first.operator == second.operator == ":=":
             fine = first.value == second.value
     elif first.operator == second.operator == ":=":
-        outer, inner = (first, second) if _covers(at, where) else (second, first)
+        outer, inner = (first, second) if _covers(first_target, second_target) else (second, first)
         fine = _agree(outer, inner)
     else:
         fine = False

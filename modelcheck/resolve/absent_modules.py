@@ -33,7 +33,9 @@ def absent_modules(module: Module, settings: Mapping[str, tree.Setting]) -> Abse
         if not isinstance(use, tree.Use) or use.condition is None:
             continue
         name = use.alias or use.template
-        check = tree.Check(name, None, (), None, (), span=use.span)
+        check = tree.Check(
+            name, like=None, settings=(), faults=None, expectations=(), span=use.span
+        )
         # Errors are dropped here, because building the model reports them.
         instantiation = Instantiation(module, check, dict(settings), Collector())
         negation = tree.Not(use.condition, span=use.condition.span)

@@ -36,19 +36,19 @@ def undone_settings(
     has_other_faults  whether the caller overrides fault budgets
     violated          the name of the property, or the kind of error
     """
-    alone = tree.Check(
+    flattened = tree.Check(
         declared.name,
-        None,
-        tuple(settings.values()),
-        table.faults(declared),
-        (),
-        tuple(table.restrictions(declared)),
+        like=None,
+        settings=tuple(settings.values()),
+        faults=table.faults(declared),
+        expectations=(),
+        restrictions=tuple(table.restrictions(declared)),
         span=declared.span,
     )
 
     def replaced(name: str, setting: tree.Setting | None = None) -> tree.Check:
-        others = tuple(each for each in alone.settings if each.name.name != name)
-        return evolve(alone, settings=others if setting is None else (*others, setting))
+        others = tuple(each for each in flattened.settings if each.name.name != name)
+        return evolve(flattened, settings=others if setting is None else (*others, setting))
 
     is_overridden = has_other_faults or settings != table.settings(declared)
     start = declared if is_overridden else _parent(table, declared)
@@ -64,8 +64,8 @@ def undone_settings(
                 before = _written(entity, original)
                 if now != before:
                     yield Undone("parameter", name, now, before), replaced(name, original.get(name))
-        if has_other_faults or table.faults(origin) != alone.faults:
-            yield Undone("faults", "faults"), evolve(alone, faults=table.faults(origin))
+        if has_other_faults or table.faults(origin) != flattened.faults:
+            yield Undone("faults", "faults"), evolve(flattened, faults=table.faults(origin))
     for name in (each for each in removed if each in original):
         yield Undone("rule", name), replaced(name)
 

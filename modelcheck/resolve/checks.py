@@ -61,7 +61,7 @@ class CheckTable:
         circles: set[str] = set()
         validate_rules(self.module, self.rules, self.collector)
         for check in self.checks.values():
-            self._like(check, circles)
+            self._validate_like(check, circles)
             self.validate_settings(check.settings)
             seen: dict[str, Span] = {}
             for budget in check.faults or ():
@@ -69,12 +69,12 @@ class CheckTable:
                 self.validate_fault_name(budget.fault, self.collector)
             for each in check.expectations:
                 if isinstance(each, tree.ExpectProperty):
-                    self._expected_property(each)
+                    self._validate_expected_property(each)
         if not self.collector.errors:
             for check in self.checks.values():
                 self.validate_left_out(check, self.settings(check), self.collector)
 
-    def _like(self, check: tree.Check, circles: set[str]) -> None:
+    def _validate_like(self, check: tree.Check, circles: set[str]) -> None:
         """Report an unknown check or a cycle after `like`; `circles` has the reported checks."""
         seen = [check.name.name]
         while check.like is not None:
@@ -237,7 +237,7 @@ class CheckTable:
         advice = hint(name, self.properties, "the file declares no properties")
         collector.error("unknown-property", f"unknown property `{name}`", span, help=(advice,))
 
-    def _expected_property(self, expected: tree.ExpectProperty) -> None:
+    def _validate_expected_property(self, expected: tree.ExpectProperty) -> None:
         found = self.properties.get(expected.name)
         if found is None:
             written = expected.path[0].span.to(expected.path[-1].span)

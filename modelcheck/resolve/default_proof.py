@@ -70,13 +70,13 @@ def with_default_proof(
         return None
     wanted, kept = _sizes(file, check, {each.name.name for each in given})
     sizes = [name for name in wanted if draft.has_value(name)]
-    for name, reason in _decisive(file, check, sizes, attempted):
+    for name, reason in _sizes_that_break_goals(file, check, sizes, attempted):
         wanted.remove(name)
         kept[name] = reason
     proof = _most_general(draft, wanted, kept)
     numbers = [e.name for e in proof.numbers if isinstance(e.type, Int) and e.type.low is None]
     bounds = tuple(_lower_bounds(file, numbers))
-    axiom = _unused("Sizes", file)
+    axiom = _unused_name("Sizes", file)
     lines = "".join(f"  {each}\n" for each in bounds)
     axioms = parse(f"axiom {axiom}\n{lines}") if bounds else ()
     added = tuple(each for each in axioms if isinstance(each, tree.Axiom))
@@ -85,15 +85,15 @@ def with_default_proof(
     alike = [] if check is None else _same_design(file, check, settings_of(given))
     removed = () if check is None else check.settings.removed_rules
     scope = ChosenScope(
-        None if check is None else check.name,
-        axiom,
-        bounds,
-        tuple(kept.items()),
-        tuple(_constants(file)),
-        tuple(gaps),
-        tuple(_other_checks(file, proof)),
-        _largest_excess_budgets(file, alike, proof),
-        tuple(rule for rule in removed if rule not in proof.settings.rules),
+        check=None if check is None else check.name,
+        axiom=axiom,
+        lower_bounds=bounds,
+        kept=tuple(kept.items()),
+        constants=tuple(_constants(file)),
+        unattempted=tuple(gaps),
+        other_checks=tuple(_other_checks(file, proof)),
+        excess_budgets=_largest_excess_budgets(file, alike, proof),
+        restored_rules=tuple(rule for rule in removed if rule not in proof.settings.rules),
     )
     proofs = (proof_info(table.proofs[draft.name]),)
     return evolve(file, checks=declared_checks, proof_table=table, proofs=proofs), scope
@@ -116,7 +116,7 @@ class _Draft:
         self._file = file
         self._given = given
         self._parse = parse
-        self.name = _unused("AnySize", file)
+        self.name = _unused_name("AnySize", file)
         self.values = {} if check is None else _values(check)
         self._lemmas = [name for name in attempted if file.proof_table.is_lemma(name)]
         self.goals = [name for name in attempted if name not in self._lemmas]
@@ -200,7 +200,7 @@ def _expected(check: CheckInfo, name: str) -> str | None:
     return listed.get(name, "holds" if ExpectHolds() in wanted else None)
 
 
-def _held(file: ResolvedFile, check: CheckInfo) -> int:
+def _count_expected_to_hold(file: ResolvedFile, check: CheckInfo) -> int:
     """Count the invariants and `step` properties that the check expects to hold."""
     goals = (name for name in _provable(file) if not file.proof_table.is_lemma(name))
     return sum(_expected(check, name) == "holds" for name in goals)
@@ -214,7 +214,7 @@ def _basis(file: ResolvedFile) -> CheckInfo | None:
     """
 
     def merit(check: CheckInfo) -> tuple[bool, bool, int]:
-        held = _held(file, check)
+        held = _count_expected_to_hold(file, check)
         return held > 0, not check.settings.removed_rules, held
 
     return max(file.checks, key=merit, default=None)
@@ -331,7 +331,7 @@ def _capacities(file: ResolvedFile) -> set[str]:
     return names_in([each.bound for each in collections if each.bound is not None])
 
 
-def _decisive(
+def _sizes_that_break_goals(
     file: ResolvedFile, check: CheckInfo | None, sizes: Collection[str], goals: Sequence[str]
 ) -> Iterator[tuple[str, str]]:
     """Yield the sizes whose change alone makes a check expect a goal to fail, with that reason.
@@ -406,7 +406,9 @@ def _other_checks(file: ResolvedFile, proof: Proof) -> Iterator[str]:
     """
     for check in file.checks:
         changed = _differences(file, proof.settings, check.settings) - {*proof.general, *LINES}
-        if _held(file, check) and (changed or any(_excess_budgets(file, check, proof))):
+        if _count_expected_to_hold(file, check) and (
+            changed or any(_excess_budgets(file, check, proof))
+        ):
             yield check.name
 
 
@@ -449,7 +451,7 @@ def _has_more_faults(file: ResolvedFile, check: CheckInfo) -> bool:
     return False
 
 
-def _unused(stem: str, file: ResolvedFile) -> str:
+def _unused_name(stem: str, file: ResolvedFile) -> str:
     table = file.proof_table
     taken = {*file.module.upper_names(), *table.named, *table.axioms, *table.proofs}
     names = (f"{stem}{number if number > 1 else ''}" for number in count(1))

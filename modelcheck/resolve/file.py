@@ -157,14 +157,14 @@ def resolve(
     )
     return ResolvedFile(
         source,
-        module.protocol,
-        infos,
-        tuple(map(proof_info, proofs.proofs.values())),
-        tuple(each for each in collector.warnings if _concerns(each, source)),
-        module,
-        table,
-        proofs,
-        uses,
+        protocol=module.protocol,
+        checks=infos,
+        proofs=tuple(map(proof_info, proofs.proofs.values())),
+        warnings=tuple(each for each in collector.warnings if _concerns(each, source)),
+        module=module,
+        table=table,
+        proof_table=proofs,
+        uses=uses,
     )
 
 

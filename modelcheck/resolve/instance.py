@@ -143,7 +143,9 @@ def model_with(
 
     Inferred bounds get their default sizes, which no search will raise.
     """
-    declared = tree.Check(name, None, tuple(settings), None, (), span=name.span)
+    declared = tree.Check(
+        name, like=None, settings=tuple(settings), faults=None, expectations=(), span=name.span
+    )
     return evolve(instantiate(file, declared, capacities={}).model, inferred=())
 
 

@@ -203,7 +203,7 @@ class Instantiation:
         type_ = self.terms.types.of(entity.type, entity.module)
         own = self.module.upper.get(entity.name) is entity
         if own and entity.name in self.general:
-            return self._open(entity, type_)
+            return self._open_parameter(entity, type_)
         setting = self.settings.get(entity.name) if own else None
         written = setting.value if setting is not None else entity.default
         if written is None:
@@ -291,7 +291,7 @@ class Instantiation:
 
     # --- what a proof leaves open -----------------------------------------------------
 
-    def _open(self, entity: ParameterEntity, type_: Type) -> core.Term:
+    def _open_parameter(self, entity: ParameterEntity, type_: Type) -> core.Term:
         if isinstance(type_, Nothing):
             return self.terms.wrong(entity.span)
         if entity.name in self.sizes:
@@ -302,9 +302,9 @@ class Instantiation:
             return core.Number(value, type=exactly(value, type_), span=entity.span)
         if is_number(type_) or isinstance(type_, Bool):
             return core.Parameter(entity.name, type=type_, span=entity.span)
-        return self._fixed(entity, type_)
+        return self._as_fixed_variable(entity, type_)
 
-    def _fixed(self, entity: ParameterEntity, type_: Type) -> core.Term:
+    def _as_fixed_variable(self, entity: ParameterEntity, type_: Type) -> core.Term:
         """Turn an open parameter into a variable that starts with any value and never changes."""
         # The number of values is not limited: if a search cannot enumerate them, the solver picks
         # some.

@@ -31,10 +31,14 @@ def one_for_each_use(found: Sequence[Diagnostic], user: Module) -> list[Diagnost
     """
     if user.file is None or all(each.severity is not Severity.ERROR for each in found):
         return list(found)
-    tops = [module_use for module_use in module_uses(user) if module_use.outer is None]
-    found = list(_one_for_each_missing_import(found, tops, user))
+    outermost_uses = [module_use for module_use in module_uses(user) if module_use.outer is None]
+    found = list(_one_for_each_missing_import(found, outermost_uses, user))
     errors = [each for each in found if each.severity is Severity.ERROR]
-    of_uses = [each for module_use in tops for each in _errors_of(module_use, tops, errors, user)]
+    of_uses = [
+        each
+        for module_use in outermost_uses
+        for each in _errors_of(module_use, outermost_uses, errors, user)
+    ]
     of_uses += _unknown_modules(errors, user.file)
     if not of_uses:
         return found
@@ -48,11 +52,13 @@ def one_for_each_use(found: Sequence[Diagnostic], user: Module) -> list[Diagnost
 
 
 def _one_for_each_missing_import(
-    found: Sequence[Diagnostic], tops: Sequence[ModuleUse], user: Module
+    found: Sequence[Diagnostic], outermost_uses: Sequence[ModuleUse], user: Module
 ) -> Iterator[Diagnostic]:
     """Yield the diagnostics, with one error for each type of a library that is not imported."""
     libraries = [
-        module_use.template.module for module_use in tops if module_use.template.module is not user
+        module_use.template.module
+        for module_use in outermost_uses
+        if module_use.template.module is not user
     ]
     reported: set[str] = set()
     for error in found:
@@ -77,25 +83,30 @@ def _unknown_modules(errors: Sequence[Diagnostic], file: tree.File) -> list[Diag
 
 
 def _errors_of(
-    module_use: ModuleUse, tops: Sequence[ModuleUse], errors: Sequence[Diagnostic], user: Module
+    module_use: ModuleUse,
+    outermost_uses: Sequence[ModuleUse],
+    errors: Sequence[Diagnostic],
+    user: Module,
 ) -> list[Diagnostic]:
     """Return the errors in the text of a `use`, or else the first one inside its module."""
     if in_use := [each for each in errors if _is_in(each, module_use.use.span)]:
         # A misspelt argument is also a missing one.
         is_misspelt = any(each.id == "unknown-argument" for each in in_use)
         return [each for each in in_use if not (is_misspelt and each.id == "missing-argument")]
-    inside = (each for each in errors if _user_of(each, tops, user) is module_use)
+    inside = (each for each in errors if _user_of(each, outermost_uses, user) is module_use)
     first = next(inside, None)
     return [] if first is None else [_moved(first, module_use, user)]
 
 
-def _user_of(error: Diagnostic, tops: Sequence[ModuleUse], user: Module) -> ModuleUse | None:
+def _user_of(
+    error: Diagnostic, outermost_uses: Sequence[ModuleUse], user: Module
+) -> ModuleUse | None:
     """Return the `use` of the imported module that an error is in; None for other errors."""
     if error.primary is None or error.primary.span.source is user.source:
         return None
     candidates = [
         module_use
-        for module_use in tops
+        for module_use in outermost_uses
         if any(_is_in(error, each.template.declaration.span) for each in module_use.family())
     ]
     name = error.instance.partition(".")[0]

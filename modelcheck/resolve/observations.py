@@ -40,7 +40,11 @@ class CheckLines:
 def elaborate_check_lines(protocol: Protocol) -> CheckLines:
     """Type-check the lines of all checks, and add them to an elaborated protocol."""
     found = CheckLines(
-        tuple(protocol.init), protocol.constraint, protocol.terms.elaborated_lets, {}, {}
+        own_init=tuple(protocol.init),
+        own_constraint=protocol.constraint,
+        own_lets=protocol.terms.elaborated_lets,
+        lines={},
+        constraints={},
     )
     for check in protocol.module.declarations:
         if not isinstance(check, tree.Check):

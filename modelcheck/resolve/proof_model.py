@@ -58,7 +58,7 @@ def elaborate_proof(
     unbounded   for an instance, the locals that are an `int` in the general proof, by process
     """
     module = table.checks.module
-    declared = _with(table.proofs[name], others)
+    declared = _with_overrides(table.proofs[name], others)
     collector = Collector()
     for each in others:
         table.checks.validate_proof_setting(each, collector)
@@ -100,7 +100,7 @@ def elaborate_proof(
     )
 
 
-def _with(declared: tree.Proof, others: Sequence[tree.Setting]) -> tree.Proof:
+def _with_overrides(declared: tree.Proof, others: Sequence[tree.Setting]) -> tree.Proof:
     """Return the proof declaration with `others` overriding its settings and `for any` names."""
     names = {each.name.name for each in others}
     kept = tuple(each for each in declared.settings if each.name.name not in names)
@@ -148,16 +148,16 @@ class _Proving:
         ]
         called = {each.span for each in walk(model) if isinstance(each, Function)}
         proof = Proof(
-            self.declared.name.name,
-            general,
-            settings_of(self.declared.settings),
-            model,
-            tuple(protocol.axioms),
-            arguments,
-            tuple(each.position for each in self.instantiation.fixed),
-            tuple(n for n in general if isinstance(self.module.upper.get(n), SortEntity)),
-            tuple(n for n in general if self.module.upper.get(n) in truths),
-            numbers,
+            name=self.declared.name.name,
+            general=general,
+            settings=settings_of(self.declared.settings),
+            model=model,
+            axioms=tuple(protocol.axioms),
+            arguments=arguments,
+            fixed=tuple(each.position for each in self.instantiation.fixed),
+            sorts=tuple(n for n in general if isinstance(self.module.upper.get(n), SortEntity)),
+            truths=tuple(n for n in general if self.module.upper.get(n) in truths),
+            numbers=numbers,
             lets=tuple(self._functions(lambda _, let: let.span in called)),
             names=self._names(),
             process_locals=frozenset(self._process_locals()),
@@ -239,10 +239,10 @@ class _Proving:
         model = protocol.model(Settings(self.instantiation.sizes) | written)
         if not self.finite:
             return model
-        reading = validate_axioms(protocol.axioms, self.instantiation.collector)
+        axioms_on_variables = validate_axioms(protocol.axioms, self.instantiation.collector)
         validate_choices(protocol.properties, self.instantiation.collector, _MOST_CHOICES)
         self.instantiation.collector.raise_if_errors()
-        return evolve(model, init=(*model.init, *reading))
+        return evolve(model, init=(*model.init, *axioms_on_variables))
 
     def _argument(self, goal: tree.Goal, model: Model, protocol: Protocol) -> Argument:
         found = {each.name: each for each in model.properties}

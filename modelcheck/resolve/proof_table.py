@@ -59,24 +59,28 @@ class ProofTable:
     def validate(self) -> None:
         """Report unknown, repeated and unsuitable names in the `proof` blocks."""
         for proof in self.proofs.values():
-            self._generalised(proof)
+            self._validate_for_any(proof)
             self.checks.validate_settings(proof.settings)
             for goal in proof.goals:
-                self._goal(goal)
+                self._validate_goal(goal)
 
-    def _generalised(self, proof: tree.Proof) -> None:
+    def _validate_for_any(self, proof: tree.Proof) -> None:
         seen: dict[str, Span] = {}
         for each in proof.generalised:
             if each.name in seen:
-                self._open_and_more(each, seen[each.name], "is listed twice after `for any`")
+                self._reject_for_any_conflict(
+                    each, seen[each.name], "is listed twice after `for any`"
+                )
             elif self.checks.validate_setting_name(each, self.collector):
                 seen[each.name] = each.span
         for setting in proof.settings:
             if setting.name.name in seen:
                 first = seen[setting.name.name]
-                self._open_and_more(setting.name, first, "is both listed after `for any` and set")
+                self._reject_for_any_conflict(
+                    setting.name, first, "is both listed after `for any` and set"
+                )
 
-    def _open_and_more(self, name: tree.Identifier, first: Span, what: str) -> None:
+    def _reject_for_any_conflict(self, name: tree.Identifier, first: Span, what: str) -> None:
         self.collector.error(
             "for-any-conflict",
             f"`{name.name}` {what}",
@@ -88,7 +92,7 @@ class ProofTable:
             ),
         )
 
-    def _goal(self, goal: tree.Goal) -> None:
+    def _validate_goal(self, goal: tree.Goal) -> None:
         goals: dict[str, Span] = {}
         for path in goal.names:
             name = ".".join(part.name for part in path)
@@ -106,7 +110,7 @@ class ProofTable:
                 help=("give the number of consecutive steps to assume: 1 or more",),
             )
         for each in goal.using:
-            self._used(each, goals)
+            self._validate_lemma(each, goals)
 
     def _reject_goal(self, name: str, declared: Named, span: Span, *, ranked: bool) -> None:
         method = "rank" if ranked else "induction"
@@ -128,7 +132,7 @@ class ProofTable:
             help=(advice,),
         )
 
-    def _used(self, used: tree.Identifier, goals: dict[str, Span]) -> None:
+    def _validate_lemma(self, used: tree.Identifier, goals: dict[str, Span]) -> None:
         if used.name in goals:
             headline = f"`{used.name}` is both a goal and a lemma of this proof"
             advice = "remove it from `using`"

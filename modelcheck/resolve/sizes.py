@@ -94,9 +94,8 @@ def size_names(module: Module, ranges: bool) -> set[str]:
     # For each module, and None for the file: the arguments that it passes on as sizes to its own
     # modules. The file's list is `waiting` itself, which therefore grows in this loop.
     passed = defaultdict[ModuleUse | None, list[tree.Node]](list, {None: waiting})
-    for module_use in reversed(
-        module_uses(module)
-    ):  # inner modules pass arguments on to outer ones
+    # Inner modules come first, because their arguments may be parameters of the outer ones.
+    for module_use in reversed(module_uses(module)):
         used_lets = (
             e
             for e in module_use.members
