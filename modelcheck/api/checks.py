@@ -25,9 +25,10 @@ from modelcheck.loading.file import CheckOrigin, File
 from modelcheck.loading.long_chains import rejecting_long_chains
 from modelcheck.model.model import Check
 from modelcheck.model.settings import Settings, SettingsLike
-from modelcheck.native.options import TraceOrder, default_search_options
+from modelcheck.native.options import default_search_options
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.progress import Progress
+from modelcheck.results.trace import TraceOrder
 from modelcheck.running.options import CheckOptions, Vacuity
 from modelcheck.running.reporter import Reporter as RunReporter
 from modelcheck.running.result import FileResult
