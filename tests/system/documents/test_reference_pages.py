@@ -13,6 +13,7 @@ import modelcheck
 from modelcheck.cli import program
 from modelcheck.report.help.markdown_source import FENCED
 from modelcheck.report.help.reference_pages import BY_SECTION, WHOLE
+from modelcheck.report.help.topics import TOPICS
 from modelcheck.resolve.symbols.builtins import BUILTINS
 from tests.command import run
 
@@ -71,10 +72,11 @@ def test_a_part_of_a_heading_finds_its_section_and_an_unknown_one_the_contents()
     assert explain("language", "monads") == explain("language", "(") == explain("language")
 
 
-def test_the_wheel_has_every_reference_page() -> None:
+def test_the_wheel_has_every_reference_page_and_the_page_of_every_topic() -> None:
     project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))
     included = project["tool"]["hatch"]["build"]["targets"]["wheel"]["force-include"]
-    for name in (WHOLE | BY_SECTION).values():
+    for page in (*WHOLE.values(), *BY_SECTION.values(), *(each.page for each in TOPICS)):
+        name = page.partition("/")[0]
         assert included[f"docs/{name}"] == f"modelcheck/shipped/docs/{name}"
 
 

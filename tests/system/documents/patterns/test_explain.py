@@ -153,8 +153,3 @@ def test_a_word_that_the_language_lacks_leads_to_its_pattern(
     (diagnostic,) = refused.value.diagnostics
     named = re.findall(r"`modelcheck explain (\S+)`", "".join(diagnostic.help))
     assert named == ([topic] if topic else [])
-
-
-def test_the_wheel_has_the_page_of_every_topic() -> None:
-    project = (ROOT / "pyproject.toml").read_text("utf-8")
-    assert all(f'"modelcheck/shipped/docs/{each.page}"' in project for each in TOPICS)
