@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 import click
 
 from modelcheck.commands.terminal import terminal_width
 from modelcheck.diagnostics import SpecError, did_you_mean
 from modelcheck.loading import shipped
-from modelcheck.report.help import explanations, glossary, reference_pages, topics
+from modelcheck.report.help import explanations, glossary, reference_pages, search, topics
 from modelcheck.text import WIDTH, visible
 
 
@@ -21,8 +23,8 @@ def explanation(phrase: str) -> str | None:
     if name := reference_pages.WHOLE.get(phrase):
         return _document(name).rstrip("\n")
     word, _, heading = phrase.partition(" ")
-    if name := reference_pages.BY_SECTION.get(word):
-        return reference_pages.section(word, _document(name), heading, columns)
+    if name := reference_pages.BY_SECTION.get(word) or _pages().get(word):
+        return reference_pages.section(word, name, _document(name), heading, columns)
     if assumptions := _assumptions_of(phrase):
         return assumptions
     if page := explanations.page_or_summary("-".join(phrase.lower().split())):
@@ -35,6 +37,35 @@ def explanation(phrase: str) -> str | None:
     if topic is None:
         return None
     return topics.section(topic, _document(topic.page), columns)
+
+
+def search_result(phrase: str) -> str | None:
+    """Return the only passage that mentions a phrase, or a list of several; None if none does."""
+    if phrase.endswith(shipped.SUFFIX):
+        return None  # a missing file is an error, even if an example has the same name
+    found = search.matches(phrase, passages())
+    if not found:
+        return None
+    if len(found) == 1:
+        return explanation(found[0].address)
+    return search.listing(phrase, found, min(terminal_width(), WIDTH))
+
+
+def passages() -> Iterator[search.Passage]:
+    """Yield what a search reads: the guides, the references and the library's doc comments."""
+    for word, name in _pages().items():
+        yield from search.sections(word, _document(name))
+    for path in sorted(shipped.specs_directory().rglob(f"*{shipped.SUFFIX}")):
+        yield from search.modules(path.read_text("utf-8"))
+
+
+def _pages() -> dict[str, str]:
+    """Return the paths below docs/ of all guides and references, by the word that asks for each."""
+    return {
+        f"{folder}/{path.stem}": f"{folder}/{path.name}"
+        for folder in reference_pages.FOLDERS
+        for path in sorted(shipped.document(folder).glob("*.md"))
+    }
 
 
 def _assumptions_of(phrase: str) -> str:
@@ -62,8 +93,9 @@ def contents(with_ids: bool) -> str:
     ids = "A diagnostic has its id in brackets: `modelcheck explain two-writes`. --list shows all."
     pages = "Whole pages: `modelcheck explain sheet`, `language`, `modules`, `templates`, `lemmas`."
     terms = "Any term of the glossary works too: `modelcheck explain blocks`."
+    others = "Any other word is searched for: `modelcheck explain enable.auto.commit`."
     diagnostics = explanations.overview() if with_ids else ids
-    return f"{topics.overview()}\n\n{terms}\n{pages}\n\n{diagnostics}"
+    return f"{topics.overview()}\n\n{terms}\n{pages}\n{others}\n\n{diagnostics}"
 
 
 def no_page(phrase: str) -> str:

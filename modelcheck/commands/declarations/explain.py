@@ -9,7 +9,7 @@ from modelcheck.commands.terminal import Printer
 
 
 @click.command("explain", cls=GroupedCommand)
-@click.argument("words", nargs=-1, metavar="[TOPIC | ID | PAGE]")
+@click.argument("words", nargs=-1, metavar="[TOPIC | ID | PAGE | WORD]")
 @click.option("--list", "list_", is_flag=True, help="List the ids of all diagnostics too.")
 def run(words: tuple[str, ...], list_: bool) -> int:
     """Explain a term, an error or a modelling pattern.
@@ -22,11 +22,16 @@ def run(words: tuple[str, ...], list_: bool) -> int:
 
     A PAGE is `sheet` (the syntax sheet), `skill` (a SKILL.md for coding agents), or one of the
     references `language`, `modules` and `templates`, followed by the heading of a section.
+
+    Any other WORD is searched for in the headings, and then the text, of the guides, references and
+    library modules. A setting can be spelled as its vendor does: enable.auto.commit.
     """
-    from modelcheck.commands.explain import contents, explanation, no_page
+    from modelcheck.commands.explain import contents, explanation, no_page, search_result
 
     phrase = " ".join(words)
     text = explanation(phrase) if words and not list_ else contents(with_ids=list_)
+    if text is None:
+        text = search_result(phrase)
     if text is None:
         raise click.UsageError(no_page(phrase))
     Printer("never").show(text)

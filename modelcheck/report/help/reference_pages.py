@@ -21,6 +21,9 @@ BY_SECTION: Final = {
 }
 """The pages that are too long for that. pyproject.toml puts both kinds into the wheel."""
 
+FOLDERS: Final = ("reference", "how-to")
+"""Every page in these folders can be read by section, under a name such as `how-to/pytest`."""
+
 _HEADING: Final = re.compile(r"^#(#+) (.*)$", re.MULTILINE)
 
 
@@ -31,15 +34,20 @@ def contents(word: str, page: str) -> str:
     return "\n".join([f"`modelcheck explain {word} HEADING` prints one of these sections:", *lines])
 
 
-def section(word: str, page: str, wanted: str, width: int) -> str:
+def section(word: str, path: str, page: str, wanted: str, width: int) -> str:
     """Format the section whose heading is `wanted`, or else the first whose heading contains it.
 
-    Returns the contents if there is no such section, or if `wanted` is empty.
+    Returns the contents if there is no such section, or if `wanted` is empty. If the page was asked
+    for by its `path` below docs/, its introduction comes before the contents.
     """
     key = topics.key(wanted)
     headings = [heading for _, heading in _HEADING.findall(FENCED.sub("", page))]
     matching = [heading for heading in headings if key and key in topics.key(heading)]
     if not matching:
-        return contents(word, page)
+        if word in BY_SECTION:
+            return contents(word, page)
+        title = page.partition("\n")[0].removeprefix("# ")
+        introduction = topics.section(topics.Topic(word, title, "", path), page, width)
+        return f"{introduction}\n\n{contents(word, page)}" if headings else introduction
     heading = min(matching, key=lambda each: topics.key(each) != key)
-    return topics.section(topics.Topic(word, heading, "", BY_SECTION[word]), page, width)
+    return topics.section(topics.Topic(word, heading, "", path), page, width)

@@ -83,7 +83,7 @@ TOPICS: Final = (
     Topic("spill", "When memory is full", "tmpfs, swap", "how-to/scale.md"),
     Topic("checkpoint", "Checkpoints", "resume", "how-to/scale.md"),
     Topic("cluster", "A cluster", "ray, distributed, machines", "how-to/scale.md"),
-    Topic("start-cluster", "Starting a cluster", "slurm, kubernetes, kuberay", "how-to/scale.md"),
+    Topic("start-cluster", "Starting a cluster", "slurm, kuberay", "how-to/scale.md"),
     Topic(
         "ci", "GitHub Actions", "github, workflow, continuous integration, sarif", "how-to/ci.md"
     ),
