@@ -116,6 +116,7 @@ def test_more_time_proves_a_query_that_exceeds_the_limits_on_work(
         ("fencing/registry_generations", "TakeoverCompletes", "rank"),
         ("exactly_once/outbox", "OneEffect", "pdr"),
         ("exactly_once/outbox", "NoLoss", "pdr"),
+        ("commit/atomic_rename", "Durable", "k-induction"),
         ("streams/fence_retry", "NoEpochWasted", "pdr"),
     ],
 )
