@@ -1,5 +1,10 @@
 """Infers the capacities that a file leaves open, by repeating a search with larger bounds.
 
+An *inferred bound* is the range of an `int`, or the capacity of a collection without `up to`. Its
+*size* goes through the values in `SIZES`, such as 3, 7, 15 for a capacity. Its *kind* is the error
+that exceeding it raises: `range` or `capacity`. A size up to `MODERATE` is always tried, and a
+larger one only if a short run needs it. Otherwise the value is said to keep growing.
+
 An outcome counts only if no value has exceeded an inferred bound, so it is that of the unbounded
 model.
 
@@ -96,7 +101,7 @@ def with_enough_capacity(
 class _Sizing:
     """The state of the repeated searches that find large enough bounds for one check.
 
-    raised   the bound that was raised last, or that should have been; at first also the sizes
+    raised   names the bound that was exceeded last. Its `sizes` are only those to start with
     sizes    the current size of each inferred bound
     real     the kinds of error that the protocol itself has; a search does not end at these
     """
@@ -132,7 +137,7 @@ class _Sizing:
             self._drop_guess_if(too_many(model) is not None)  # the warning counts values of types
             guessed = tuple(each for each in model.inferred if each.kind not in self.real)
             outcome = self.search(evolve(self.check, model=evolve(model, inferred=guessed)))
-            if outcome.exceeded:
+            if outcome.exceeded:  # the engine itself has named the bounds that are too small
                 model = self._with_next_sizes(outcome)
                 continue
             error = self._suspect(outcome)
@@ -145,7 +150,7 @@ class _Sizing:
             small = _too_small(error, self.sizes)
             if INTERRUPTION in outcome.limits or (error.failure is None and not small):
                 return self._finished(so_far, still_small=True)
-            if not small:
+            if not small:  # the protocol's own error: search again, and go on past it
                 self._drop_guess_if(may_matter=True)
                 self.real.add(error.kind)
                 continue
@@ -267,7 +272,10 @@ class _Sizing:
         )
 
     def _finished(self, outcome: Outcome, *, still_small: bool = False) -> Outcome:
-        """Return the final outcome, in which the model's bounds are no longer marked inferred."""
+        """Return the final outcome, in which the model's bounds are no longer marked inferred.
+
+        still_small  true if a bound may still be too small
+        """
         model = evolve(outcome.check.model, inferred=())
         outcome = evolve(outcome, check=evolve(outcome.check, model=model))
         if (last := self.raised.last) is None:

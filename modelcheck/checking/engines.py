@@ -1,4 +1,13 @@
-"""Runs a search with the chosen engine, with capacity inference and the verdict cache."""
+"""Runs a search with the chosen engine, with capacity inference and the verdict cache.
+
+The local functions of `search` are layers around the engine. From the outside in:
+
+1. `with_enough_capacity` repeats the search until no value exceeds a bound that the tool has
+   inferred. It passes on `sized`, the check with the current bounds.
+2. `reduced` removes the ghost variables that nothing reads.
+3. `look_up` returns a cached outcome, if there is one.
+4. `by_engine` calls the native engine or the reference engine.
+"""
 
 from __future__ import annotations
 
@@ -98,6 +107,7 @@ def search(
         )
 
     def probe(sized: Check, depth: int | None) -> Outcome:
+        """Search on past all violations, for an overflow that another error has hidden."""
         limits = options.limits if depth is None else evolve(options.limits, depth=depth)
         # A probe reports errors under other kinds, so the user is not shown what it finds.
         counts = (

@@ -65,6 +65,10 @@ def _holds_by_fairness(each: Property, outcome: Outcome) -> bool:
 
 
 def _marks(name: str, changes: Sequence[tuple[Action, Others | None, Others]]) -> tuple[Mark, ...]:
+    """Return the effect of each `fair` mark on the property `name`.
+
+    `changes` has each fair action, followed by the two results of `_Rechecker.without` for it.
+    """
     marks = []
     for action, weak, none in changes:
         assert action.fairness is not None

@@ -1,4 +1,8 @@
-"""Searches a check without its unread ghosts, and computes their values along the traces."""
+"""Searches a check without its unread ghosts, and computes their values along the traces.
+
+A ghost variable only records what happens. It is *unread* if no verdict can depend on it. Storing
+it would then only tell apart states that behave alike.
+"""
 
 from __future__ import annotations
 

@@ -32,8 +32,9 @@ def grow(
     deadline = Deadline(seconds)
     start = tuple(given.values())
     failed = None
-    held = {start: first.stats.distinct}
+    held = {start: first.stats.distinct}  # the instances that hold, with their numbers of states
     skipped: list[tuple[Sizes, str | Outcome]] = []
+    # A heap of (sum of the sizes, most states of an instance just below, sizes).
     waiting = [(sum(each), 0, each) for each in sorted(_neighbours(start, 1))]
     while waiting and failed is None:
         left = deadline.remaining()

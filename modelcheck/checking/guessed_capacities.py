@@ -3,6 +3,11 @@
 Each bound that a search finds too small costs a compilation. The runs use generous bounds, and the
 guess is the smallest size that holds what they have seen. Their length is counted in steps, so that
 the guess is the same on every machine. It is only a starting point: see `capacities.py`.
+
+An *inferred bound* is the range of an `int`, or the capacity of a collection without `up to`. A
+*miss* is a search that had to be discarded because a value exceeded such a bound. `SIZES` lists
+the sizes that a bound can have, `AMPLE` has the generous ones, and `MODERATE` caps those that are
+raised as a precaution.
 """
 
 from __future__ import annotations
@@ -90,7 +95,7 @@ def guess_again(
     sizes = runs.sizes
     for bound in miss.exceeded:
         size = needed[bound]
-        if any(bound in each.exceeded for each in earlier):
+        if any(bound in each.exceeded for each in earlier):  # it has missed before, so skip a size
             size = bound.after(size) or size
         # A wider number takes two bits, but a larger collection doubles in size.
         is_shared = bound.kind == "range" or earlier
@@ -253,6 +258,7 @@ class _Runs:
                     self._note(bound, number, action)
 
     def _note(self, bound: Inferred, number: int, action: str) -> None:
+        """Raise the size of a bound if `number` does not fit it, and then allow more steps."""
         if bound in self.sizes and not bound.holds(self.sizes[bound], number):
             self.sizes[bound] = bound.size_for(number)
             self.last = bound

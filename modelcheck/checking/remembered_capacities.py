@@ -1,5 +1,8 @@
 """Chooses the sizes with which the inferred bounds of a check start, and remembers the final ones.
 
+An *inferred bound* is the range of an `int`, or the capacity of a collection without `up to`. A
+guess has *missed* a bound if the search then needed a larger size for it.
+
 There are three sources. The sizes that a search of the very same check has used come first.
 Otherwise random runs make a guess, and the bounds that the guess missed before the file was edited
 are added to it.

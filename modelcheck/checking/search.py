@@ -116,6 +116,7 @@ def _outcome(run: NativeRun) -> Outcome:
     if run.exceeded:
         return outgrown(run.check, run.stats, run.explored.limits, run.exceeded)
     answers = run.property_results()
+    # None stands for a property that needs a pass over the whole state graph.
     checker = GraphChecker(run, liveness_choices) if None in answers else None
     results = tuple(_all_results(run, answers, checker))
     explored = run.explored

@@ -1,7 +1,8 @@
 """Looks for a smaller instance of a check that a limit has left unfinished.
 
-The candidates form a row, each with one size lower than the next. Bisection finds the largest that
-finishes in a few searches, which matters: each is compiled anew.
+The candidates are listed from the largest to the smallest, and each lowers one size of the one
+before it. Every candidate that is tried must be compiled, so the largest one whose search finishes
+is found by bisection.
 """
 
 from __future__ import annotations
@@ -90,7 +91,7 @@ def largest_that_fits(
                 row = list(candidates(plain)) or row
         elif INTERRUPTION in tried.outcome.limits:
             break
-        elif tried.outcome.as_expected is None:
+        elif tried.outcome.as_expected is None:  # undecided, so it is still too large
             row = smaller
         elif tried.outcome.as_expected and not _lacks_something(tried.outcome, first):
             instances = evolve(instances, fits=tried)
@@ -125,6 +126,7 @@ def candidates(given: Settings) -> Iterator[Settings]:
         return sizes[name] - (1 if name in given.budgets else 2)
 
     while high := [name for name in sizes if spare(name) > 0]:
+        # A name in mixed case, such as `Node`, is taken to be a sort.
         name = max(high, key=lambda each: (spare(each), each.isupper() or each.islower()))
         sizes[name] -= max(1, sizes[name] // 6)
         yield given.changes_to(sizes)

@@ -198,6 +198,7 @@ class _BlameSearch:
 
     def _go_through(self, term: Forall | Exists, frame: Frame, value: bool) -> Iterator[str]:
         """Explain a quantifier's value by the choice that decides it, or by the first choices."""
+        # A single choice settles a true `exists`, and a false `forall`.
         settled = value is isinstance(term, Exists)
         of = self.evaluators.of
         frame = evolve(frame, names=dict(frame.names))

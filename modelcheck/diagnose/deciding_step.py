@@ -106,6 +106,7 @@ def deciding_step(check: Check, result: PropertyResult) -> DecidingStep | None:
 
 
 def _first_explanation(check: Check, result: PropertyResult) -> DecidingStep | None:
+    """Try the baselines in order. One that is merely too small is used only as a last resort."""
     bounds: list[DecidingStep] = []
     for setting, build in check.baselines(result.name):
         with contextlib.suppress(SpecError):  # the other settings may need this one
@@ -277,6 +278,8 @@ class _Comparison:
         trace = self._trace
         ours = self._ours
         first = len(states) - 1 if trace.loop is None else trace.loop
+        # Each entry: a step number of the trace, the steps taken from there, and the state that
+        # they lead to in the check and in the baseline.
         queue: list[tuple[int, tuple[Step, ...], State, State]]
         queue = [(n, (), trace.states[n], states[n]) for n in range(first, len(states))]
         seen = set(trace.states[first:])

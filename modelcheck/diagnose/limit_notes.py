@@ -1,4 +1,9 @@
-"""Adds notes on the states where a `limit` blocks a step, and on verdicts that may depend on it."""
+"""Adds notes on the states where a `limit` blocks a step, and on verdicts that may depend on it.
+
+A `limit` is a guard that only keeps the model finite, such as `limit term < 3`. The states in
+which one blocks a step are the *edge* of the model. The real system could go on there, so a goal
+that is missed at the edge may be a false alarm.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +28,7 @@ _MOST_STATES = 300
 def with_edge(outcome: Outcome) -> Outcome:
     """Add notes to an outcome on the states that reached a `limit`, and on affected verdicts."""
     model = outcome.check.model
-    counts = outcome.stats.at_limits
+    counts = outcome.stats.at_limits  # the states at any limit, and then those at each limit
     if not any(counts):
         return outcome
     reached = {text: count for text, count in zip(model.limits, counts[1:], strict=True) if count}

@@ -3,6 +3,9 @@
 Each search costs a compilation, so the known counterexamples are first tried in the changed model
 by the interpreter. Any run of that model which violates a property of the module rules the change
 out. Only a complete search makes it a repair.
+
+A *change* gives one argument of a `use` another value. It is a *repair* if all properties of the
+module then hold. A module *rejects* a change that makes one of its `requires` lines false.
 """
 
 from __future__ import annotations
@@ -50,8 +53,8 @@ def find_repairs(
 ) -> list[Trial]:
     """Try every change of the model of `outcome`, which has failed modules.
 
-    If no change repairs a module, those of its own that it rejects are tried together with a
-    second one, since an upsert, for instance, needs a key.
+    If no single change repairs a module, each change that it rejects is tried together with a
+    change of another of its settings. An upsert, for instance, is only accepted with a key.
 
     changed  builds the check with a change. Raises SpecError
     search   examines all properties of a check. Raises SpecError

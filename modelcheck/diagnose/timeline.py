@@ -1,4 +1,9 @@
-"""Extracts the history of a trace: calls, returns, and the operation that violates consistency."""
+"""Extracts the history of a trace: calls, returns, and the operation that violates consistency.
+
+The steps are evaluated again, and their events are fed to the model's `Tracker`. It identifies
+each history by a number, and knows the sequential orders that can still explain it. The operation
+to blame is the one at whose end the last such order is ruled out.
+"""
 
 from __future__ import annotations
 
@@ -106,6 +111,7 @@ def timeline(model: Model, claim: Claim, trace: Trace) -> Timeline:
 
 
 def _unplaced(tracker: Tracker, before: int, claim: int, caller: Caller, interval: int) -> Unplaced:
+    """Describe what the caller's operation could have returned after history number `before`."""
     possible = tracker.history(before)[claim]
     at = [lane.caller for lane in possible.lanes].index(caller)
     left = list(possible.explaining())

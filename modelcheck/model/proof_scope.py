@@ -1,4 +1,8 @@
-"""What `prove` has chosen for a file without a `proof` block, and why."""
+"""What `prove` has chosen for a file without a `proof` block, and why.
+
+It then builds a *default proof* from the file's checks. A sort or parameter is *open* if that
+proof is for all its sizes or values, and *kept* if it is for one only.
+"""
 
 from __future__ import annotations
 

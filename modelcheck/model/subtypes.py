@@ -1,4 +1,14 @@
-"""Relations between types: subtyping, compatibility and least common supertypes."""
+"""Relations between types: subtyping, compatibility and least common supertypes.
+
+Three relations are easy to confuse. Take `0..3` and `0..9`:
+
+- `agree`: values can be compared. Bounds do not matter, so these two agree in either order.
+- `within(inner, outer)`: `0..3` is within `0..9`. A number with unknown bounds is taken to fit.
+- `covers(target, source)`: `0..9` covers `0..3`, but not a number with unknown bounds.
+
+A `Range` has known bounds. An `Int` has none (`INT`), or has bounds that depend on the parameters
+of a proof. `Nothing` is the type without values, such as that of an element of `{}`.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,10 @@
-"""State variables, and the groups that own them."""
+"""State variables, and the groups that own them.
+
+A group is single, as in `store.fence`, or is an `each` group, which has a copy of its variables
+for each *member*, as in `n1.role`. The members are the values of the group's *key* type. A
+`volatile` variable is reset by `lose`. A `ghost` only records what happens: the protocol cannot
+act on it.
+"""
 
 from __future__ import annotations
 

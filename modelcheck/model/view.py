@@ -1,6 +1,8 @@
 """How reports present a `use`, as its templates say with `show`, `summary` and `setting`.
 
 A view cannot change a verdict. A `summary` only keeps a search going after the first failure.
+
+A *template* is a reusable part of a model. `use Template(...) as name` makes a *module* of it.
 """
 
 from __future__ import annotations

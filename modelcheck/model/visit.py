@@ -1,4 +1,9 @@
-"""Generic traversal and rewriting of expressions and statements, and their dependencies."""
+"""Generic traversal and rewriting of expressions and statements, and their dependencies.
+
+A *node* is an attrs object of the model. Its children are found from its fields, so a new class of
+nodes is traversed without any code here. Fields that only reports read are skipped. An argument
+called `part` can be a node or a tuple of nodes.
+"""
 
 from __future__ import annotations
 
@@ -177,6 +182,7 @@ def has_open_size(part: object) -> bool:
 
 
 def _open_parts(part: Any) -> Iterator[Parameter | Sort | Read]:
+    """Yield what keeps `part` from being constant: parameters, unsized sorts, variable reads."""
     seen: set[int] = set()
     waiting = [part]
     while waiting:

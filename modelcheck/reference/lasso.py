@@ -1,4 +1,7 @@
-"""Checks whether one given lasso violates a liveness property, without regard to fairness."""
+"""Checks whether one given lasso violates a liveness property, without regard to fairness.
+
+A *lasso* is a trace whose states from the index `trace.loop` on repeat for ever.
+"""
 
 from __future__ import annotations
 

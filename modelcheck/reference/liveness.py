@@ -5,6 +5,10 @@ variables, it first tests whether the obligation *blocks*: the goal is pending, 
 path leads to it. If none blocks, it tests whether one *livelocks*: some fair run never reaches the
 goal. Stuttering is always possible, so a state in which no fair action is enabled is enough for a
 livelock.
+
+An *obligation* is one line of a liveness property, such as `premise ~> goal`. Its goal is
+*pending* while a run still has to reach it. That can depend on the run so far, so both tests use
+the product of the graph with one bit, from `pending_graph`.
 """
 
 from __future__ import annotations

@@ -1,6 +1,20 @@
 """Checks the conditions of a ranking function in one state of a finite instance.
 
-See `model/rank.py` for the conditions.
+A ranking function proves that a pending liveness goal is reached. It is a tuple of *parts*, which
+are compared lexicographically, and *level* j means the first j of them. A fair action, with values
+for its `per` arguments, *helps* at a level if it is enabled and each of its steps reaches the goal
+or lowers these parts. The caller says which actions are *reliable* at which levels: fairness forces
+such a step of theirs in the end. A level is *due* in a state where a reliable action helps at it.
+
+Each condition is named after the way in which it fails:
+
+    undefined, negative, uncovered  a `Demand` on one state is not met, such as "the rank is >= 0"
+    dropped   after a step the goal is no longer pending, although it was not reached
+    raised    the first part that a step changes does not decrease, and no level before it is due
+    stuck     the goal is pending and false, and no level is due
+    disabled  a step leaves the parts of a level unchanged, but a fair action stops helping there
+
+`model/rank.py` shows that the rule is sound.
 """
 
 from __future__ import annotations

@@ -38,7 +38,11 @@ from modelcheck.results.reasons import IN_CONSTRAINT, IN_STOPS, Evaluated, Where
 
 @define(eq=False)
 class Errors:
-    """The nearest occurrences of each kind of runtime error; `probed` is `Model.probed`."""
+    """The nearest occurrences of each kind of runtime error.
+
+    probed  the sizes of the inferred bounds, in a search that only looks for their overflows;
+            empty in an ordinary search
+    """
 
     probed: Probed
     kinds: dict[str, Targets] = Factory(lambda: {kind: Targets() for kind in ERROR_KINDS})
@@ -97,6 +101,8 @@ class Safety:
         self.unclear: set[str] = set()
         self.violated: dict[str, Targets] = {}
         self.witnessed: dict[str, Targets] = {}
+        # Each entry: a name, a predicate, the states found so far, and the value to look for,
+        # which is true only for `reachable`.
         self._of_states: list[tuple[str, Evaluator, Targets, bool]] = []
         self._of_steps: list[tuple[StepProperty, Evaluator, Targets]] = []
         self._stops = None

@@ -36,6 +36,8 @@ class Exploration:
     unchecked   the number of states (0 or 1) found but not checked before a limit was reached. Such
                 a state is not `inside`, and is in no count
     no_initial  candidate initial states in which `init` raised a runtime error, with that error
+    enabled     for each action, how many of its instances were enabled
+    at_limits   the number of states in which a `limit` guard blocks a step: in total, then for each
     complete    every state was expanded
     limits      the limits that stopped the search
     """

@@ -52,6 +52,7 @@ class ActionInstance(NamedTuple):
     failure  the runtime error in its updates, or in its parameters or guards
     enabled  False only where evaluation failed before the last guard had decided; `arguments` are
              then those that had been chosen
+    collective  true if the acting process may depend on the order of a sort's members
     replies  all values that the step returns; `result` has only the first return
     """
 
@@ -288,6 +289,7 @@ class Semantics:
 
 
 def _slots(owner: Owner, member: Value | None) -> Sequence[int] | None:
+    """Return a member's position in its group, or all positions for None; None without members."""
     if owner.key is None:
         return None
     positions = key_positions(owner.key)

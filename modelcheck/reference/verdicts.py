@@ -1,4 +1,11 @@
-"""Derives the result of each property and runtime error from a reference search."""
+"""Derives the result of each property and runtime error from a reference search.
+
+The search has collected *targets*: the nearest states or steps that violate a safety property. A
+property with a target fails, with a shortest trace to it. One without holds if the search was
+exhaustive and the property was defined everywhere; otherwise it is undecided. For `reachable` a
+target is a witness, and the verdict is the opposite. Liveness, `always possible` and `refines` are
+only checked now, on the explored graph.
+"""
 
 from __future__ import annotations
 

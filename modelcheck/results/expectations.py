@@ -1,4 +1,10 @@
-"""Compares the results of a search with the expectations (`expect` lines) of its check."""
+"""Compares the results of a search with the expectations (`expect` lines) of its check.
+
+A comparison has three answers: True if the expectation is met, False if it is not, and None if the
+search has left that undecided. A check that expects no failure also expects everything that it
+does not list to hold. One that expects a failure is only about what it lists, unless it says
+`holds` as well.
+"""
 
 from __future__ import annotations
 

@@ -20,7 +20,8 @@ class Edge(NamedTuple):
 
     action      the index of the action in the model
     fault       1 for a fault, otherwise 0, so that the faults on a path can be summed
-    collective  see `is_collective`
+    collective  true if `process` may depend on the order of a sort's members. All such steps count
+                as those of one extra process
     """
 
     action: int

@@ -14,7 +14,7 @@ from modelcheck.results.outcome import Outcome
 from modelcheck.results.result import Result, Status
 
 _WORST_FIRST = (False, None, True)
-"""Values of `Outcome.as_expected`."""
+"""Values of `Outcome.as_expected`: an expectation is unmet, one is undecided, all are met."""
 
 
 @frozen

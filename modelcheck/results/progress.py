@@ -1,4 +1,8 @@
-"""Progress reports of a running search."""
+"""Progress reports of a running search, and `Watch`, which decides when it can end early.
+
+The search is breadth-first, and a *level* is the set of states at one depth. Random runs may be
+made beside a long search, and the violations that they find can end it too.
+"""
 
 from __future__ import annotations
 
@@ -124,10 +128,11 @@ class Watch:
     keep_going  continue even when all expectations of the check are decided
     until       if given, end when each of these properties is decided, instead of when the
                 expectations are
-    met         returns the names of the violations for which those of random runs will do
-    stop_at_failure  as in `SearchOptions`
+    met         returns the names of the violations that random runs have found, and that the search
+                therefore need not find
+    stop_at_failure  end a large search at a violation that the check does not expect
 
-    `is_decided_by_runs` becomes true when these have ended the search.
+    `is_decided_by_runs` becomes true when random runs have ended the search.
     """
 
     def __init__(
@@ -204,6 +209,7 @@ class Watch:
         steps  given the name of a property, `deadlock` or a runtime error, returns the number of
                steps to its violation or witness; None if none was seen
         """
+        # A `range` or `capacity` error may only mean that an inferred bound is too small.
         if any(steps(each.kind) is not None for each in self._check.model.inferred):
             return True
         self._steps = steps
@@ -216,7 +222,10 @@ class Watch:
         return self.is_enough(lambda name: steps(name) is not None)
 
     def is_enough(self, is_settled: Callable[[str], bool]) -> bool:
-        """Return true if the search can end, given the names of which it can learn no more."""
+        """Return true if the search has found all that it was asked for.
+
+        is_settled  returns true for a property or error whose result more states cannot change
+        """
         if ANY_VIOLATION in self._until:
             return bool(self._violated)
         if self._until:

@@ -1,4 +1,10 @@
-"""The results of a proof: the verdict of each line, solver queries, and counterexamples."""
+"""The results of a proof: the verdict of each line, solver queries, and counterexamples.
+
+Two things have *lines*. A line of a proof is one argument, such as `A by induction using L`, and
+has a `GoalResult`. A line of a goal or lemma is one of its conjuncts, and a field `line` is the
+index of one. A *pair* is such a conjunct with an action that must preserve it, and is *open* until
+that is proved. An *instance* gives values to the sizes and parameters that the proof generalises.
+"""
 
 from __future__ import annotations
 

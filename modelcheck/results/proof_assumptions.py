@@ -1,4 +1,8 @@
-"""What a proof takes for granted, as clauses for `Caveats.assumptions`."""
+"""What a proof takes for granted, as clauses for `Caveats.assumptions`.
+
+A parameter or fault budget is *open* if the proof is for all its values. Whatever narrows that
+claim is listed here, so that it is shown with the verdict `proved`.
+"""
 
 from __future__ import annotations
 

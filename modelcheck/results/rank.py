@@ -17,6 +17,7 @@ class FailedCondition:
     """A condition of a ranking-function proof that fails in a trace's last state or step.
 
     ranking  the ranking function in the finite instance
+    binding  the name, type and value of each `forall` variable of the liveness property's line
     about    the expression that is to blame; None for the ranking function as a whole
     ranks    the values of its components in that state, or before and after that step; None for an
              undefined component

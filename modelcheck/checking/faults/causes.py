@@ -2,6 +2,10 @@
 
 A shortest trace often needs a fault that everybody accepts, and so hides a longer one that needs
 another fault or none. Each fault of the check is therefore tried with its own budget and with 0.
+
+A set of faults is a `Point` of a lattice, with 1 for each fault that keeps its budget and 0 for
+each that is disabled. More faults only add runs, so a violation at one point is also one at all
+points above it. The causes are the lowest points with a violation.
 """
 
 from __future__ import annotations
@@ -47,7 +51,11 @@ def violations_with_faults(outcome: Outcome) -> list[PropertyResult]:
 
 
 def _needed_faults(outcome: Outcome, result: PropertyResult) -> set[str]:
-    """The faults of a trace, and the one whose guard has the error: that is no step of it."""
+    """Return the faults that a violation needs.
+
+    These are the faults in its trace. A runtime error in the guard of a fault also needs that
+    fault, although the trace has no step of it.
+    """
     where = result.reason
     call = where.name if isinstance(where, Where) and where.part is Evaluated.GUARD else ""
     faults = {each.name for each in outcome.check.model.actions if each.fault}
@@ -73,6 +81,7 @@ class CauseSearch(FrontierSearch):
         self._search_with = search
         self._command = command
         self._is_over: Callable[[], bool] = never
+        # For a property and a point, a search whose trace needs exactly the faults of that point.
         self._witnesses: dict[tuple[str, Point], Outcome] = {}
         violations = violations_with_faults(outcome)
         used = {fault for each in violations for fault in each.faults}

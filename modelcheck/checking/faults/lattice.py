@@ -1,4 +1,10 @@
-"""Decides monotone properties at all points of a grid, from searches of a few points."""
+"""Decides monotone properties at all points of a grid, from searches of a few points.
+
+Each dimension is a fault, and its *levels* are the budgets to try, in ascending order. *Monotone*
+means that a property which holds at a point holds at all points below it, and one which is
+violated there is violated at all points above it. So if it holds at (1, 1), then (0, 0), (0, 1)
+and (1, 0) need no search. A point is *open* while it has no verdict and has not been given up.
+"""
 
 from __future__ import annotations
 
