@@ -44,13 +44,13 @@ def with_fairness_needed(outcome: Outcome, decide: Decide) -> Outcome:
     fair = [each.action for each in promises(outcome.check.model)]
     changes = [(action, *rechecker.without(action)) for action in fair]
     marks = {each.name: _marks(each.name, changes) for each in held}
-    unsure = any(not _needed(of) for of in marks.values())
-    without = rechecker.under(fair, weak=False) if unsure and fair else {}
+    unsure = any(not _needed(own_marks) for own_marks in marks.values())
+    without_any = rechecker.under(fair, weak=False) if unsure and fair else {}
     needs = (
         FairnessNeeded(
             each.name,
             marks[each.name],
-            None if _needed(marks[each.name]) else without.get(each.name),
+            None if _needed(marks[each.name]) else without_any.get(each.name),
         )
         for each in held
     )
@@ -70,11 +70,11 @@ def _marks(name: str, changes: Sequence[tuple[Action, Others | None, Others]]) -
     `changes` has each fair action, followed by the two results of `_Rechecker.without` for it.
     """
     marks = []
-    for action, weak, none in changes:
+    for action, weak, unfair in changes:
         assert action.fairness is not None
         weakened = None if weak is None else weak[name]
         enough = weakened is None or weakened.verdict is Verdict.HOLDS
-        dropped = none.get(name) if enough else None
+        dropped = unfair.get(name) if enough else None
         marks.append(Mark(" or ".join(action.fair_with), action.fairness.strong, weakened, dropped))
     return tuple(marks)
 

@@ -99,23 +99,26 @@ def guess_again(
             size = bound.after(size) or size
         # A wider number takes two bits, but a larger collection doubles in size.
         is_shared = bound.kind == "range" or earlier
-        for each in _copies(check.model, bound) & sizes.keys() if is_shared else [bound]:
+        to_raise = _copies(check.model, bound) & sizes.keys() if is_shared else {bound}
+        for each in to_raise:
             sizes[each] = max(sizes[each], min(size, MODERATE[each.kind]))
     return sizes
 
 
 def _copies(model: Model, bound: Inferred) -> set[Inferred]:
     """Return a bound, and those of its kind in the variables that are computed from its values."""
-    inside = [_bounds_in(each.type, bound.kind) for each in model.variables]
+    bounds_by_variable = [_bounds_in(each.type, bound.kind) for each in model.variables]
     updates = (
         each for each in walk(model.actions, terms=False) if isinstance(each, Assign | Change)
     )
-    flows = [(read_in(each.value), inside[each.place.variable.position]) for each in updates]
+    flows = [
+        (read_in(each.value), bounds_by_variable[each.place.variable.position]) for each in updates
+    ]
     found = set[Inferred]()
     more = {bound}
     while not more <= found:
         found |= more
-        holders = {position for position, bounds in enumerate(inside) if bounds & found}
+        holders = {position for position, bounds in enumerate(bounds_by_variable) if bounds & found}
         more = {each for read, written in flows if read & holders for each in written}
     return found
 

@@ -35,7 +35,7 @@ from modelcheck.reference.replay import with_own_histories
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.conclude import broken_off, conclude, outgrown
 from modelcheck.results.outcome import Outcome, PropertyResult, Stats
-from modelcheck.results.progress import Progress, Snapshot
+from modelcheck.results.progress import NOTHING, Progress
 from modelcheck.results.reasons import NoTimeForTrace, NotInitial
 
 _MANY_BYTES = 1 << 25
@@ -102,7 +102,7 @@ def _search(
         ):
             outcome = _outcome(run)
     except NotCompiled as stopped:
-        outcome = broken_off(searched, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)
+        outcome = broken_off(searched, NOTHING, stopped.limit)
     except NoCheckpoint as error:
         help = ("try again, give `--checkpoint` another directory, or omit the option",)
         raise SpecError([Diagnostic("no-checkpoint", str(error), help=help)]) from None

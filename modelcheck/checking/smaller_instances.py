@@ -63,36 +63,38 @@ def largest_that_fits(
 
     search  called with the sizes that differ and the limits; may raise SpecError
     """
-    plain = first.check.sizes()
-    row = list(candidates(first.check.sizes(ranges=True)))  # those that are left
+    without_ranges = first.check.sizes()
+    untried = list(candidates(first.check.sizes(ranges=True)))
     limits = _allowance(first, limits)
     instances = SmallerInstances()
     deadline = Deadline(limits.seconds, clock=clock)
-    while row and instances.tried < _MAX_TRIES:
-        if (left := deadline.remaining()) is not None:
-            if left < LEAST_SECONDS_TO_TRY:
+    while untried and instances.tried < _MAX_TRIES:
+        if (seconds_left := deadline.remaining()) is not None:
+            if seconds_left < LEAST_SECONDS_TO_TRY:
                 break
-            limits = evolve(limits, seconds=round(left * 2 / 3 if row[1:] else left, 2))
-        middle = len(row) // 2
-        sizes = row[middle]
-        smaller = row[middle + 1 :]
+            limits = evolve(
+                limits, seconds=round(seconds_left * 2 / 3 if untried[1:] else seconds_left, 2)
+            )
+        middle = len(untried) // 2
+        sizes = untried[middle]
+        smaller = untried[middle + 1 :]
         # Only an instance that does not finish is too large. If it is useless for another reason,
         # such as an error, the smaller ones are likely to be useless as well.
-        row = row[:middle]
+        untried = untried[:middle]
         instances = evolve(instances, tried=instances.tried + 1)
         try:
             tried = search(sizes, limits)
         except SpecError:
             tried = None
         if tried is None or (not tried.outcome.as_expected and lack_of_capacity(tried.outcome)):
-            shortens_a_range = bool(sizes.values.keys() - plain.values.keys())
+            shortens_a_range = bool(sizes.values.keys() - without_ranges.values.keys())
             if shortens_a_range and instances.fits is None:
                 # Start again, and leave the ends of range types alone.
-                row = list(candidates(plain)) or row
+                untried = list(candidates(without_ranges)) or untried
         elif INTERRUPTION in tried.outcome.limits:
             break
         elif tried.outcome.as_expected is None:  # undecided, so it is still too large
-            row = smaller
+            untried = smaller
         elif tried.outcome.as_expected and not _lacks_something(tried.outcome, first):
             instances = evolve(instances, fits=tried)
         elif instances.failed is None and _shows_a_flaw(tried.outcome):
@@ -163,8 +165,8 @@ def _lacks_something(small: Outcome, first: Outcome) -> bool:
     if any(count and not enabled.get(name) for name, count in first.stats.enabled):
         return True
     return any(
-        there.triggered and not here.triggered
+        in_first.triggered and not in_small.triggered
         for result in first.results
         if result.kind != "scenario"
-        for there, here in zip(result.coverage, small[result.name].coverage, strict=False)
+        for in_first, in_small in zip(result.coverage, small[result.name].coverage, strict=False)
     )

@@ -41,7 +41,9 @@ def with_edge(outcome: Outcome) -> Outcome:
         states = plural(counts[0], "state")
         notes.append(f"checked only within the limit {', '.join(parts)}; {states} reached it")
     for result in outcome.results:
-        if matters(outcome.check, result.name) and (limits := _behind(result, model, reached)):
+        if matters(outcome.check, result.name) and (
+            limits := _limits_to_blame(result, model, reached)
+        ):
             notes.append(_false_alarm(result, limits))
     held = [e.name for e in outcome.results if e.kind == "liveness" and e.verdict is Verdict.HOLDS]
     if held and outcome.verdict == "holds":
@@ -57,7 +59,7 @@ def with_edge_of_runs(outcome: Outcome) -> Outcome:
     for result in outcome.results:
         if result.origin is None or not result.origin.model.limits:
             continue
-        if limits := if_time_allows(partial(_behind, result, result.origin.model, ())):
+        if limits := if_time_allows(partial(_limits_to_blame, result, result.origin.model, ())):
             notes.append(note("at-limit", _false_alarm(result, limits)))
     return evolve(outcome, warnings=(*outcome.warnings, *notes))
 
@@ -69,7 +71,7 @@ def _false_alarm(result: PropertyResult, limits: Sequence[str]) -> str:
     )
 
 
-def _behind(result: PropertyResult, model: Model, reached: Collection[str]) -> list[str]:
+def _limits_to_blame(result: PropertyResult, model: Model, reached: Collection[str]) -> list[str]:
     """Return the limits that may be why a goal is missed; in doubt, all that the search reached."""
     if not result.misses_a_goal:
         return []

@@ -240,7 +240,8 @@ def _with_violated_line(semantics: Semantics, result: PropertyResult) -> Propert
     lasso = evolve(trace, loop=len(trace.states) - 1) if trace.loop is None else trace
     if (violated := lasso_violates(semantics, lasso, liveness)) is None:
         return result
-    result = evolve(result, part=violated[0], binding=violated[1])
+    obligation, binding = violated
+    result = evolve(result, part=obligation, binding=binding)
     if not result.has_fair_loop:
         return result
     try:

@@ -227,7 +227,9 @@ class _Runner:
         action = _action(self.model, line.action)
         following: dict[State, LinkedRun] = {}
         expanded = [
-            e for e in polling(self.runs.items()) if self.semantics.is_within_constraint(e[0])
+            (state, run)
+            for state, run in polling(self.runs.items())
+            if self.semantics.is_within_constraint(state)
         ]
         if not expanded:
             raise _Fails(Cause.OUTSIDE_CONSTRAINT, self._first_run())

@@ -75,38 +75,40 @@ def timeline(model: Model, claim: Claim, trace: Trace) -> Timeline:
     assert model.history is not None, "a model with a claim has a history"
     semantics = Semantics(model)
     tracker = tracker_of(model.history)
-    position = [each.name for each in tracker.claims].index(claim.name)
+    claim_index = [each.name for each in tracker.claims].index(claim.name)
     intervals = list[Interval]()
     unplaced = None
-    open_: dict[Caller, int] = {}
-    number = BEGIN
-    happened = 0
-    for at, step in enumerate(trace.steps, start=1):
-        for event in semantics.events(trace.states[at - 1], step):
-            before = number
-            number = tracker.after(number, event)
-            happened += 1
+    pending: dict[Caller, int] = {}
+    history = BEGIN
+    event_count = 0
+    for step_number, step in enumerate(trace.steps, start=1):
+        for event in semantics.events(trace.states[step_number - 1], step):
+            before = history
+            history = tracker.after(history, event)
+            event_count += 1
             if isinstance(event, Called):
-                if event.claim == position:
+                if event.claim == claim_index:
                     operation = claim.object.operations[event.operation]
-                    open_[event.caller] = len(intervals)
+                    pending[event.caller] = len(intervals)
                     intervals.append(
-                        Interval(event.caller, operation, event.arguments, at, happened - 1)
+                        Interval(
+                            event.caller, operation, event.arguments, step_number, event_count - 1
+                        )
                     )
                 continue
-            known = open_.pop(event.caller, None)
-            if known is None:
+            index = pending.pop(event.caller, None)
+            if index is None:
                 continue
-            ended = evolve(intervals[known], ended=at, end=happened - 1)
+            ended = evolve(intervals[index], ended=step_number, end=event_count - 1)
             match event:
                 case Returned(answer, kind):
                     type_ = tracker.kinds[kind] if answer else None
-                    intervals[known] = evolve(ended, answer=answer, answer_type=type_)
+                    intervals[index] = evolve(ended, answer=answer, answer_type=type_)
                 case Abandoned():
-                    intervals[known] = evolve(ended, abandoned=True)
-            is_new = not tracker.is_violated(before, position)
-            if is_new and tracker.is_violated(number, position):
-                unplaced = _unplaced(tracker, before, position, event.caller, known)
+                    intervals[index] = evolve(ended, abandoned=True)
+            is_new = not tracker.is_violated(before, claim_index)
+            if is_new and tracker.is_violated(history, claim_index):
+                unplaced = _unplaced(tracker, before, claim_index, event.caller, index)
     return Timeline(claim, tuple(tracker.kinds), tuple(intervals), unplaced)
 
 

@@ -65,7 +65,15 @@ def check(
     except OutOfTime:  # while constants and initial values were evaluated
         return broken_off(check, NOTHING, interruptible.reason)
     stats = run.stats
-    so_far = Snapshot(stats.distinct, stats.generated, stats.depth, 0, 0, 0, stats.seconds)
+    so_far = Snapshot(
+        stats.distinct,
+        stats.generated,
+        stats.depth,
+        frontier=0,
+        expanded=0,
+        bytes=0,
+        seconds=stats.seconds,
+    )
     reason = watch.refined(why_open(run.complete, run.limits))
     with stopping_when(interruptible.is_over, TRACE_GRACE_SECONDS):
         results, cut = find_in_time(Case(run, reason), interruptible)

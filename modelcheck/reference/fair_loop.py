@@ -37,12 +37,12 @@ def loop_fairness(semantics: Semantics, trace: Trace) -> tuple[LoopFairness, ...
     for key in sorted(frozenset[_Key]().union(*enabled)):
         number, arguments = key
         action = actions[number]
-        idle = [state for state, there in zip(loop, enabled, strict=True) if key not in there]
+        disabled_in = [state for state, keys in zip(loop, enabled, strict=True) if key not in keys]
         assert action.fairness is not None
         if key in taken:
             evidence.append(LoopFairness(action, arguments, taken[key], None))
-        elif idle and not action.fairness.strong:
-            evidence.append(LoopFairness(action, arguments, None, idle[0]))
+        elif disabled_in and not action.fairness.strong:
+            evidence.append(LoopFairness(action, arguments, None, disabled_in[0]))
         else:
             raise UnfairLoop(f"the loop is unfair to `{action.name}` with {arguments}")
     return tuple(evidence)

@@ -128,11 +128,15 @@ def _truth(run: Exploration, term: Term, names: dict[str, Value], view: View) ->
 
 def _blocks(run: Exploration, claim: _Claim) -> PropertyResult | None:
     """Return a violation if the goal is pending in a state from which it cannot be reached."""
-    open_ = can_reach(run.graph, (number for number, met in enumerate(claim.goal) if met))
-    if len(open_) == len(run.graph.states):
+    can_reach_goal = can_reach(run.graph, (number for number, met in enumerate(claim.goal) if met))
+    if len(can_reach_goal) == len(run.graph.states):
         return None
     product = pending_graph(run.graph, claim.obligation, claim.premise, claim.goal)
-    stuck = (n for n, base in enumerate(product.base) if product.pending[n] and base not in open_)
+    stuck = (
+        n
+        for n, base in enumerate(product.base)
+        if product.pending[n] and base not in can_reach_goal
+    )
     if (path := path_to_nearest(product.graph, stuck)) is None:
         return None
     trace = trace_of(product.graph, path, run.semantics.model.actions, loop=len(path.edges))
@@ -161,14 +165,14 @@ def _livelocks(run: Exploration, claim: _Claim) -> PropertyResult | None:
         components = fair_components(
             fair, [n for n, is_pending in enumerate(product.pending) if is_pending]
         )
-    home: dict[int, frozenset[int]] = {}
+    component_of: dict[int, frozenset[int]] = {}
     for component in components:
-        home |= dict.fromkeys(component, frozenset(component))
-    if (stem := path_to_nearest(product.graph, sorted(home))) is None:
+        component_of |= dict.fromkeys(component, frozenset(component))
+    if (stem := path_to_nearest(product.graph, sorted(component_of))) is None:
         return None
     entry = stem.states[-1]
-    must = None if must_visit is None else must_visit.__contains__
-    loop = fair_loop(fair, home[entry].__contains__, entry, must)
+    is_required = None if must_visit is None else must_visit.__contains__
+    loop = fair_loop(fair, component_of[entry].__contains__, entry, is_required)
     states = (*stem.states, *(edge.target for edge in loop))
     lasso = evolve(stem, states=states, edges=(*stem.edges, *loop))
     trace = trace_of(product.graph, lasso, run.semantics.model.actions, loop=len(stem.edges))

@@ -147,7 +147,7 @@ class RankChecker:
 
     def _is_due(self, most: int, state: State) -> bool:
         """Return true if a reliable fair action makes progress at some level up to `most`."""
-        reliable = (each for each in self.reliable if each[1] <= most)
+        reliable = ((fair, level) for fair, level in self.reliable if level <= most)
         return any(name == fair for fair, j in reliable for name, _ in self._helping(state, j))
 
     def _breach(

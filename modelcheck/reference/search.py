@@ -204,10 +204,10 @@ class _ReferenceSearch:
             found.distinct,
             found.generated,
             found.depth,
-            len(self.level),
-            self.expanded,
-            0,
-            time.monotonic() - found.started,
+            frontier=len(self.level),
+            expanded=self.expanded,
+            bytes=0,
+            seconds=time.monotonic() - found.started,
         )
 
     def _expand(self, number: int, depth: int) -> None:

@@ -70,7 +70,7 @@ Progress: TypeAlias = Callable[[Snapshot], bool | None]
 ends as soon as it can, and what was found by then is its outcome."""
 
 
-NOTHING = Snapshot(0, 0, 0, 0, 0, 0, 0.0)
+NOTHING = Snapshot(distinct=0, generated=0, depth=0, frontier=0, expanded=0, bytes=0, seconds=0.0)
 """The progress report before a search begins."""
 
 
