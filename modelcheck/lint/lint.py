@@ -26,7 +26,7 @@ def always_disabled(
 ) -> list[tuple[Diagnostic, bool]]:
     """Return a warning for each action that no check ever enabled, except those in `without`.
 
-    Each warning is paired with true if it is certain, so that no longer search could refute it.
+    Each warning is paired with true if it is certain, so that further searching cannot refute it.
     There is no warning if all checks that could enable the action ended early: the states that they
     did not expand may enable it.
     """

@@ -1,4 +1,8 @@
-"""Places warnings. One about an imported line points at the `use`, which the user can change."""
+"""Builds warnings, and chooses the source line that each points at.
+
+A property or action may come from a template in an imported library, which the user cannot edit. A
+warning about it then points at the `use` line that instantiates the template.
+"""
 
 from __future__ import annotations
 

@@ -44,6 +44,7 @@ def is_tautology(conditions: Sequence[core.Term], model: Model) -> bool:
     names = _free_names(conditions)
     if names is None:
         return False
+    # All that needs a value, as (its type, the type of the members that each have a copy, or None).
     slots = [
         *((e.type, e.owner.key) for e in (*before, *after)),
         *((t, None) for t in names.values()),
@@ -115,6 +116,7 @@ def _scattered(slots: Sequence[Sequence[Value]]) -> Iterator[list[Value]]:
     Most conditions are no tautologies, and this order finds a counterexample in a few tries.
     """
     total = prod(map(len, slots))
+    # A stride that is coprime to `total` visits each number below it exactly once.
     stride = next(n for n in range(total * 5 // 8 + 1, 2 * total + 2) if gcd(n, total) == 1)
     for count in polling(range(total)):
         number = count * stride % total

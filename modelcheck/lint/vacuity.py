@@ -1,6 +1,11 @@
 """Warns of vacuous properties, after the checks of a file have run.
 
 All checks of a file are considered together: a line is not vacuous if any check triggers it.
+
+A line `forall m in inbox: A implies B` is *triggered* where A is true. It is *vacuous* if the
+inbox is always empty or A is never true, and its condition is not needed if B is always true. The
+searches record these facts as the line's `Coverage`. A warning is *certain* if further searching
+could not refute it.
 """
 
 from __future__ import annotations
@@ -57,7 +62,7 @@ def file_warnings(outcomes: Sequence[Outcome], *, error: bool = False) -> list[D
     Returns [] if a limit stopped any check. After an unexpected runtime error, only unused faults
     are reported: anything else may lie behind the step that was not taken.
 
-    error  report as errors the warnings that no longer search could refute
+    error  report as errors the warnings that are certain
     """
     outcomes = [each for each in outcomes if not has_only_scenarios(each.check.expectations)]
     if not outcomes or any(outcome.limits for outcome in outcomes):
@@ -79,7 +84,7 @@ def file_warnings(outcomes: Sequence[Outcome], *, error: bool = False) -> list[D
 
 
 def _vacuous(outcomes: Sequence[Outcome]) -> list[tuple[Diagnostic, bool]]:
-    """A warning for each reason and property, and whether no longer search could refute it."""
+    """A warning for each reason and property, and whether it is certain."""
     warnings = []
     model = outcomes[0].check.model
     for prop in declared(outcomes).values():

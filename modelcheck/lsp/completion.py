@@ -3,6 +3,9 @@
 A line that is being typed seldom parses. So a probe (a name that nobody uses) is inserted at the
 cursor, and the declaration is closed artificially. The resolver then fails to find the probe, and
 records the scope at that position.
+
+Throughout, `head` is the text of the cursor's line up to the word that is being typed. A `Module`
+is the resolver's table of names, and the kind "form" stands for a variant of a union.
 """
 
 from __future__ import annotations
@@ -53,6 +56,7 @@ _ENDINGS: Final = (
     " ~> true",
     '"',
 )
+"""Texts that may complete a declaration after the probe; `{}` is the line's indentation."""
 _BEFORE_TERM: Final = re.compile(r"^(init|constraint)( |$)|= $| by +rank (?!.* using )")
 """Matches the text before an expression in a line of a check or proof."""
 _DECLARATION: Final = re.compile(
@@ -64,6 +68,7 @@ _GIVES_NAMES: Final = (
     *(tree.Effect, tree.Procedure, tree.Template, tree.Object, tree.Use),
 )
 _BINDS_FOR: Final[dict[type, list[type]]] = {tree.Step: [tree.Action], tree.Proof: [tree.Liveness]}
+"""The further declarations that must be resolved together with a step property or a proof."""
 _KINDS: Final[dict[type, str]] = {
     names.SortEntity: "sort",
     names.TypeEntity: "type",

@@ -55,6 +55,7 @@ def _heading(declared: Declared, type_: types.Type | None) -> str:
 
 
 def _is_label(declared: Declared) -> bool:
+    """Return true for the name in front of a named rule, as in `fenced: when ...`."""
     return declared.kind == "rule" and not isinstance(declared.node, tree.Assumption)
 
 

@@ -3,6 +3,10 @@
 The resolver records what the names in expressions and types refer to (`resolve/symbols/uses.py`).
 This module adds the declarations, and the names that are only looked up in a table: those in
 checks, proofs and the headers of declarations.
+
+A *symbol* is a set of places. `Index.join` merges the set of a use with that of its declaration,
+as in union-find, and does nothing if the two names are spelled differently. The kind "form" stands
+for a variant of a union.
 """
 
 from __future__ import annotations
@@ -222,6 +226,7 @@ class _Tables:
         return names
 
     def _refer(self, node: tree.Node, names: dict[tuple[str, str], Declared]) -> None:
+        """Join the names that a node mentions to their declarations; `names` is by (kind, name)."""
         match node:
             case tree.Identifier(name) if "." in name:
                 words = WORD.finditer(node.span.source.text, node.span.start, node.span.end)
@@ -327,10 +332,12 @@ class _Tables:
             self.index.join(use, declared)
 
     def _among(self, name: tree.Identifier, declared: Iterable[tree.Identifier]) -> None:
+        """Join a name to those of the declared ones that have the same spelling."""
         for each in declared:
             self.index.join(name.span, each.span)
 
     def _upper(self, *names: tree.Identifier) -> None:
+        """Join upper-case names, such as those of types and templates, to their declarations."""
         for name in names:
             entity = self.module.upper.get(name.name)
             if isinstance(entity, ProtocolEntity) and entity.module.file:

@@ -82,6 +82,7 @@ def rename(workspace: Workspace, analysis: Analysis, symbol: Symbol, new: str) -
         starts.setdefault(path, []).insert(0, each.start)
 
     def moved(place: Place) -> Place:
+        """Return where a name begins once the occurrences before it have been replaced."""
         path, at = place
         return path, at + bisect_left(starts.get(path, ()), at) * (len(new) - len(old))
 
@@ -106,4 +107,5 @@ def _is_in_a_check(analysis: Analysis, at: int) -> bool:
 
 
 def _groups(analysis: Analysis) -> set[frozenset[Place]]:
+    """Return the set of occurrences of each symbol in a file and its imports."""
     return set(map(frozenset, {id(each): each for each in analysis.index.same.values()}.values()))

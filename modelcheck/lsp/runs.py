@@ -63,7 +63,7 @@ class Runs:
         page = Path(mkdtemp(dir=self.folder), f"{name}.html")
         if name == ALL:
             command = ["check", path]
-        elif name[0].isupper():
+        elif name[0].isupper():  # proofs have upper-case names, and checks lower-case ones
             command = ["prove", path, name]
         else:
             command = ["trace", path, name, "--html", str(page)]

@@ -1,4 +1,9 @@
-"""Parses code inside another text, such as an option or a placeholder, as part of a declaration."""
+"""Parses code inside another text, such as an option or a placeholder, as part of a declaration.
+
+The grammar only accepts whole declarations. So the expression `x + 1` is parsed as `let given = x
++ 1`, where `let given = ` is the *head*. All spans of the result, or of its errors, are then moved
+back to `own`, the place where the user wrote the code.
+"""
 
 from __future__ import annotations
 

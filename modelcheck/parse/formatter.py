@@ -13,6 +13,10 @@ tree: line breaks, comments and parentheses are the user's. What it decides:
 5. At most one empty line; one around declarations of several lines. Between
    declarations of one line the user may have one or none.
 6. `1 step`, and `steps` after any other number.
+
+A *piece* is a top-level declaration. It consists of logical lines, whose *parts* are physical
+lines, and each physical line becomes one `_Row`. A variable called `level` is an indentation in
+characters.
 """
 
 from __future__ import annotations

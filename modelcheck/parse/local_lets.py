@@ -36,6 +36,7 @@ class LocalLets:
             match [each.text for each in tokens[index : index + 3]]:
                 # A `let` that begins the line is a declaration or a statement, and has no body.
                 case ["let", name, "=" | ":" as sign] if name.isidentifier() and not self._is_first:
+                    # In `let x: T = ...` the first `:` is that of the type, and takes the "other".
                     self._open += ["let", "other"] if sign == ":" else ["let"]
                 case ["fold", name, "=" | ":" as sign] if name.isidentifier():
                     self._open += ["other"] * (2 if sign == ":" else 1)

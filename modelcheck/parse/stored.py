@@ -68,6 +68,7 @@ def _blank(text: str) -> str:
 def _parse_text(source: Source, text: str) -> tree.File:
     """Parse a text whose code is at the same offsets as in `source`, or load it from the cache."""
 
+    # Each `Source` is pickled as the call `Source()`, which the reader answers with `source`.
     class Reader(pickle.Unpickler):
         def find_class(self, module: str, name: str) -> object:
             found = super().find_class(module, name)

@@ -1,4 +1,8 @@
-"""A recorded counterexample or witness as data. `report/checks/recorded.py` has its file format."""
+"""A recorded counterexample or witness as data. `report/checks/recorded.py` has its file format.
+
+Values are *encoded*: they are JSON data in the Informal Trace Format (ITF), such as `{"#set":
+["n1"]}`. So a record can be read without the model that it came from.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Builds the syntax nodes for the body of a property and its messages: `otherwise "..."`."""
+"""Builds the syntax nodes for the body of a property and its messages: `otherwise "..."`.
+
+A *placeholder* is an expression in braces. `"{n} holds the lock"` becomes the expression `n`
+between two literal `Words`, of which the first is empty.
+"""
 
 from __future__ import annotations
 

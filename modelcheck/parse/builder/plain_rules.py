@@ -1,4 +1,9 @@
-"""The grammar rules that need no method of the builder: they only pass on their children."""
+"""The grammar rules that need no method of the builder: they only pass on their children.
+
+The keys are the names of rules in grammar.lark. For example, `PlainRule(t.Binary, "left",
+"operator", "right")` turns the three children of `a + b` into `Binary(left=a, operator="+",
+right=b)`.
+"""
 
 from __future__ import annotations
 

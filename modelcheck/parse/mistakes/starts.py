@@ -1,4 +1,9 @@
-"""Diagnoses syntax errors in the keywords of statements, expectations and declarations."""
+"""Diagnoses syntax errors in the keywords of statements, expectations and declarations.
+
+The parser takes an unknown first word, `s.head`, for the start of an update. So in `require n.up`
+it stops at the second token (`s.index` is 1), and `s.accepted` has the update operators. The
+tables map each of our keywords to the words that people write in its place.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Diagnoses temporal formulas that are not among the forms that a liveness property can have."""
+"""Diagnoses temporal formulas that are not among the forms that a liveness property can have.
+
+These forms are `p ~> q`, `eventually p`, `always eventually p` and `eventually always p`,
+optionally under `forall`. Inside `p` or `q` the parser takes a word such as `eventually` for a
+name, and stops only at the next token. The operator is then `s.before`, and not `s.found`.
+"""
 
 from __future__ import annotations
 

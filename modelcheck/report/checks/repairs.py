@@ -2,6 +2,10 @@
 
 Each of these changes repairs `pay`:
   pay: idempotency_key = EventId  exactly once; also assumes keys_are_remembered
+
+A `Trial` is one change of a module's settings, with the verdict that each failed module then has.
+It has no verdicts if a `requires` line rejects the change. A change with a `companion` is a pair
+of changes that are made together.
 """
 
 from __future__ import annotations

@@ -1,4 +1,9 @@
-"""Formats advice for a check that a limit stopped: its estimated size, and a smaller instance."""
+"""Formats advice for a check that a limit stopped: its estimated size, and a smaller instance.
+
+`first` is the outcome of the search that was stopped. Of the smaller instances that were tried
+after it, `fits` is the largest with the expected result, and `failed` is the first with a
+violation that the check does not expect.
+"""
 
 from __future__ import annotations
 

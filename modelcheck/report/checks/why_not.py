@@ -6,6 +6,9 @@ disabled: acquire(n1), acquire(n2)
 43 |   when service.granted < MAX_TOKEN
    |        ^^^^^^^^^^^^^^^   ^^^^^^^^^
    |        2                 2
+
+An *attempt* tries the action with one choice of arguments. Its `answer` says what stopped it, such
+as a false guard, and `passed` how far it got. Attempts with the same reason share an excerpt.
 """
 
 from __future__ import annotations

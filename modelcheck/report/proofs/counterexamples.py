@@ -2,6 +2,10 @@
 
 The state in which a counterexample to induction starts need not be reachable. It is labelled
 `assumed`, and shows only the variables that matter for the step.
+
+A counterexample that is `initial` is a real run, and shows that its goal or lemma is false. Its
+`line` is the index of the failing line within that goal or lemma, whereas `ProofResult.lines` are
+the lines of the proof, such as `A by induction using L`.
 """
 
 from __future__ import annotations

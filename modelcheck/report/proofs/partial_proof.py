@@ -1,4 +1,9 @@
-"""Formats what a failed lemma inference has achieved, as text and as JSON data."""
+"""Formats what a failed lemma inference has achieved, as text and as JSON data.
+
+Inference (`by pdr`) looks for lemmas that make a goal inductive. When it gives up, it may have
+proved some. The *open* lemma is the goal or candidate that it was working on, and its `step` is a
+counterexample to induction: a step that breaks it, from a state that may be unreachable.
+"""
 
 from __future__ import annotations
 

@@ -5,6 +5,11 @@ unproved[rank]: draw(c2) increases the rank of Served
    |
 52 |   Served by rank lock.next - lock.serving
    |                  ^^^^^^^^^^^^^^^^^^^^^^^^ 1 before the step, 2 after it
+
+The *rank* is a value that fair steps must decrease while the goal is *pending*, that is, required
+and not yet reached. It cannot decrease for ever, so the goal is reached. `headline` lists the ways
+in which this argument can fail. The *helper* is a fair action that would have decreased the rank
+before the failing step, and no longer does after it.
 """
 
 from __future__ import annotations

@@ -3,6 +3,11 @@
 FAIL  Fencing  not inductive; claimed for any Node, MAX  (0.4 s)
       FenceWasGranted by induction using TokenWasGranted: proved, 8 queries
       NoLostUpdate by induction: not inductive, 3 of 4 queries proved
+
+Each indented row is a *line* of the proof: an `Argument`, with its `GoalResult`. An *open pair* is
+a part of a goal or lemma together with an action that is not known to preserve it. A
+counterexample that is `initial` is a real run. The report can be printed in two stages: `findings`
+for an early result, and `sequel` for the final one.
 """
 
 from __future__ import annotations
@@ -79,6 +84,7 @@ def _findings(
         firsts = [each.counterexample for each in proof_result.lines]
         return counterexamples.paragraphs([e for e in false if e in firsts], goals, command, width)
     parts: list[str] = []
+    # A proof that the tool has made up ends with a block to paste, which has the found lemmas.
     is_in_block = proof_result.proof.chosen is not None
     for each in proof_result.lines:
         if each.lemma_text is not None and each.verdict is ProofVerdict.PROVED and not is_in_block:

@@ -2,6 +2,11 @@
 
 Step 3, `sell`, is possible only without `in_stock` (stock.model:13).
 With the rule, `shop.sold < 2` is false (`shop.sold` is 2).
+
+The *baseline* is the check with one setting undone, here with the rule `in_stock` restored. The
+*deciding step* is the first at which the trace departs from it: the baseline forbids the step
+(`Impossible`), gives it another result (`OtherResult`), or allows the whole trace but has a way
+out of its loop or last state (`Exit`).
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Puts into words why a scenario fails: the line, and the guard or condition that is false."""
+"""Puts into words why a scenario fails: the line, and the guard or condition that is false.
+
+A *scenario* is a run that a check writes out by hand. Its lines are steps that must be possible
+(`Take`), steps that must be disabled (`Cannot`), and conditions that must be true (`Then`).
+"""
 
 from __future__ import annotations
 
