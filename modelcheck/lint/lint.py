@@ -38,14 +38,16 @@ def always_disabled(
     for name, count in enabled.items():
         if count or name in without:
             continue
-        able = [outcome for outcome in outcomes if not _is_ruled_out(_action(outcome, name))]
+        could_enable = [
+            outcome for outcome in outcomes if not _is_ruled_out(_action(outcome, name))
+        ]
         action = _action(outcomes[0], name)
-        if not able and (action.is_of_module if action else "." in name):
+        if not could_enable and (action.is_of_module if action else "." in name):
             continue  # a protocol need not use all actions of a module
         if _is_spare_library_action(name, outcomes[0].check, enabled):
             continue
-        certain = all(outcome.complete for outcome in able)
-        if not (certain or any(each.complete for each in able)):
+        certain = all(outcome.complete for outcome in could_enable)
+        if not (certain or any(each.complete for each in could_enable)):
             continue
         where = "reachable state of any check" if certain else "state that was explored"
         warning = warning_at(

@@ -67,7 +67,7 @@ def file_warnings(outcomes: Sequence[Outcome], *, error: bool = False) -> list[D
     outcomes = [each for each in outcomes if not has_only_scenarios(each.check.expectations)]
     if not outcomes or any(outcome.limits for outcome in outcomes):
         return []
-    faults = _withheld(outcomes)
+    faults = _unused_faults(outcomes)
     warnings = [(each, True) for each in _without_faults(faults)]
     if not any(unexpected_errors(outcome) for outcome in outcomes):
         warnings += always_disabled(outcomes, {action.name for action in faults})
@@ -195,7 +195,7 @@ def _chosen(term: Term | None) -> list[str]:
 # --- unused faults -------------------------------------------------------------------
 
 
-def _withheld(outcomes: Sequence[Outcome]) -> list[Action]:
+def _unused_faults(outcomes: Sequence[Outcome]) -> list[Action]:
     """Return the file's faults if every check sets all fault budgets to zero, otherwise []."""
     budgets = [
         action.at_most for outcome in outcomes for action in outcome.check.model.actions

@@ -106,6 +106,7 @@ def complete(workspace: Workspace, path: str, offset: int) -> tuple[int, list[It
     head = re.sub(r"\w+$", "", line)
     start = offset - len(line) + len(head)
     begun = [each for each in _DECLARATION.finditer(text) if each.start() < start]
+    keyword = begun[-1][1] if begun else ""  # of the declaration that the cursor is in
     items: Iterable[Item] | None
     if "#" in line:
         items = ()
@@ -113,22 +114,22 @@ def complete(workspace: Workspace, path: str, offset: int) -> tuple[int, list[It
         items = _keywords(DECLARATIONS)
     elif typed := re.match(r'import +"([^"]*)" *\(', head):
         items = _importable(workspace, path, typed[1])
-    elif begun[-1][1] in WITH_STEPS and (jump := re.fullmatch(r" +(goto|break|continue) +", head)):
+    elif keyword in WITH_STEPS and (jump := re.fullmatch(r" +(goto|break|continue) +", head)):
         following = _DECLARATION.search(text, offset)
         items = _targets(jump[1], text[begun[-1].start() : following and following.start()])
-    elif (items := _listed(analysis.module, begun[-1][1], head)) is None:
+    elif (items := _listed(analysis.module, keyword, head)) is None:
         following = _DECLARATION.search(text, offset)
         after = re.sub(r"^\w+", "", text[offset : following.start() if following else None])
         known = _probe(workspace, analysis, text[begun[-1].start() : start], after)
         items = _in_term(analysis.module, head, *known)
-        if begun[-1][1] in _WITH_MESSAGES and not head.strip():
+        if keyword in _WITH_MESSAGES and not head.strip():
             items = [*items, *_keywords(["otherwise"])]
-        if begun[-1][1] == "template" and not head.strip():
+        if keyword == "template" and not head.strip():
             members = "operation effect use on assumption stops requires show summary setting"
             items = [*items, *_keywords(words(members))]
-        if begun[-1][1] in WITH_STEPS and re.fullmatch(r" +(let [^=]*= *)?", head):
+        if keyword in WITH_STEPS and re.fullmatch(r" +(let [^=]*= *)?", head):
             items = [*items, *(Item(name, "procedure") for name in analysis.module.procedures)]
-        if begun[-1][1] in WITH_STEPS and not head.strip():
+        if keyword in WITH_STEPS and not head.strip():
             items = [*items, *_keywords(CONTROL | words("action fault fair strongly"))]
     return start, list({each.text: each for each in items}.values())
 

@@ -23,7 +23,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
-from typing import Final
+from typing import Final, NamedTuple
 
 from modelcheck.lazy_attrs import define
 from modelcheck.parse import tree as t
@@ -110,7 +110,7 @@ def _rows(layout: SourceLayout) -> Iterator[_Row]:
             comment = part.comment.text.rstrip() if part.comment else ""
             yield _Row(_comment_level(layout, levels, owner, place) if comment else 0, "", comment)
             continue
-        level = levels[id(line)][-1][1]
+        level = levels[id(line)][-1].formatted
         if part is not line.parts[0]:
             level = _continued_level(level, part, bars[id(line)])
         code, operator = _code(line, part)
@@ -119,16 +119,23 @@ def _rows(layout: SourceLayout) -> Iterator[_Row]:
         yield _Row(level, code, comment, operator, line, column)
 
 
-def _levels(layout: SourceLayout) -> dict[int, list[tuple[int, int]]]:
-    """Map each line's id to its enclosing blocks, as (input column, output column) pairs."""
+class _Indent(NamedTuple):
+    """The indentation of a block in characters, as the user wrote it and in the output."""
+
+    written: int
+    formatted: int
+
+
+def _levels(layout: SourceLayout) -> dict[int, list[_Indent]]:
+    """Map each line's id to the indentations of its enclosing blocks, the innermost last."""
     levels = {}
     for piece in layout.pieces:
-        blocks = [(0, 0)]
+        blocks = [_Indent(0, 0)]
         for line in piece.lines:
-            while line.indent < blocks[-1][0]:
+            while line.indent < blocks[-1].written:
                 blocks.pop()
-            if line.indent > blocks[-1][0]:
-                blocks.append((line.indent, blocks[-1][1] + 2))
+            if line.indent > blocks[-1].written:
+                blocks.append(_Indent(line.indent, blocks[-1].formatted + 2))
             levels[id(line)] = list(blocks)
     return levels
 
@@ -149,7 +156,7 @@ def _continued_level(level: int, part: PhysicalLine, bar: int | None) -> int:
 
 def _comment_level(
     layout: SourceLayout,
-    levels: dict[int, list[tuple[int, int]]],
+    levels: dict[int, list[_Indent]],
     owner: dict[int, LogicalLine],
     place: int,
 ) -> int:
@@ -166,8 +173,8 @@ def _comment_level(
     line_above = owner[above.number] if above else None
     if below is not None and line_above is owner[below.number]:
         line = owner[below.number]
-        return _continued_level(levels[id(line)][-1][1], below, _bar_column(line))
-    level = levels[id(owner[below.number])][-1][1] if below else 0
+        return _continued_level(levels[id(line)][-1].formatted, below, _bar_column(line))
+    level = levels[id(owner[below.number])][-1].formatted if below else 0
     if line_above is None or (below is not None and column <= below.indent):
         return level
     return max([level, *(new for old, new in levels[id(line_above)] if old <= column)])

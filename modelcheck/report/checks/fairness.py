@@ -17,7 +17,7 @@ def needs(outcome: Outcome) -> list[str]:
     """Return the lines that list the fairness each liveness property needs; [] if not computed."""
     lines = []
     for each in outcome.fairness_needed or ():
-        lines.append(f"{INDENT}{visible(each.name)} {_sum(each)}")
+        lines.append(f"{INDENT}{visible(each.name)} {_headline(each)}")
         width = max((len(mark.action) for mark in each.marks), default=0)
         lines += [
             f"{INDENT}  {mark.action.ljust(width)}  {_mark_text(mark)}" for mark in each.marks
@@ -25,29 +25,30 @@ def needs(outcome: Outcome) -> list[str]:
     return lines
 
 
-def _sum(each: FairnessNeeded) -> str:
+def _headline(each: FairnessNeeded) -> str:
     if not each.marks:
         return "holds without fairness: no action is marked `fair`"
     if each.without_any is None:
         return "holds thanks to fairness:"
     if each.without_any.verdict is Verdict.UNDECIDED:
-        return f"holds, and without any fairness it {_became(each.without_any)}:"
+        return f"holds, and without any fairness it {_result_text(each.without_any)}:"
     if each.without_any.verdict is Verdict.HOLDS:
         return "holds without fairness:"
-    return f"needs no single `fair` mark, but without any of them it {_became(each.without_any)}:"
+    return (
+        f"needs no single `fair` mark, but without any of them it {_result_text(each.without_any)}:"
+    )
 
 
 def _mark_text(mark: Mark) -> str:
     match mark.needed:
         case "strong":
             assert mark.weakened is not None
-            return (
-                f"strong fairness needed: with plain `fair`, the property {_became(mark.weakened)}"
-            )
+            weakened = _result_text(mark.weakened)
+            return f"strong fairness needed: with plain `fair`, the property {weakened}"
         case "weak":
             assert mark.dropped is not None
             word = "weak fairness is enough: " if mark.strong else "needed: "
-            return f"{word}without `fair`, the property {_became(mark.dropped)}"
+            return f"{word}without `fair`, the property {_result_text(mark.dropped)}"
         case None:
             return (
                 "not needed"
@@ -56,7 +57,7 @@ def _mark_text(mark: Mark) -> str:
             )
 
 
-def _became(result: PropertyResult) -> str:
+def _result_text(result: PropertyResult) -> str:
     """Describe a liveness property's result after fairness was weakened or removed.
 
     Example: `livelocks, looping from the start`, `blocks after 1 step`

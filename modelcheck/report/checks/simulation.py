@@ -123,13 +123,13 @@ def _undecided(result: PropertyResult) -> str:
 
 def origin(result: PropertyResult) -> list[str]:
     """Return a note on which random run found a violation, and if its trace was shortened."""
-    came = result.origin
-    if came is None or result.steps is None:
+    found_in = result.origin
+    if found_in is None or result.steps is None:
         return []
-    where = f"found in run {came.run + 1}, after {plural(came.steps, 'step')}"
-    if result.steps < came.steps:
+    where = f"found in run {found_in.run + 1}, after {plural(found_in.steps, 'step')}"
+    if result.steps < found_in.steps:
         return [f"{where}; the trace was then shortened, but may not be the shortest"]
-    return [f"{where}; a shorter trace may exist"] if came.steps else [where]
+    return [f"{where}; a shorter trace may exist"] if found_in.steps else [where]
 
 
 def record(sampled: SimulationResult) -> dict[str, Any]:

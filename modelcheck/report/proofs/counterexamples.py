@@ -43,25 +43,25 @@ def of_proof(proof_result: ProofResult) -> list[Counterexample]:
     return sorted(every.values(), key=lambda each: not each.initial)
 
 
-def pair_of(met: Counterexample) -> tuple[str, int, str | None]:
+def pair_of(counterexample: Counterexample) -> tuple[str, int, str | None]:
     """Return what a counterexample is about: a goal or lemma, its line, and `action_of` it."""
-    return met.name, met.line, action_of(met)
+    return counterexample.name, counterexample.line, action_of(counterexample)
 
 
-def action_of(met: Counterexample) -> str | None:
+def action_of(counterexample: Counterexample) -> str | None:
     """Return the action of a counterexample to induction; None for a run, or without a step."""
-    if met.initial:
+    if counterexample.initial:
         return None
-    if met.action is not None:  # an error in a guard leaves no step in the trace
-        return met.action.partition("(")[0]
-    return met.trace.steps[-1].action.name if met.trace.steps else None
+    if counterexample.action is not None:  # an error in a guard leaves no step in the trace
+        return counterexample.action.partition("(")[0]
+    return counterexample.trace.steps[-1].action.name if counterexample.trace.steps else None
 
 
-def run_of(met: Counterexample) -> Trace | None:
+def run_of(counterexample: Counterexample) -> Trace | None:
     """Return a counterexample's trace from an initial state; None if no such trace is known."""
-    if met.witness is not None:
-        return met.witness
-    return met.trace if met.initial else None
+    if counterexample.witness is not None:
+        return counterexample.witness
+    return counterexample.trace if counterexample.initial else None
 
 
 def instance(sizes: Iterable[tuple[str, str]]) -> str:
@@ -69,16 +69,23 @@ def instance(sizes: Iterable[tuple[str, str]]) -> str:
     return ", ".join(f"{name} = {value}" for name, value in sizes)
 
 
-def as_property_result(met: Counterexample) -> PropertyResult:
+def as_property_result(counterexample: Counterexample) -> PropertyResult:
     """Convert a proof's counterexample to the `PropertyResult` that a search would have given.
 
     Not applicable to a failed condition of a ranking function.
     """
-    if met.result is not None:
-        return met.result
-    is_invariant = isinstance(met.model.property(met.name), Invariant)
+    if counterexample.result is not None:
+        return counterexample.result
+    is_invariant = isinstance(counterexample.model.property(counterexample.name), Invariant)
     kind: PropertyKind = "invariant" if is_invariant else "step"
-    return PropertyResult(met.name, kind, Verdict.FAILS, len(met.trace.steps), met.trace, met.part)
+    return PropertyResult(
+        counterexample.name,
+        kind,
+        Verdict.FAILS,
+        len(counterexample.trace.steps),
+        counterexample.trace,
+        counterexample.part,
+    )
 
 
 def paragraphs(
@@ -87,58 +94,80 @@ def paragraphs(
     """Format counterexamples. The source of a line that several actions break is quoted once."""
     parts: list[str] = []
     quoted = set()
-    for met in every:
-        if met.initial or met.failed_condition is not None:
-            parts += [trace_table(met, width), _below_trace(met, goals, command, width)]
+    for counterexample in every:
+        if counterexample.initial or counterexample.failed_condition is not None:
+            parts += [
+                trace_table(counterexample, width),
+                _below_trace(counterexample, goals, command, width),
+            ]
         else:
-            is_repeated = met.failure is None and (met.name, met.line) in quoted
-            parts += _step(met, is_repeated, width)
-            quoted.add((met.name, met.line))
+            is_repeated = (
+                counterexample.failure is None
+                and (counterexample.name, counterexample.line) in quoted
+            )
+            parts += _step(counterexample, is_repeated, width)
+            quoted.add((counterexample.name, counterexample.line))
     return parts
 
 
-def trace_table(met: Counterexample, width: int) -> str:
+def trace_table(counterexample: Counterexample, width: int) -> str:
     """Format the run of a counterexample, or else its steps from the assumed state."""
-    run = run_of(met)
+    run = run_of(counterexample)
     # An assumed state may be unreachable only because of its private variables.
     return table(
-        evolve(met.model, shows_private=run is None),
-        met.trace if run is None else run,
+        evolve(counterexample.model, shows_private=run is None),
+        counterexample.trace if run is None else run,
         width=width,
         start="assumed" if run is None else "init",
-        only=[each.full_name for each in met.variables],
-        fairness=rank.fairness(met),
+        only=[each.full_name for each in counterexample.variables],
+        fairness=rank.fairness(counterexample),
     )
 
 
-def _below_trace(met: Counterexample, goals: Container[str], command: str, width: int) -> str:
+def _below_trace(
+    counterexample: Counterexample, goals: Container[str], command: str, width: int
+) -> str:
     """Format the source excerpt for a run, or for a failed condition of a ranking function."""
-    notes = [f"the instance is {instance(met.instance)}"] if met.instance else []
-    if met.failed_condition is not None:
-        why = ["the assumed state satisfies the lemmas of this line", _REACH[met.reach]]
-        notes = notes if run_of(met) else [*why, *notes]
-        return rank.explained(met, met.failed_condition, notes, command, width)
-    result = as_property_result(met)
-    if result.kind != "liveness" and met.name not in goals and met.name != NO_RUNTIME_ERRORS.name:
-        notes.append(
-            f"the lemma `{met.name}` is false in a reachable state, so the proof cannot use it"
+    notes = (
+        [f"the instance is {instance(counterexample.instance)}"] if counterexample.instance else []
+    )
+    if counterexample.failed_condition is not None:
+        why = ["the assumed state satisfies the lemmas of this line", _REACH[counterexample.reach]]
+        notes = notes if run_of(counterexample) else [*why, *notes]
+        return rank.explained(
+            counterexample, counterexample.failed_condition, notes, command, width
         )
-    return violation(met.model, result, command, width, notes)
+    result = as_property_result(counterexample)
+    if (
+        result.kind != "liveness"
+        and counterexample.name not in goals
+        and counterexample.name != NO_RUNTIME_ERRORS.name
+    ):
+        notes.append(
+            f"the lemma `{counterexample.name}` is false in a reachable state, "
+            "so the proof cannot use it"
+        )
+    return violation(counterexample.model, result, command, width, notes)
 
 
-def _step(met: Counterexample, is_repeated: bool, width: int) -> Iterator[str]:
+def _step(counterexample: Counterexample, is_repeated: bool, width: int) -> Iterator[str]:
     """Yield the paragraphs of a counterexample to induction: what breaks, and then the step."""
-    result = as_property_result(met)
-    if met.failure is not None:
-        headline = f"unproved[{result.kind}]: {met.failure.reason}, in {met.action}"
+    result = as_property_result(counterexample)
+    if counterexample.failure is not None:
+        headline = (
+            f"unproved[{result.kind}]: {counterexample.failure.reason}, in {counterexample.action}"
+        )
     else:
         kept = "is violated by" if result.kind == "step" else "is not preserved by"
-        headline = f"unproved[{result.kind}]: {met.name} {kept} {step_name(met.trace.steps[-1])}"
-    sizes = [f"the instance is {instance(met.instance)}"] if met.instance else []
+        step = step_name(counterexample.trace.steps[-1])
+        headline = f"unproved[{result.kind}]: {counterexample.name} {kept} {step}"
+    sizes = (
+        [f"the instance is {instance(counterexample.instance)}"] if counterexample.instance else []
+    )
     if is_repeated:
-        notes = "; ".join(["the same line", *explained(met.model, result).notes, *sizes])
+        notes = "; ".join(["the same line", *explained(counterexample.model, result).notes, *sizes])
         lines = [*wrap(headline, width, "    "), *wrap(f"  = note: {notes}", width, "    ")]
         yield "\n".join(map(visible, lines))
     else:
-        yield violation(met.model, result, "", width, sizes, headline)
-    yield trace_table(met, width)
+        yield violation(counterexample.model, result, "", width, sizes, headline)
+    yield trace_table(counterexample, width)

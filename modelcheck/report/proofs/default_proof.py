@@ -88,11 +88,11 @@ def _lemma(line: GoalResult) -> tuple[str, str] | None:
     return found.lemma_name, found.lemma_text
 
 
-def _line(of: GoalResult) -> str:
-    lemmas = [each.name for each in of.argument.lemmas]
-    lemmas += [found[0]] if (found := _lemma(of)) else []
+def _line(goal_result: GoalResult) -> str:
+    lemmas = [each.name for each in goal_result.argument.lemmas]
+    lemmas += [found[0]] if (found := _lemma(goal_result)) else []
     using = f" using {', '.join(lemmas)}" if lemmas else ""
-    return f"{', '.join(of.argument.names)} by induction{using}"
+    return f"{', '.join(goal_result.argument.names)} by induction{using}"
 
 
 def _wrapped(line: str) -> list[str]:

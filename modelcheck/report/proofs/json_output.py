@@ -45,8 +45,8 @@ def record(proof_result: ProofResult) -> dict[str, Any]:
     }
 
 
-def _default(of: ProofResult) -> dict[str, Any] | None:
-    scope = of.proof.chosen
+def _default(proof_result: ProofResult) -> dict[str, Any] | None:
+    scope = proof_result.proof.chosen
     if scope is None:
         return None
     return {
@@ -55,77 +55,85 @@ def _default(of: ProofResult) -> dict[str, Any] | None:
         "kept_fixed": dict(scope.kept),
         "constants": list(scope.constants),
         "checks_not_covered": list(scope.other_checks),
-        "block": default_proof.block(of),
+        "block": default_proof.block(proof_result),
     }
 
 
-def _goal_result(of: GoalResult) -> dict[str, Any]:
-    partial = of.partial if of.verdict is ProofVerdict.UNKNOWN else None
+def _goal_result(goal_result: GoalResult) -> dict[str, Any]:
+    partial = goal_result.partial if goal_result.verdict is ProofVerdict.UNKNOWN else None
     return {
-        "goals": list(of.argument.names),
-        "lemmas": [lemma.name for lemma in of.argument.lemmas],
-        "method": of.argument.method,
-        "k": of.argument.k,
-        "verdict": of.verdict.value,
-        "reason": of.reason,
-        "found": of.lemma_text,
+        "goals": list(goal_result.argument.names),
+        "lemmas": [lemma.name for lemma in goal_result.argument.lemmas],
+        "method": goal_result.argument.method,
+        "k": goal_result.argument.k,
+        "verdict": goal_result.verdict.value,
+        "reason": goal_result.reason,
+        "found": goal_result.lemma_text,
         "partial": None if partial is None else partial_proof.record(partial),
-        "queries": [_query(each) for each in of.queries],
-        "unasked": list(of.unasked),
-        "counterexamples": [_counterexample(each) for each in of.counterexamples],
-        "rejected": None if of.rejected is None else _rejected(of.rejected),
-        "suggestion": None if of.suggestion is None else asdict(of.suggestion),
-        "suggestion_cut_off": of.suggestion_cut_off,
+        "queries": [_query(each) for each in goal_result.queries],
+        "unasked": list(goal_result.unasked),
+        "counterexamples": [_counterexample(each) for each in goal_result.counterexamples],
+        "rejected": None if goal_result.rejected is None else _rejected(goal_result.rejected),
+        "suggestion": None if goal_result.suggestion is None else asdict(goal_result.suggestion),
+        "suggestion_cut_off": goal_result.suggestion_cut_off,
     }
 
 
-def _searched(of: Searched) -> dict[str, Any]:
-    return {"instance": dict(of.instance), "states": of.states, "complete": of.complete}
-
-
-def _query(of: QueryResult) -> dict[str, Any]:
+def _searched(searched: Searched) -> dict[str, Any]:
     return {
-        "about": str(of.about),
-        "name": of.name,
-        "line": of.line + 1,
-        "answer": of.answer,
-        "seconds": round(of.seconds, 3),
-        "reason": of.reason,
+        "instance": dict(searched.instance),
+        "states": searched.states,
+        "complete": searched.complete,
     }
 
 
-def _place(met: Counterexample) -> Span | None:
+def _query(query: QueryResult) -> dict[str, Any]:
+    return {
+        "about": str(query.about),
+        "name": query.name,
+        "line": query.line + 1,
+        "answer": query.answer,
+        "seconds": round(query.seconds, 3),
+        "reason": query.reason,
+    }
+
+
+def _place(counterexample: Counterexample) -> Span | None:
     """Return the source location of what fails in a counterexample."""
-    if met.failure is not None:
-        return met.failure.span
-    if met.failed_condition is not None:
-        return rank.place(met.failed_condition)
-    broken = met.model.property(met.name)
+    if counterexample.failure is not None:
+        return counterexample.failure.span
+    if counterexample.failed_condition is not None:
+        return rank.place(counterexample.failed_condition)
+    broken = counterexample.model.property(counterexample.name)
     assert isinstance(broken, Invariant | StepProperty | Liveness)
     lines = broken.obligations if isinstance(broken, Liveness) else broken.parts
-    return lines[met.line].span
+    return lines[counterexample.line].span
 
 
-def _rejected(of: RejectedInstance) -> dict[str, Any]:
-    return {"instance": dict(of.instance), "variable": of.variable.full_name}
+def _rejected(rejection: RejectedInstance) -> dict[str, Any]:
+    return {"instance": dict(rejection.instance), "variable": rejection.variable.full_name}
 
 
-def _counterexample(met: Counterexample) -> dict[str, Any]:
+def _counterexample(counterexample: Counterexample) -> dict[str, Any]:
     """Convert a counterexample to JSON data; `trace` begins anywhere, `run` in an initial state."""
-    at = _place(met)
-    failure = met.failure
-    run = run_of(met)
+    at = _place(counterexample)
+    failure = counterexample.failure
+    run = run_of(counterexample)
     return {
-        "name": met.name,
-        "line": met.line + 1,
+        "name": counterexample.name,
+        "line": counterexample.line + 1,
         "place": None if at is None else place(at),
-        "instance": dict(met.instance),
-        "trace": entries_of(met.model, met.trace),
-        "action": action_of(met),
-        "variables": [each.full_name for each in met.variables or met.model.variables],
-        "reach": met.reach.value,
-        "run": None if run is None else entries_of(met.model, run),
-        "loop": met.trace.loop,
+        "instance": dict(counterexample.instance),
+        "trace": entries_of(counterexample.model, counterexample.trace),
+        "action": action_of(counterexample),
+        "variables": [
+            each.full_name for each in counterexample.variables or counterexample.model.variables
+        ],
+        "reach": counterexample.reach.value,
+        "run": None if run is None else entries_of(counterexample.model, run),
+        "loop": counterexample.trace.loop,
         "error": None if failure is None else {"kind": failure.kind, "message": failure.reason},
-        "rank": None if met.failed_condition is None else rank.record(met.failed_condition),
+        "rank": None
+        if counterexample.failed_condition is None
+        else rank.record(counterexample.failed_condition),
     }

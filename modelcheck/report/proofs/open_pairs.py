@@ -25,15 +25,15 @@ from modelcheck.text import plural, visible, wrap
 _LABEL = len("      not preserved by  ")
 
 
-def overview(of: GoalResult, width: int) -> list[str]:
+def overview(goal_result: GoalResult, width: int) -> list[str]:
     """Return the rows of the table for one line of a proof; [] if nothing is open."""
-    runs = {(each.name, each.line): each for each in of.counterexamples if each.initial}
+    runs = {(each.name, each.line): each for each in goal_result.counterexamples if each.initial}
     pairs = defaultdict[tuple[str, int], list[QueryResult]](list)
-    for query in of.queries:
+    for query in goal_result.queries:
         if query.answer != "proved" and not isinstance(query.about, InitialValue | RankCondition):
             pairs[query.name, query.line].append(query)
     lines: list[str] = []
-    for claim in of.argument.claims:
+    for claim in goal_result.argument.claims:
         for index in range(line_count(claim)):
             rows = list(_rows(claim, pairs[claim.name, index]))
             if (run := runs.get((claim.name, index))) is not None:
@@ -43,9 +43,9 @@ def overview(of: GoalResult, width: int) -> list[str]:
             if rows:
                 lines.append(_heading(claim, index, width))
                 lines += (part for label, text in rows for part in _row(label, text, width))
-    if of.unasked:
+    if goal_result.unasked:
         lines.append("    the proof was stopped")
-        lines += _row("not finished", ", ".join(of.unasked), width)
+        lines += _row("not finished", ", ".join(goal_result.unasked), width)
     return lines
 
 

@@ -16,40 +16,40 @@ from modelcheck.results.proof import OpenLemma, PartialProof
 from modelcheck.text import visible, wrap
 
 
-def paragraphs(of: PartialProof, width: int, *, with_lemma: bool = True) -> Iterator[str]:
+def paragraphs(partial: PartialProof, width: int, *, with_lemma: bool = True) -> Iterator[str]:
     """Yield the lemmas that were proved, and then the open one with its counterexample.
 
     with_lemma  false if the report shows the proved lemmas elsewhere
     """
-    if of.lemma_text is not None and with_lemma:
+    if partial.lemma_text is not None and with_lemma:
         intro = (
             "these lemmas were proved for any size, but are not enough; "
-            f"to keep them, add them to the file and write `using {of.lemma_name}`:"
+            f"to keep them, add them to the file and write `using {partial.lemma_name}`:"
         )
-        yield with_source(intro, of.lemma_text, width)
-    if of.open is not None:
-        yield from _open(of.open, width)
+        yield with_source(intro, partial.lemma_text, width)
+    if partial.open is not None:
+        yield from _open(partial.open, width)
 
 
-def _open(of: OpenLemma, width: int) -> Iterator[str]:
-    what = "this candidate lemma" if of.name is None else f"`{of.name}`"
-    if of.step is not None:
-        head = f"still open: no lemma was found that keeps `{of.action}` from breaking {what}"
-    elif of.action is not None:
-        head = f"still open: the solver could not show that `{of.action}` preserves {what}"
+def _open(lemma: OpenLemma, width: int) -> Iterator[str]:
+    what = "this candidate lemma" if lemma.name is None else f"`{lemma.name}`"
+    if lemma.step is not None:
+        head = f"still open: no lemma was found that keeps `{lemma.action}` from breaking {what}"
+    elif lemma.action is not None:
+        head = f"still open: the solver could not show that `{lemma.action}` preserves {what}"
     else:
         head = f"still open: the solver could not show that {what} holds in the initial states"
-    if of.text is None:
+    if lemma.text is None:
         yield "\n".join(wrap(head, width))
     else:
-        yield with_source(f"{head}:", of.text, width)
-    if of.step is None:
+        yield with_source(f"{head}:", lemma.text, width)
+    if lemma.step is None:
         notes = ["note: no instance that was tried has a counterexample"]
     else:
-        yield trace_table(of.step, width)
-        sizes = instance(of.step.instance)
+        yield trace_table(lemma.step, width)
+        sizes = instance(lemma.step.instance)
         notes = [f"note: the instance is {sizes}"] if sizes else []
-        if len(of.step.variables) < len(of.step.model.variables):
+        if len(lemma.step.variables) < len(lemma.step.model.variables):
             notes.append("note: only the variables that matter for this step are shown")
         notes.append(
             "help: state why the assumed state is unreachable, as a lemma after `by pdr using`; "
@@ -63,17 +63,20 @@ def with_source(intro: str, source: str, width: int) -> str:
     return "\n".join([*wrap(intro, width), "", *(f"    {visible(e)}" for e in source.splitlines())])
 
 
-def record(of: PartialProof) -> dict[str, Any]:
+def record(partial: PartialProof) -> dict[str, Any]:
     """Convert a partial proof to JSON data; docs/reference/json.md describes it."""
-    return {"proved": of.lemma_text, "open": None if of.open is None else _open_record(of.open)}
-
-
-def _open_record(of: OpenLemma) -> dict[str, Any]:
-    step = of.step
     return {
-        "name": of.name,
-        "text": of.text,
-        "action": of.action,
+        "proved": partial.lemma_text,
+        "open": None if partial.open is None else _open_record(partial.open),
+    }
+
+
+def _open_record(lemma: OpenLemma) -> dict[str, Any]:
+    step = lemma.step
+    return {
+        "name": lemma.name,
+        "text": lemma.text,
+        "action": lemma.action,
         "instance": None if step is None else dict(step.instance),
         "trace": None if step is None else run_of(step.model, step.trace),
         "variables": None if step is None else [each.full_name for each in step.variables],

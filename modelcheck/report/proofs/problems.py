@@ -22,26 +22,30 @@ def proof_problems(
     A counterexample to induction is not a run, so it has neither a flow nor a diagram.
     """
     subject = Subject(path, proof_result.proof.name, at)
-    for met in counterexamples.of_proof(proof_result):
+    for counterexample in counterexamples.of_proof(proof_result):
         said = ""
-        if met.failed_condition is not None:
-            title = rank.headline(met, met.failed_condition)
-            place = rank.place(met.failed_condition)
-        elif counterexamples.run_of(met) is None:
-            title = f"{met.name} is not inductive: {counterexamples.action_of(met)} breaks it"
-            if met.failure is not None:
-                title = f"no lemma rules out a runtime error: {met.failure.reason}"
-            explanation = violation.explained(met.model, counterexamples.as_property_result(met))
+        if counterexample.failed_condition is not None:
+            title = rank.headline(counterexample, counterexample.failed_condition)
+            place = rank.place(counterexample.failed_condition)
+        elif counterexamples.run_of(counterexample) is None:
+            action = counterexamples.action_of(counterexample)
+            title = f"{counterexample.name} is not inductive: {action} breaks it"
+            if counterexample.failure is not None:
+                title = f"no lemma rules out a runtime error: {counterexample.failure.reason}"
+            explanation = violation.explained(
+                counterexample.model, counterexamples.as_property_result(counterexample)
+            )
             place = explanation.use or explanation.at
             said = f": {explanation.message}" if explanation.message else ""
         else:
-            check = Check(subject.name, met.model, ())
+            check = Check(subject.name, counterexample.model, ())
             yield violation_problem(
-                subject, check, counterexamples.as_property_result(met), command
+                subject, check, counterexamples.as_property_result(counterexample), command
             )
             continue
         message = f"{subject.name}: {title}{said}\nreproduce: {command}"
-        rule = f"not-inductive/{met.name if met.failure is None else met.failure.kind}"
+        failure = counterexample.failure
+        rule = f"not-inductive/{counterexample.name if failure is None else failure.kind}"
         yield Problem(rule, title, message, in_file(subject, place))
     if (rejected := proof_result.runtime_errors.rejected) is not None:
         title = proof_text.rejected_headline(rejected)

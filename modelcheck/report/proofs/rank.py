@@ -48,15 +48,16 @@ def place(failed: FailedCondition) -> Span | None:
     return (failed.about and failed.about.span) or failed.ranking.span
 
 
-def headline(met: Counterexample, failed: FailedCondition) -> str:
+def headline(counterexample: Counterexample, failed: FailedCondition) -> str:
     """Describe a failed condition of a ranking function in one phrase."""
-    step = step_name(met.trace.steps[-1]) if met.trace.steps else ""
-    rank = f"the rank of {met.name}"
+    step = step_name(counterexample.trace.steps[-1]) if counterexample.trace.steps else ""
+    name = counterexample.name
+    rank = f"the rank of {name}"
     return {
-        "undefined": f"an expression in the proof of {met.name} is undefined",
+        "undefined": f"an expression in the proof of {name} is undefined",
         "negative": f"{rank} is negative",
-        "uncovered": f"{met.name} is pending, but the `while` condition is false",
-        "dropped": f"after {step}, {met.name} is still pending, but the proof loses track of it",
+        "uncovered": f"{name} is pending, but the `while` condition is false",
+        "dropped": f"after {step}, {name} is still pending, but the proof loses track of it",
         "raised": f"{step} increases {rank}",
         "stuck": f"no fair step decreases {rank}",
         "disabled": f"after {step}, {_helper(failed)} no longer decreases {rank}",
@@ -64,7 +65,11 @@ def headline(met: Counterexample, failed: FailedCondition) -> str:
 
 
 def explained(
-    met: Counterexample, failed: FailedCondition, notes: Sequence[str], command: str, width: int
+    counterexample: Counterexample,
+    failed: FailedCondition,
+    notes: Sequence[str],
+    command: str,
+    width: int,
 ) -> str:
     """Format the source excerpt for a failed ranking-function condition, with `notes` added."""
     kind = failed.condition.kind
@@ -82,21 +87,26 @@ def explained(
     if kind in ("raised", "negative") and len(ranking.parts) > 1:
         label = "increases" if kind == "raised" else "is negative"
         own.append(f"the rank is {values}")
-    own += _fair_steps(met) if kind == "stuck" else ()
+    own += _fair_steps(counterexample) if kind == "stuck" else ()
     footers = [("note", visible(each)) for each in (*own, *notes)]
-    footers += [("help", each) for each in _help(met, failed)]
+    footers += [("help", each) for each in _help(counterexample, failed)]
     footers += [("reproduce", command)] if command else []
     at = place(failed)
     marks = [] if at is None else [Mark(at, visible(label))]
-    return excerpt(f"unproved[rank]: {headline(met, failed)}", marks, footers, width=width)
+    return excerpt(
+        f"unproved[rank]: {headline(counterexample, failed)}", marks, footers, width=width
+    )
 
 
-def fairness(met: Counterexample) -> list[str]:
+def fairness(counterexample: Counterexample) -> list[str]:
     """Return lines on why the loop of a proof's livelock is fair; [] for other counterexamples."""
-    if met.result is None or met.result.verdict is not Verdict.LIVELOCKS:
+    if counterexample.result is None or counterexample.result.verdict is not Verdict.LIVELOCKS:
         return []
     return fair_loop(
-        evolve(met.result, loop_fairness=loop_fairness(Semantics(met.model), met.trace))
+        evolve(
+            counterexample.result,
+            loop_fairness=loop_fairness(Semantics(counterexample.model), counterexample.trace),
+        )
     )
 
 
@@ -127,13 +137,13 @@ def _helper(failed: FailedCondition) -> str:
     return call(action.name, action.binders, arguments)
 
 
-def _fair_steps(met: Counterexample) -> list[str]:
+def _fair_steps(counterexample: Counterexample) -> list[str]:
     """Return a note for each fair action on why it does not lower the rank."""
-    semantics = Semantics(met.model)
-    state = met.trace.states[-1]
+    semantics = Semantics(counterexample.model)
+    state = counterexample.trace.states[-1]
     steps = [each for each in semantics.successors(state) if each.enabled]
     notes = []
-    for action in (each for each in met.model.actions if each.fairness is not None):
+    for action in (each for each in counterexample.model.actions if each.fairness is not None):
         own = [each for each in steps if each.action is action]
         if not own:
             notes.append(why_disabled(semantics, action, state))
@@ -147,15 +157,15 @@ def _fair_steps(met: Counterexample) -> list[str]:
     return notes[:_MOST_ACTIONS] or ["no action is `fair`"]
 
 
-def _help(met: Counterexample, failed: FailedCondition) -> list[str]:
-    if met.reach is not Reach.REACHABLE:
+def _help(counterexample: Counterexample, failed: FailedCondition) -> list[str]:
+    if counterexample.reach is not Reach.REACHABLE:
         return ["if the assumed state is unreachable, rule it out with a lemma after `using`"]
     match failed.condition.kind:
         case "dropped":
             return [
                 "add a `while` condition that stays true from the premise until the goal is reached"
             ]
-        case "raised" if met.trace.steps[-1].action.fault:
+        case "raised" if counterexample.trace.steps[-1].action.fault:
             return ["only a fault with `at most` may increase the rank at any time"]
         case "disabled":
             assert failed.helper is not None and failed.helper[0].fairness is not None

@@ -65,11 +65,11 @@ def sequel(
     return "\n\n".join(parts)
 
 
-def _standing(of: ProofResult) -> list[object]:
+def _standing(proof_result: ProofResult) -> list[object]:
     """Return what the summary and the table say, apart from times and the solver's reasons."""
     return [
         (each.verdict, [e.answer for e in each.queries], len(each.counterexamples))
-        for each in of.lines
+        for each in proof_result.lines
     ]
 
 
@@ -126,7 +126,7 @@ def summary(proof_result: ProofResult, width: int = WIDTH) -> str:
     has_failed = proof_result.verdict is not ProofVerdict.UNKNOWN
     for each in proof_result.lines:
         is_untried = each == GoalResult(each.argument, ProofVerdict.UNKNOWN, ())
-        outcome = "skipped" if has_failed and is_untried else _came(each)
+        outcome = "skipped" if has_failed and is_untried else _verdict_text(each)
         lines += _hanging(f"{argument(each.argument)}: {outcome}", width)
         if each.reason is not None and each.verdict is not ProofVerdict.UNKNOWN:
             lines += _hanging(f"note: {each.reason}", width)
@@ -170,48 +170,56 @@ def claim(general: Sequence[str], settings: Settings) -> str:
     return ", ".join([*parts, *Settings(rules=settings.rules).phrases().values()])
 
 
-def argument(of: Argument) -> str:
+def argument(proof_line: Argument) -> str:
     """Format a line of a proof in source syntax: `A, B by k-induction 2 using L`."""
-    if is_about_errors(of):
+    if is_about_errors(proof_line):
         return NO_RUNTIME_ERRORS.name
-    goals = ", ".join(of.names)
-    method = f"{of.method} {of.k}" if of.method == "k-induction" else of.method
-    method = rank.method(of.rankings[0]) if of.rankings else method
-    lemmas = ", ".join(lemma.name for lemma in of.lemmas)
+    goals = ", ".join(proof_line.names)
+    method = (
+        f"{proof_line.method} {proof_line.k}"
+        if proof_line.method == "k-induction"
+        else proof_line.method
+    )
+    method = rank.method(proof_line.rankings[0]) if proof_line.rankings else method
+    lemmas = ", ".join(lemma.name for lemma in proof_line.lemmas)
     return f"{goals} by {method}" + (f" using {lemmas}" if lemmas else "")
 
 
-def is_about_errors(of: Argument) -> bool:
+def is_about_errors(proof_line: Argument) -> bool:
     """Return true for the implicit last line of a proof, which excludes runtime errors."""
-    return NO_RUNTIME_ERRORS in of.goals
+    return NO_RUNTIME_ERRORS in proof_line.goals
 
 
-def _came(of: GoalResult) -> str:
-    queries = f"{len(of.queries):,} {'query' if len(of.queries) == 1 else 'queries'}"
-    proved = sum(each.answer == "proved" for each in of.queries)
-    if of.unasked or proved < len(of.queries):
-        queries = f"{proved:,} of {queries} proved{' so far' if of.unasked else ''}"
-    return f"{of.verdict.value}, {queries}"
+def _verdict_text(goal_result: GoalResult) -> str:
+    queries = (
+        f"{len(goal_result.queries):,} {'query' if len(goal_result.queries) == 1 else 'queries'}"
+    )
+    proved = sum(each.answer == "proved" for each in goal_result.queries)
+    if goal_result.unasked or proved < len(goal_result.queries):
+        queries = f"{proved:,} of {queries} proved{' so far' if goal_result.unasked else ''}"
+    return f"{goal_result.verdict.value}, {queries}"
 
 
 # --- an initial value that does not fit ----------------------------------------------
 
 
-def rejected_headline(of: RejectedInstance) -> str:
+def rejected_headline(rejection: RejectedInstance) -> str:
     """Return the headline for a proof instance in which a variable has no valid initial value."""
-    return f"the initial value of `{of.variable.full_name}` is undefined or outside its type"
+    return f"the initial value of `{rejection.variable.full_name}` is undefined or outside its type"
 
 
-def rejected(of: RejectedInstance, command: str, width: int = WIDTH) -> str:
+def rejected(rejection: RejectedInstance, command: str, width: int = WIDTH) -> str:
     """Format the error for a proof instance in which a variable has no valid initial value."""
     footers = [
-        ("note", f"the instance is {instance(of.instance)}"),
+        ("note", f"the instance is {instance(rejection.instance)}"),
         ("help", "widen the type, or exclude these parameter values with an `axiom`"),
     ]
     if command:
         footers.append(("reproduce", command))
-    marks = [] if of.variable.span is None else [Mark(of.variable.span)]
-    return excerpt(f"violated[initial-range]: {rejected_headline(of)}", marks, footers, width=width)
+    marks = [] if rejection.variable.span is None else [Mark(rejection.variable.span)]
+    return excerpt(
+        f"violated[initial-range]: {rejected_headline(rejection)}", marks, footers, width=width
+    )
 
 
 # --- what is missing -----------------------------------------------------------------
