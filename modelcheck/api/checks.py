@@ -30,7 +30,7 @@ from modelcheck.results.outcome import Outcome
 from modelcheck.results.progress import Progress
 from modelcheck.results.trace import TraceOrder
 from modelcheck.running.options import CheckOptions, Vacuity
-from modelcheck.running.reporter import Reporter as RunReporter
+from modelcheck.running.reporter import RunReporter
 from modelcheck.running.result import FileResult
 from modelcheck.running.runner import Runner
 

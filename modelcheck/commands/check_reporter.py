@@ -31,7 +31,7 @@ from modelcheck.results.progress import Progress
 from modelcheck.results.result import Status
 from modelcheck.running.options import CheckOptions
 from modelcheck.running.other_sizes import may_grow
-from modelcheck.running.reporter import Reporter
+from modelcheck.running.reporter import RunReporter
 from modelcheck.running.reports import (
     columns_of,
     failed_larger_instance,
@@ -63,7 +63,7 @@ class FileSummary:
 
 
 @define
-class TerminalReporter(Reporter):
+class TerminalReporter(RunReporter):
     """The reporter of the command line. It prints an error, and lets the other checks run."""
 
     options: CheckOptions

@@ -32,7 +32,7 @@ from modelcheck.report.status import Columns
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.result import Status
 from modelcheck.running.options import CheckOptions
-from modelcheck.running.reporter import Reporter
+from modelcheck.running.reporter import RunReporter
 from modelcheck.running.runner import Runner
 from modelcheck.worker_pool import WorkerPool, can_fork
 
@@ -139,7 +139,7 @@ def _check_file(job: _Job, index: int) -> _FileReports | None:
 
 
 @define
-class _WorkerReporter(Reporter):
+class _WorkerReporter(RunReporter):
     """Collects the reports of a file, and gives up if the worker's limits could show in one."""
 
     job: _Job

@@ -1,4 +1,4 @@
-"""`Reporter`: how the caller of the runner follows its work, stops it, and handles its errors."""
+"""`RunReporter`: how the runner's caller follows its work, stops it, and handles its errors."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from modelcheck.results.progress import Progress
 from modelcheck.running.result import FileResult
 
 
-class Reporter:
+class RunReporter:
     """Receives the events of a run. This base class ignores them, and lets errors propagate."""
 
     # --- events, in the order in which they occur ---

@@ -1,4 +1,4 @@
-"""The sequence of stages that checks a file. It prints nothing, but tells a `Reporter`.
+"""The sequence of stages that checks a file. It prints nothing, but tells a `RunReporter`.
 
 For each check: instantiate it, run its scenarios, search, explain the traces, find the causes of a
 failure, and try other sizes. Then, for the file: find vacuous properties and unused actions.
@@ -29,7 +29,7 @@ from modelcheck.results.progress import ANY_VIOLATION
 from modelcheck.running import other_sizes
 from modelcheck.running.causes import cause_search
 from modelcheck.running.options import CheckOptions
-from modelcheck.running.reporter import Reporter
+from modelcheck.running.reporter import RunReporter
 from modelcheck.running.result import FileResult
 from modelcheck.running.search import search_and_explain
 from modelcheck.running.vacuity import vacuity_of
@@ -43,7 +43,7 @@ class Runner:
     """
 
     options: CheckOptions
-    reporter: Reporter = Factory(Reporter)
+    reporter: RunReporter = Factory(RunReporter)
     # The time limit starts again for each instantiation and each search. The causes of a failure
     # get what its search has left.
     _deadline: Deadline = field(factory=Deadline, init=False)
