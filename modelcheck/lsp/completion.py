@@ -5,7 +5,7 @@ cursor, and the declaration is closed artificially. The resolver then fails to f
 records the scope at that position.
 
 Throughout, `head` is the text of the cursor's line up to the word that is being typed. A `Module`
-is the resolver's table of names, and the kind "form" stands for a variant of a union.
+is the resolver's table of names.
 """
 
 from __future__ import annotations
@@ -73,7 +73,7 @@ _KINDS: Final[dict[type, str]] = {
     names.SortEntity: "sort",
     names.TypeEntity: "type",
     names.BoundType: "type",
-    names.VariantEntity: "form",
+    names.VariantEntity: "variant",
     names.TemplateEntity: "template",
     names.ObjectEntity: "object",
     names.ProtocolEntity: "protocol",
@@ -266,7 +266,7 @@ def _in_term(
             for process in processes_of_member(scope, subject):
                 yield from (Item(name, "bound name") for name in process.locals)
     elif re.search(r"\bis (not )?$", head):
-        yield from (each for each in _names(module) if each.kind == "form")
+        yield from (each for each in _names(module) if each.kind == "variant")
         yield from _keywords(words("some none not"))
     elif not re.search(r"[^.]\.$", head):
         if scope:

@@ -5,8 +5,7 @@ This module adds the declarations, and the names that are only looked up in a ta
 checks, proofs and the headers of declarations.
 
 A *symbol* is a set of places. `Index.join` merges the set of a use with that of its declaration,
-as in union-find, and does nothing if the two names are spelled differently. The kind "form" stands
-for a variant of a union.
+as in union-find, and does nothing if the two names are spelled differently.
 """
 
 from __future__ import annotations
@@ -39,7 +38,7 @@ BOUND: Final = "bound name"
 _KINDS: Final[dict[type, str]] = {
     tree.Alias: "type",
     tree.Union: "type",
-    tree.Variant: "form",
+    tree.Variant: "variant",
     tree.FieldDeclaration: "field",
     tree.Variable: "variable",
     tree.Let: "let",
@@ -185,7 +184,7 @@ def index_of(uses: Uses) -> Index:
         index.join(at, declared, type_)
         if at is declared and (place := (at.source.path, at.start)) not in index.declared:
             # No syntax node declares the `A` of `type T = A`, or the `n` of a mapping `n.x = ...`.
-            kind = "form" if at.text[0].isupper() else BOUND
+            kind = "variant" if at.text[0].isupper() else BOUND
             index.declared[place] = Declared(kind, at, tree.Node(span=at))
     return index
 
@@ -221,7 +220,7 @@ class _Tables:
             first = names.setdefault((each.kind, each.name.text), each)
             self.index.declared.setdefault((each.name.source.path, each.name.start), each)
             # Actions of one name count as one symbol, because `at` can refer to several of them.
-            is_shared = each.kind in ("rule", "form", "action")
+            is_shared = each.kind in ("rule", "variant", "action")
             self.index.join(each.name, first.name if is_shared else each.name)
         return names
 

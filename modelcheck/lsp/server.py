@@ -55,7 +55,7 @@ _KINDS: Final = {
         (["parameter"], "Constant", "Constant"),
         (["sort", "type"], "Struct", "Struct"),
         (["template", "object"], "Class", "Class"),
-        (["form"], "EnumMember", "EnumMember"),
+        (["variant"], "EnumMember", "EnumMember"),
         (["field", "variable"], "Field", "Field"),
         ([BOUND, "argument"], "Variable", "Variable"),
         (["let", "effect", "operation", "process", "procedure"], "Function", "Function"),

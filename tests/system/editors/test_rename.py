@@ -65,7 +65,7 @@ def test_a_file_means_the_same_with_all_its_names_renamed(path: Path) -> None:
                 each.start <= word.start() < each.end for each in scenarios
             ):
                 continue  # a member such as `c1` takes its name from its sort; `rename` refuses it
-            agrees = first.kind in ("form", "field") or isinstance(first.node, tree.Union)
+            agrees = first.kind in ("variant", "field") or isinstance(first.node, tree.Union)
             if {file for file, _ in symbol.places} == {source.path} and not (refines and agrees):
                 ending = f"_renamed{min(symbol.places)[1]}"
                 endings |= {at + len(word[0]): ending for _, at in symbol.places}
