@@ -113,6 +113,14 @@ def test_a_simulation_without_an_initial_state_is_an_error_as_in_the_command() -
         modelcheck.simulate(FILE, "small")
 
 
+@pytest.mark.parametrize(("function", "name"), [("simulate", "small"), ("prove", "First")])
+def test_the_time_limit_ends_the_evaluation_of_a_constant(function: str, name: str) -> None:
+    endless = "forall a in 0..999, b in 0..999, c in 0..999, d in 0..999: a + b + c + d >= 0"
+    Path(FILE).write_text(MODEL.replace("state\n", "param SLOW: bool = true\nstate\n"), "utf-8")
+    with pytest.raises(TimeoutError):
+        getattr(modelcheck, function)(FILE, name, settings={"SLOW": endless}, seconds=0)
+
+
 def test_a_proof_takes_settings() -> None:
     assert modelcheck.prove(FILE, "First", settings=TOO_HIGH).status is Status.FAIL
 
