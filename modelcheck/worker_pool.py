@@ -1,6 +1,6 @@
-"""A pool of forked worker processes, for `check` and `audit`.
+"""A pool of forked worker processes, for `audit`.
 
-Their time goes into Python and LLVM, where threads do not help. The workers are forked, so they
+Its time goes into Python and LLVM, where threads do not help. The workers are forked, so they
 inherit loaded files without pickling them. Only tasks and their results are pickled.
 """
 

@@ -9,7 +9,7 @@ import re
 import subprocess
 import sys
 import time
-from contextlib import chdir
+from contextlib import chdir, suppress
 from pathlib import Path
 from typing import NoReturn
 from unittest.mock import patch
@@ -62,10 +62,20 @@ def _raise(_stage: str, error: BaseException) -> NoReturn:
     raise error
 
 
+def _user_seconds(process: psutil.Process) -> float:
+    """Return the processor time of a process and its workers."""
+    times = process.cpu_times()
+    seconds = times.user + times.children_user
+    for child in process.children():
+        with suppress(psutil.NoSuchProcess):
+            seconds += child.cpu_times().user
+    return seconds
+
+
 def wait_for_work(process: subprocess.Popen[str], cpu_seconds: float) -> None:
     """Wait until a process has computed for so much longer, whatever the load of the machine."""
     watched = psutil.Process(process.pid)
-    goal = watched.cpu_times().user + cpu_seconds
-    while watched.cpu_times().user < goal:
+    goal = _user_seconds(watched) + cpu_seconds
+    while _user_seconds(watched) < goal:
         assert process.poll() is None, "the process has ended too early"
         time.sleep(0.02)

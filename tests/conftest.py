@@ -85,6 +85,17 @@ def _searches_run_alone() -> Iterator[None]:
         yield
 
 
+@pytest.fixture(autouse=True, scope="session")
+def _commands_do_not_fork() -> Iterator[None]:
+    """Keep the checks of a command in this process, where a test can count and patch their work.
+
+    Otherwise that would depend on whether pytest has a thread. To get workers, use `forking.py`.
+    """
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("modelcheck.commands.parallel.schedule.can_fork", lambda: False)
+        yield
+
+
 @pytest.fixture(autouse=True, scope="module")
 def _old_objects_aside() -> None:
     """A search that has taken much memory looks for cycles: not among what earlier tests keep."""

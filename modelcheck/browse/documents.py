@@ -263,11 +263,11 @@ def matrix_document(file: File, matrix: Matrix) -> Document:
 def _cell(matrix: Matrix, cell: Cell, outcome: Outcome) -> Document:
     entry: Document = {"place": cell.place, "verdict": tables.result_text(cell, outcome)}
     result = tables.nearest(outcome)
-    here = tables.at(matrix, cell)
+    here = tables.at(matrix.axes, cell)
     if result is None:
         return entry
     holding = (
-        tables.at(matrix, other)
+        tables.at(matrix.axes, other)
         for other, its in matrix.cells
         if its.verdict == "holds" and any(each.name == result.name for each in its.results)
     )

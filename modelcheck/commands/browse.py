@@ -84,7 +84,7 @@ class Browsing:
         limits = self.options.limits
         if limits.seconds is None:
             limits = evolve(limits, seconds=_SECONDS)
-        return search(self.options, check, check.name, limits=limits)
+        return search(self.options, self.out, check, check.name, limits=limits)
 
 
 def _listening(port: int) -> Server:

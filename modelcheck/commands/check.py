@@ -5,7 +5,10 @@ An error in one file or check is reported, and the others still run.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import sys
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import closing, suppress
+from functools import partial
 from typing import Any
 
 from attrs import evolve, field
@@ -13,9 +16,9 @@ from attrs import evolve, field
 from modelcheck.commands.check_reporter import TerminalReporter
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.terminal import (
-    progress,
-)
+from modelcheck.commands.parallel.schedule import Schedule
+from modelcheck.commands.parallel.task import Task
+from modelcheck.commands.parallel.turns import OrderedFlag, Turns
 from modelcheck.lazy_attrs import define
 from modelcheck.lint.lint import no_fairness
 from modelcheck.loading import shipped
@@ -27,11 +30,12 @@ from modelcheck.report.checks import summary
 from modelcheck.report.status import Columns
 from modelcheck.results.outcome import Outcome
 from modelcheck.running.options import CheckOptions
+from modelcheck.running.other_sizes import may_grow
 from modelcheck.running.reports import (
     columns_of,
 )
 from modelcheck.running.result import FileResult
-from modelcheck.running.runner import Runner
+from modelcheck.running.runner import Flag, Runner
 from modelcheck.running.search import search_and_explain
 from modelcheck.text import visible
 
@@ -42,22 +46,67 @@ class Checking:
 
     options: CheckOptions
     out: Console
-    reporter: TerminalReporter = field(init=False)
-    _runner: Runner = field(init=False)
+    may_fork: bool = True
+    _has_suggested_growth: bool = field(default=False, init=False)
 
-    def __attrs_post_init__(self) -> None:
-        self.reporter = TerminalReporter(self.options, self.out)
-        all_traces = self.out.report_options.needs_all_traces
-        self._runner = Runner(evolve(self.options, all_traces=all_traces), self.reporter)
+    def check_files(
+        self,
+        files: Sequence[tuple[File, Sequence[str]]],
+        on_result: Callable[[FileResult], object] | None = None,
+    ) -> None:
+        """Run the named checks of each file, or all, in parallel, and print them in order."""
+        turns = Turns()
+        tried_smaller = OrderedFlag(turns)
+        by_file = [self._tasks(file, names, tried_smaller) for file, names in files]
+        every_task = [task for tasks in by_file for task in tasks]
+        remaining = zip(files, by_file, strict=True)
+        schedule = Schedule(every_task, self.options, self.out, turns, may_fork=self.may_fork)
+        with closing(schedule):
+            try:
+                for (file, names), tasks in remaining:
+                    result = self._show_file(file, names, schedule.results(tasks))
+                    if result is not None and on_result is not None:
+                        on_result(result)
+            except KeyboardInterrupt:
+                schedule.close()
+                for (file, names), tasks in remaining:  # workers may have been ahead of this file
+                    if any(map(schedule.has_verdict, tasks)):
+                        with suppress(KeyboardInterrupt):
+                            self._show_file(file, names, schedule.results(tasks))
+                raise
 
-    def check_file(self, file: File, names: Sequence[str] = ()) -> FileResult | None:
-        """Run the file's checks, or those of the given names; None if the file has no checks."""
-        self.reporter.begin_file(file, names)
+    def _tasks(self, file: File, names: Sequence[str], tried_smaller: Flag) -> list[Task[Outcome]]:
+        chosen, columns = chosen_checks(file, names)
+        options = evolve(self.options, all_traces=self.out.report_options.needs_all_traces)
+
+        def run(name: str, out: Console) -> Outcome | None:
+            reporter = TerminalReporter(self.options, out, columns)
+            outcome = Runner(options, reporter, tried_smaller=tried_smaller).run_check(file, name)
+            if outcome is not None:
+                self._suggest_growth(outcome, out)
+            return outcome
+
+        return [Task(f"check {name}", file, partial(run, name)) for name in chosen]
+
+    def _suggest_growth(self, outcome: Outcome, out: Console) -> None:
+        if self._has_suggested_growth or self.options.grow is not None or not sys.stdout.isatty():
+            return
+        if may_grow(outcome):
+            out.remark("`--grow 30s` tries larger instances")
+            self._has_suggested_growth = True
+
+    def _show_file(
+        self, file: File, names: Sequence[str], arriving: Iterable[Outcome]
+    ) -> FileResult | None:
+        """Print what comes before and after the checks of a file; None if it has no checks."""
+        self.out.files.setdefault(file.path, {"checks": []})
+        self.out.heading(shipped.called(file.path))
         if not file.checks:
             self.out.report(file.warnings)
             self.report_if_no_checks(file)
             return None
-        return self._runner.run_file(file, names)
+        runner = Runner(self.options, TerminalReporter(self.options, self.out))
+        return runner.collect_file(file, arriving, names)
 
     def report_if_no_checks(self, file: File) -> None:
         """Report an error if the file has no checks."""
@@ -78,7 +127,7 @@ class Checking:
         traced: tuple[str, ...] | None = None,
     ) -> Outcome | None:
         """Run one check as far as `Runner.search`, and print no result; None after an error."""
-        runner = Runner(self.options, self.reporter)
+        runner = Runner(self.options, TerminalReporter(self.options, self.out))
         if (check := runner.instantiate(file, name)) is None:
             return None
         return runner.search(file, check, until=until, traced=traced)
@@ -106,7 +155,9 @@ def chosen_checks(file: File, names: Sequence[str]) -> tuple[list[str], Columns]
     return chosen, columns_of(file, chosen)
 
 
-def search(options: CheckOptions, check: Check, label: str, **purpose: Any) -> Outcome:
+def search(
+    options: CheckOptions, out: Console, check: Check, label: str, **purpose: Any
+) -> Outcome:
     """Search a check with the options of the command, and show a progress line. Raises SpecError.
 
     purpose  the fields of `SearchOptions` that depend on the purpose of the search. `keep_going`
@@ -116,7 +167,7 @@ def search(options: CheckOptions, check: Check, label: str, **purpose: Any) -> O
     chosen = evolve(options.search, keep_going=False, stop_at_failure=False)
     chosen = evolve(chosen, **purpose)
     interruption.start_item(chosen.limits.seconds)
-    with progress(label) as advance:
+    with out.progress(label) as advance:
         return search_and_explain(check, chosen, advance)
 
 

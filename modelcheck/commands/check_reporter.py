@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import sys
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from functools import partial
 
@@ -15,13 +14,12 @@ from modelcheck.commands.terminal import (
     BUG,
     NOT_AS_EXPECTED,
     line_width,
-    progress,
     stages,
 )
 from modelcheck.diagnostics import Diagnostic, Severity
-from modelcheck.lazy_attrs import define, frozen
+from modelcheck.lazy_attrs import define
 from modelcheck.loading import shipped
-from modelcheck.loading.file import File, selected_checks
+from modelcheck.loading.file import File
 from modelcheck.report.caveats import file_notes
 from modelcheck.report.checks.causes import cause_paragraphs
 from modelcheck.report.reports import Report, ReportOptions, as_error
@@ -30,10 +28,8 @@ from modelcheck.results.outcome import Outcome
 from modelcheck.results.progress import Progress
 from modelcheck.results.result import Status
 from modelcheck.running.options import CheckOptions
-from modelcheck.running.other_sizes import may_grow
 from modelcheck.running.reporter import RunReporter
 from modelcheck.running.reports import (
-    columns_of,
     failed_larger_instance,
     other_sizes_lines,
     vacuity_line,
@@ -42,43 +38,17 @@ from modelcheck.running.reports import (
 from modelcheck.running.result import FileResult
 
 
-@frozen
-class FileSummary:
-    """What is printed below the checks of a file, as data that a worker process can return.
-
-    assumed   the notes that name the declared assumptions of all its checks
-    vacuity   the warnings and errors about all its checks together
-    may_grow  true if `--grow` would have larger instances to try
-    """
-
-    assumed: tuple[str, ...]
-    vacuity: tuple[Diagnostic, ...]
-    may_grow: bool
-
-    @classmethod
-    def of(cls, result: FileResult) -> FileSummary:
-        """Summarize the result of a file."""
-        outcomes = list(result.outcomes.values())
-        return cls(file_notes(outcomes), result.vacuity, any(map(may_grow, outcomes)))
-
-
 @define
 class TerminalReporter(RunReporter):
     """The reporter of the command line. It prints an error, and lets the other checks run."""
 
     options: CheckOptions
     out: Console
-    _columns: Columns = UNALIGNED
+    columns: Columns = UNALIGNED
     # The current check: its verdict as it was printed, and the number of internal errors before it.
     _shown: Outcome | None = None
     _has_report: bool = False
     _earlier_bugs: int = 0
-
-    def begin_file(self, file: File, names: Sequence[str]) -> None:
-        """Print the heading of a file, of which the named checks or all will be shown."""
-        self._columns = columns_of(file, selected_checks(file, names))
-        self.out.files.setdefault(file.path, {"checks": []})
-        self.out.heading(shipped.called(file.path))
 
     def check_started(self) -> None:
         interruption.leave()
@@ -90,7 +60,7 @@ class TerminalReporter(RunReporter):
 
     def searching(self, label: str, seconds: float | None) -> AbstractContextManager[Progress]:
         interruption.start_item(seconds)  # the report shares the time limit of its search
-        return progress(label)
+        return self.out.progress(label)
 
     def searched(self, outcome: Outcome) -> None:
         self.out.count(outcome)
@@ -99,7 +69,7 @@ class TerminalReporter(RunReporter):
         self._shown = outcome
         layout = self.out.report_options
         with self.out.guarded(f"report of {outcome.check.name} of {file.path}"):
-            report = report_of(file, outcome, self.options, layout, self._columns)
+            report = report_of(file, outcome, self.options, layout, self.columns)
             self._has_report = True
             self.out.tally(report.status, cached=report.cached)
             self.out.keep(report)
@@ -129,19 +99,14 @@ class TerminalReporter(RunReporter):
                     self.out.keep(self._final_report(file, outcome, has_bug=has_bug))
 
     def file_finished(self, result: FileResult) -> None:
-        self.show_summary(result.file, FileSummary.of(result))
-
-    def show_summary(self, file: File, summary: FileSummary) -> None:
-        """Print the assumptions and warnings that concern a file as a whole."""
-        self.out.say_notes(summary.assumed)
+        file = result.file
+        self.out.say_notes(file_notes(list(result.outcomes.values())))
         self.out.report(file.warnings)
-        errors_last = sorted(summary.vacuity, key=lambda each: each.severity is Severity.ERROR)
+        errors_last = sorted(result.vacuity, key=lambda each: each.severity is Severity.ERROR)
         self.out.report(errors_last, NOT_AS_EXPECTED)  # a verdict, not a file that cannot be read
-        if line := vacuity_line(file.path, summary.vacuity, "--vacuity error", line_width()):
+        if line := vacuity_line(file.path, result.vacuity, "--vacuity error", line_width()):
             self.out.tally(Status.FAIL, selected=False)
             self.out.say(line)
-        if summary.may_grow and self.options.grow is None and sys.stdout.isatty():
-            self.out.remark("`--grow 30s` tries larger instances")
 
     def should_stop(self) -> bool:
         return interruption.is_requested()

@@ -7,10 +7,10 @@ import os
 import re
 import sys
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from pathlib import Path
 from time import monotonic
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from attrs import Factory
 
@@ -26,6 +26,7 @@ from modelcheck.commands.terminal import (
     Printer,
     complain,
     line_width,
+    progress,
     report_bug,
     terminal_width,
     worst,
@@ -42,6 +43,9 @@ from modelcheck.source import Span
 from modelcheck.text import visible, wrap
 from modelcheck.writing import write_named
 
+if TYPE_CHECKING:
+    from modelcheck.results.progress import Progress
+
 HTML_REPORT = "html_report"
 """The name of `check --html`, which is a directory. For other commands `--html` is one page."""
 
@@ -57,6 +61,7 @@ class Console:
     """The output and exit code of one command. JSON and CI files are written by `close`.
 
     A command passes the report of each result to `add`. Everything else follows from that.
+    A new method that a check calls must also be relayed from workers: see `parallel/relay.py`.
 
     ci_files  the files that `close` writes, by format
     codes     the exit codes of the results so far
@@ -150,9 +155,13 @@ class Console:
         """Enter a check or proof as undecided, so that whatever ends the command leaves it so."""
         self.keep(with_own_problem(Report(path, name, Status.UNDECIDED, "did not finish", at=at)))
 
+    def add_code(self, code: int) -> None:
+        """Record an exit code. The command ends with the most severe one."""
+        self.codes.append(code)
+
     def count(self, result: Result) -> None:
         """Count a result for the exit code at once, in case its report is never added."""
-        self.codes.append(EXIT_CODES[result.status])
+        self.add_code(EXIT_CODES[result.status])
 
     def heading(self, name: str) -> None:
         """Begin the results of a file. Its name is printed if the command has several files."""
@@ -167,7 +176,7 @@ class Console:
         cached    true if the result came from the verdict cache
         selected  false for an additional result, such as that of a larger instance
         """
-        self.codes.append(EXIT_CODES[status])
+        self.add_code(EXIT_CODES[status])
         self._needs_summary = True
         self._statuses.append(status)
         self._finished += selected
@@ -299,7 +308,7 @@ class Console:
         """Print diagnostics without duplicates, and record the exit code `code` for errors."""
         for diagnostic in diagnostics:
             if diagnostic.severity is Severity.ERROR:
-                self.codes.append(code)
+                self.add_code(code)
             key = text = snippet.diagnostic(diagnostic, terminal_width())
             if diagnostic.id == "rejected-arguments":
                 key = text.partition("= note: in the ")[0]  # whichever check the note names
@@ -309,6 +318,10 @@ class Console:
                 self.say_apart(text)
                 if self.wants_ci:
                     self._reports.append(_report_of_diagnostic(diagnostic, code))
+
+    def progress(self, label: str) -> AbstractContextManager[Progress]:
+        """Return the context of a search, which provides its progress callback."""
+        return progress(label)
 
     def start_item(self) -> None:
         """Restart the `--seconds` time limit for the next piece of work."""
@@ -323,19 +336,19 @@ class Console:
                 yield
         except OutOfTime:
             interruption.leave()
-            self.codes.append(NOT_DECIDED)
+            self.add_code(NOT_DECIDED)
             complain(f"stopped by --seconds: {stage}")
         except SpecError as spec_error:
             self.report(spec_error.diagnostics)
         except MemoryError:
-            self.codes.append(NOT_DECIDED)
+            self.add_code(NOT_DECIDED)
             complain(f"out of memory: {visible(stage)}")
         except (OutputClosed, OutputLost):
             raise
         except Exception as error:
             if "KeyboardInterrupt" in repr(error):  # ctypes wraps one that meets a native call
                 raise KeyboardInterrupt from None
-            self.codes.append(report_bug(stage, error))
+            self.add_code(report_bug(stage, error))
 
     @contextmanager
     def _guarded_part(self, stage: str) -> Iterator[None]:

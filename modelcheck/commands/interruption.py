@@ -133,6 +133,20 @@ class StopSignals:
             for number, handler in before.items():
                 signal.signal(number, handler)
 
+    def listen_only_to(self, number: int) -> None:
+        """In a forked worker, leave it to the parent to ask for a stop, with this signal.
+
+        Ctrl-C reaches every process of the group, and the parent's request would count as a second.
+        """
+        self._first = None
+        self._held = False
+        self._other_reason = lambda: False
+        self.deadline = Deadline()
+        # Not SIG_IGN, which a compiler process would inherit.
+        signal.signal(signal.SIGINT, lambda *_: None)
+        signal.signal(signal.SIGTERM, lambda *_: None)
+        signal.signal(number, self._come)
+
     @contextmanager
     def within(self, seconds: float | None) -> Iterator[None]:
         """Interrupt the `with` block after `seconds` as a signal would, then raise TimeUp."""

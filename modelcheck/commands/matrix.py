@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from contextlib import closing
 from functools import partial
 from itertools import product
 from pathlib import Path
+from typing import TypeVar
 
 from attrs import evolve
 
@@ -15,9 +17,11 @@ from modelcheck.callbacks import no_items
 from modelcheck.commands.check import search
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.interruption import interruption
+from modelcheck.commands.parallel.schedule import Schedule
+from modelcheck.commands.parallel.task import Task
 from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.diagnose.repairs import find_repairs
-from modelcheck.lazy_attrs import define
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.loading import shipped
 from modelcheck.loading.file import File
 from modelcheck.model.model import Check, Model
@@ -30,8 +34,8 @@ from modelcheck.report.checks.report import check_report
 from modelcheck.report.reports import assemble
 from modelcheck.report.status import Columns, result_line
 from modelcheck.report.trace import violation
-from modelcheck.results.matrix import Cell, Matrix
-from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.results.matrix import Axis, Cell, Matrix
+from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.running.matrix import (
     cells_at,
     free_axes,
@@ -41,6 +45,17 @@ from modelcheck.running.matrix import (
 )
 from modelcheck.running.options import CheckOptions
 from modelcheck.text import visible
+
+T = TypeVar("T")
+
+
+@frozen
+class _SearchedCell:
+    """A cell with its outcome, and the paragraphs to print for it below the table."""
+
+    cell: Cell
+    outcome: Outcome
+    trace: tuple[str, ...]
 
 
 @define
@@ -66,47 +81,62 @@ class MatrixSearch:
         is shown. A file without axes whose modules have settings is searched for repairs instead.
         """
         with self.out.guarded(f"matrix of {file.path}"):
-            options = self.options
-            if has_settings(file) and not self.html and not free_axes(file, options.settings):
-                repaired = (self._repair(file, each) for each in ([name] if name else file))
-                models = [model for model in repaired if model is not None]
-                assumed = dict.fromkeys(each for model in models for each in model.assumptions)
-                views = [view for model in models for view in model.views]
-                self.out.say_notes(declared_notes(list(assumed), views=views))
-                return
-            axes = matrix_axes(file, options.settings)
-            name = name or file.checks[0].name
-            cells: list[tuple[Cell, Outcome]] = []
-            others: list[Outcome] = []
-            try:
-                for place in product(*(axis.values for axis in axes)):
-                    interruption.leave()
-                    self.out.start_item()
-                    with self.out.guarded(f"cell {', '.join(place)} of {file.path}"):
-                        for cell in cells_at(file, name, place, options.settings):
-                            cells.append((cell, self._searched(cell)))
-                # Without any cell the command has already failed, and there is no table to show.
-                if cells:
-                    for other in self._outside_table(file, cells):
-                        interruption.leave()
-                        self.out.start_item()
-                        with self.out.guarded(f"search of {other} of {file.path}"):
-                            others.append(self._search(file[other], other))
-                            self.out.count(others[-1])
-            finally:
-                if cells:
-                    self._show(file, name, Matrix.of(axes, cells, others, self.waivers))
+            if has_settings(file) and not self.html and not free_axes(file, self.options.settings):
+                self._repair_all(file, [name] if name else list(file))
+            else:
+                self._search_table(file, name)
 
-    def _repair(self, file: File, name: str) -> Model | None:
+    def _search_table(self, file: File, name: str | None) -> None:
+        axes = matrix_axes(file, self.options.settings)
+        name = name or file.checks[0].name
+        search_place = partial(self._search_place, file, name, axes)
+        places = [
+            Task(f"cell {', '.join(place)}", file, partial(search_place, place))
+            for place in product(*(axis.values for axis in axes))
+        ]
+        searched: list[_SearchedCell] = []
+        others: list[Outcome] = []
+        try:
+            self._run(places, searched.extend)
+            # Without any cell the command has already failed, and there is no table to show.
+            if searched:
+                checks = [
+                    Task(f"check {other}", file, partial(self._search_other, file, other))
+                    for other in self._outside_table(file, searched)
+                ]
+                self._run(checks, others.append)
+        finally:
+            if searched:
+                cells = [(each.cell, each.outcome) for each in searched]
+                self._show(file, name, Matrix.of(axes, cells, others, self.waivers), searched)
+
+    def _run(self, tasks: Sequence[Task[T]], on_result: Callable[[T], object]) -> None:
+        """Run tasks in parallel, and pass on their results in order."""
+        with closing(Schedule(tasks, self.options, self.out)) as schedule:
+            for result in schedule.results(tasks):
+                on_result(result)
+
+    def _repair_all(self, file: File, names: Sequence[str]) -> None:
+        def repair(name: str, out: Console) -> Model | None:
+            with out.guarded(f"matrix of {file.path}"):
+                return self._repair(file, name, out)
+            return None
+
+        models: list[Model] = []
+        tasks = [Task(f"check {name}", file, partial(repair, name)) for name in names]
+        self._run(tasks, models.append)
+        assumed = dict.fromkeys(each for model in models for each in model.assumptions)
+        views = [view for model in models for view in model.views]
+        self.out.say_notes(declared_notes(list(assumed), views=views))
+
+    def _repair(self, file: File, name: str, out: Console) -> Model | None:
         """Run a check, and print the changes of settings that repair its failed modules.
 
         Return its model if anything was said to hold, which then rests on the model's assumptions.
         """
         options = self.options
-        out = self.out
-        interruption.leave()
         instance = partial(file.instance, name, options.settings)
-        outcome = search(options, instance(), name, keep_going=True)
+        outcome = search(options, out, instance(), name, keep_going=True)
         out.count(outcome)
         parts = evolve(out.report_options, details=False, declared=False)
         command = partial(options.command, shipped.called(file.path), name)
@@ -123,7 +153,7 @@ class MatrixSearch:
             return instance(change=change)
 
         def search_all(check: Check, change: Change) -> Outcome:
-            return search(options, check, str(change), keep_going=True)
+            return search(options, out, check, str(change), keep_going=True)
 
         found = find_repairs(outcome, changed, search_all)
         text = "\n".join(repairs.lines(outcome, found))
@@ -133,24 +163,49 @@ class MatrixSearch:
         is_repaired = any(Verdict.HOLDS in each.verdicts.values() for each in found)
         return outcome.check.model if is_repaired or outcome.says_holds else None
 
-    def _outside_table(self, file: File, cells: Sequence[tuple[Cell, Outcome]]) -> list[str]:
+    def _outside_table(self, file: File, searched: Sequence[_SearchedCell]) -> list[str]:
         """The checks that apply to this command line but belong to no cell."""
-        done = {cell.check.name for cell, _ in cells if cell.named}
+        done = {each.cell.check.name for each in searched if each.cell.named}
         unchanged = unchanged_checks(file, self.options.settings)
         return [name for name in unchanged if name not in done]
 
-    def _search(self, check: Check, label: str) -> Outcome:
+    def _search(self, check: Check, label: str, out: Console) -> Outcome:
         """Search a check, and build its traces only if some output has them."""
         shows_traces = self.traces or self.html or self.out.as_json or self.out.wants_ci
-        return search(self.options, check, label, traced=None if shows_traces else ())
+        return search(self.options, out, check, label, traced=None if shows_traces else ())
 
-    def _searched(self, cell: Cell) -> Outcome:
-        outcome = self._search(cell.check, ", ".join(cell.place))
-        if cell.named or outcome.as_expected is None:  # elsewhere the file expects nothing
-            self.out.count(outcome)
-        return outcome
+    def _search_place(
+        self, file: File, name: str, axes: Sequence[Axis], place: tuple[str, ...], out: Console
+    ) -> list[_SearchedCell]:
+        """Search the checks that have these values of the axes."""
+        label = ", ".join(place)
+        searched = []
+        # This guard also keeps what was found before an interruption.
+        guard = out.report_options.guard
+        out.start_item()
+        with guard(f"cell {label} of {file.path}"):
+            for cell in cells_at(file, name, place, self.options.settings):
+                outcome = self._search(cell.check, label, out)
+                if cell.named or outcome.as_expected is None:  # elsewhere the file expects nothing
+                    out.count(outcome)
+                trace: tuple[str, ...] = ()
+                if self.traces and not out.as_json:
+                    with guard(f"trace of cell {label} of {file.path}"):
+                        trace = self._trace(shipped.called(file.path), name, axes, cell, outcome)
+                searched.append(_SearchedCell(cell, outcome, trace))
+        return searched
 
-    def _show(self, file: File, name: str, matrix: Matrix) -> None:
+    def _search_other(self, file: File, name: str, out: Console) -> Outcome | None:
+        out.start_item()
+        with out.guarded(f"search of {name} of {file.path}"):
+            outcome = self._search(file[name], name, out)
+            out.count(outcome)
+            return outcome
+        return None
+
+    def _show(
+        self, file: File, name: str, matrix: Matrix, searched: Sequence[_SearchedCell]
+    ) -> None:
         if self.html:
             write_file(self.html, page(matrix_document(file, matrix)))
         if self.out.as_json:
@@ -165,11 +220,10 @@ class MatrixSearch:
         self.out.say(f"# {markup.plain(head)}" if markdown else visible(head))
         width = terminal_width()
         self.out.say_apart(tables.markdown(matrix) if markdown else tables.table(matrix, width))
-        if self.traces:
-            for cell, outcome in matrix.cells:
-                result = tables.nearest(outcome)
-                if result is not None:
-                    self._show_cell(called, name, matrix, cell, outcome, result)
+        traces = {id(each.cell): each.trace for each in searched}
+        for cell, _ in matrix.cells:
+            for paragraph in traces[id(cell)]:
+                self.out.say_apart(paragraph)
         self._show_results(matrix)
         if caveats:
             self.out.say_apart(markup.code_block(caveats) if markdown else caveats)
@@ -187,7 +241,7 @@ class MatrixSearch:
             self.out.record(check_report(outcome, parts, file.path, command))
         for cell, outcome in matrix.undecided_cells:
             report = check_report(outcome, parts, file.path, lambda _: "")
-            self.out.record(evolve(report, name=f"{name} with {tables.at(matrix, cell)}"))
+            self.out.record(evolve(report, name=f"{name} with {tables.at(matrix.axes, cell)}"))
 
     def _record_caveats(self, file: File, matrix: Matrix) -> str:
         """Count the table as a result if it has a gap. Return the text for its caveats, or ""."""
@@ -224,17 +278,14 @@ class MatrixSearch:
         text = "\n".join(tables.check_line(each, columns, line_width()) for each in outcomes)
         self.out.say_apart(markup.code_block(text) if self.out.format == "markdown" else text)
 
-    def _show_cell(
-        self,
-        path: str,
-        name: str,
-        matrix: Matrix,
-        cell: Cell,
-        outcome: Outcome,
-        result: PropertyResult,
-    ) -> None:
-        """The trace of a violated cell, below its name."""
-        place = tables.at(matrix, cell)
+    def _trace(
+        self, path: str, name: str, axes: Sequence[Axis], cell: Cell, outcome: Outcome
+    ) -> tuple[str, ...]:
+        """Return the paragraphs with the name and the trace of a cell, if it is violated."""
+        result = tables.nearest(outcome)
+        if result is None:
+            return ()
+        place = tables.at(axes, cell)
         options = self.options
         check = cell.check.name
         if not cell.named:
@@ -248,7 +299,5 @@ class MatrixSearch:
         )
         title = str(place)
         if self.out.format == "markdown":
-            self.out.say_apart(f"## {markup.plain(title)}\n\n{markup.code_block(text)}")
-        else:
-            self.out.say_apart(title)
-            self.out.say_apart(text)
+            return (f"## {markup.plain(title)}\n\n{markup.code_block(text)}",)
+        return title, text

@@ -60,7 +60,7 @@ def new(options: CheckOptions, out: Console, starter: str | None, file: str | No
             headline = f"cannot write `{name}`: the file already exists"
             raise SpecError([Diagnostic("unwritable-file", headline, help=(advice,))])
         loaded = loader.load_file(path)
-        Checking(options, out).check_file(loaded)
+        Checking(options, out).check_files([(loaded, ())])
         out.summarize()
         out.say(_next_steps(name, loaded.checks[-1].name, STARTERS[starter]))
 

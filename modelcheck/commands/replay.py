@@ -69,6 +69,6 @@ class Replay:
 
     def _search(self, check: Check) -> Outcome:
         """Search a check. Raise on an interrupt, so that it is not taken for a changed verdict."""
-        outcome = search(self.options, check, check.name, unexpected_only=True)
+        outcome = search(self.options, self.out, check, check.name, unexpected_only=True)
         interruption.leave()
         return outcome

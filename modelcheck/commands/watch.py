@@ -25,6 +25,7 @@ from modelcheck.loading import import_paths, shipped
 from modelcheck.model.effort import effort_so_far
 from modelcheck.report.checks.summary import result
 from modelcheck.running.options import CheckOptions
+from modelcheck.running.result import FileResult
 from modelcheck.text import visible
 
 _POLL_SECONDS = 0.01
@@ -37,16 +38,23 @@ Results: TypeAlias = dict[tuple[str, str], str]
 
 def watch_checks(options: CheckOptions, out: Console, selection: Selection) -> None:
     """Run the checks after every save, as `watch` does."""
+    # The first round runs in this process, so that the workers of later ones inherit a loaded
+    # compiler. Loading it in each round would take longer than the checks of a small file.
+    is_warm = False
 
     def check(console: Console) -> Results:
+        nonlocal is_warm
         began = effort_so_far()
-        checking = Checking(options, console)
+        checking = Checking(options, console, may_fork=is_warm)
         results = Results()
-        for file, names in Loader(console).to_check(selection):
-            if (checked := checking.check_file(file, names)) is not None:
-                for name, outcome in checked.outcomes.items():
-                    results[file.path, name] = result(outcome)
+
+        def remember(checked: FileResult) -> None:
+            for name, outcome in checked.outcomes.items():
+                results[checked.file.path, name] = result(outcome)
+
+        checking.check_files(Loader(console).to_check(selection), remember)
         interruption.leave()
+        is_warm = True
         checking.show_effort(began)
         return results
 

@@ -93,7 +93,9 @@ class WhyNot:
             self.out.start_item()
             check = file.instance(name, self.options.settings, private=self.options.private)
             if check.model.inferred:  # only a whole search knows the capacities
-                whole = search(self.options, check, name, keep_going=True, unexpected_only=True)
+                whole = search(
+                    self.options, self.out, check, name, keep_going=True, unexpected_only=True
+                )
                 if not whole.complete:
                     self.out.codes.append(NOT_DECIDED)
                     self.out.say(summary.stopped_line(whole, line_width()))
@@ -115,13 +117,15 @@ class WhyNot:
             states = Semantics(check.model).initial_states()
             first = next((state for state, failure in states if failure is None), None)
             if first is None:
-                search(self.options, check, check.name)  # raises if `init` is false everywhere
+                search(
+                    self.options, self.out, check, check.name
+                )  # raises if `init` is false everywhere
                 raise SpecError([no_state_to_ask_about(check)])
             more = next((True for _, failure in states if failure is None), False)
             heading = "in the first of the initial states" if more else "in the initial state"
             return _Place(first, heading, initial=True)
         # Not `run`: whether the check comes out as expected is not what is asked.
-        outcome = search(self.options, check, check.name)
+        outcome = search(self.options, self.out, check, check.name)
         if interruption.acknowledge():
             self.out.say(summary.stopped_line(outcome, line_width()))
             interruption.leave()

@@ -6,6 +6,7 @@ import contextlib
 import ctypes
 import mmap
 import sys
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any, TypeAlias
 
@@ -35,6 +36,9 @@ _HUGE_PAGE = 1 << 21
 # Not in `mmap` before Python 3.13.
 _NO_RESERVE = 0x4000 if sys.platform == "linux" else 0
 
+_reclaimable: Callable[[], int] | None = None
+_available_at_fork = 0
+
 
 def available_memory() -> int:
     """Return the number of bytes that this process can still allocate.
@@ -43,7 +47,28 @@ def available_memory() -> int:
     """
     free = [int(psutil.virtual_memory().available)]
     free += [limit for limit in (memory_left(), _left_in_address_space()) if limit is not None]
-    return max(0, min(free))
+    least = max(0, min(free))
+    if _reclaimable is None:
+        return least
+    # The bound matters when the others have just freed memory, which would then count twice.
+    return max(least, min(least + _reclaimable(), _available_at_fork))
+
+
+def count_as_available(reclaimable: Callable[[], int], at_most: int) -> None:
+    """In a worker, add to `available_memory` the bytes that other workers would give up for it.
+
+    at_most  the bytes that were available before any worker started
+    """
+    global _reclaimable, _available_at_fork
+    _reclaimable = reclaimable
+    _available_at_fork = at_most
+
+
+def resident_bytes(pid: int) -> int:
+    """Return the resident memory of a process; 0 if it has ended."""
+    with contextlib.suppress(psutil.Error):
+        return int(psutil.Process(pid).memory_info().rss)
+    return 0
 
 
 def is_in_memory(folder: Path) -> bool:

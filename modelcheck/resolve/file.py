@@ -98,6 +98,7 @@ class ResolvedFile:
     module    the file's symbol table
     table     the `check` blocks as syntax trees; `proof_table` has the `proof` blocks
     uses      which declaration each name refers to, if that was recorded
+    sources   its own source, and those of all direct and indirect imports
     """
 
     source: Source = field(repr=False)
@@ -109,6 +110,7 @@ class ResolvedFile:
     table: CheckTable = field(repr=False)
     proof_table: ProofTable = field(repr=False)
     uses: Uses = field(repr=False)
+    sources: tuple[Source, ...] = field(repr=False)
 
     @property
     def unset(self) -> dict[str, bool]:
@@ -165,6 +167,7 @@ def resolve(
         table=table,
         proof_table=proofs,
         uses=uses,
+        sources=tuple(each.source for each in loader.done.values()),
     )
 
 

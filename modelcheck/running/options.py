@@ -47,14 +47,6 @@ class CheckOptions:
         return self.search.limits
 
     @property
-    def allows_workers(self) -> bool:
-        """True if no option rules out checking files in worker processes."""
-        limited = {self.limits.seconds, self.limits.memory, self.grow} != {None}
-        limited = limited or bool(self.search.checkpoint or self.search.cluster)
-        special = self.stats or self.search.engine != "native"
-        return not (limited or special)
-
-    @property
     def words(self) -> list[str]:
         """The overridden settings and fault budgets, as command-line arguments."""
         return self.settings.arguments()

@@ -6,9 +6,11 @@ failure, and try other sizes. Then, for the file: find vacuous properties and un
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from functools import partial
+from threading import Event
+from typing import Protocol
 
 from attrs import Factory, evolve, field
 
@@ -35,26 +37,42 @@ from modelcheck.running.search import search_and_explain
 from modelcheck.running.vacuity import vacuity_of
 
 
+class Flag(Protocol):
+    """A Boolean that starts false, like `threading.Event`."""
+
+    def is_set(self) -> bool: ...
+
+    def set(self) -> None: ...
+
+
 @define
 class Runner:
     """Runs the checks of one command, one pytest process or one call of the API.
 
     A method returns None only if the reporter's `guard` has swallowed an error.
+
+    tried_smaller  set once a check has searched smaller instances; several runners may share it
     """
 
     options: CheckOptions
     reporter: RunReporter = Factory(RunReporter)
+    tried_smaller: Flag = Factory(Event)
     # The time limit starts again for each instantiation and each search. The causes of a failure
     # get what its search has left.
     _deadline: Deadline = field(factory=Deadline, init=False)
-    _has_tried_smaller: bool = field(default=False, init=False)
 
     def run_file(self, file: File, names: Sequence[str] = ()) -> FileResult:
         """Run the named checks of a file, or all, and examine their outcomes together."""
+        arriving = (self.run_check(file, name) for name in selected_checks(file, names))
+        return self.collect_file(file, arriving, names)
+
+    def collect_file(
+        self, file: File, arriving: Iterable[Outcome | None], names: Sequence[str] = ()
+    ) -> FileResult:
+        """Wait for the outcomes of a file's checks, and finish the file even if interrupted."""
         outcomes: list[Outcome] = []
         try:
-            for name in selected_checks(file, names):
-                outcome = self.run_check(file, name)
+            for outcome in arriving:
                 if outcome is not None:
                     outcomes.append(outcome)
         except KeyboardInterrupt:
@@ -180,13 +198,14 @@ class Runner:
             with self.reporter.guard(f"larger instances of {subject}"), self._time_limit():
                 return other_sizes.with_larger(outcome, options, options.grow, search)
         # Smaller instances can take a minute, and one proposal is enough to show the way.
-        elif is_too_large(outcome) and not self._has_tried_smaller:
+        elif is_too_large(outcome) and not self.tried_smaller.is_set():
             with (
                 self.reporter.guard_optional(f"smaller instances of {subject}"),
                 self._time_limit(),
             ):
                 outcome = other_sizes.with_smaller(outcome, options, file.path, search)
-                self._has_tried_smaller = outcome.smaller_instances is not None
+                if outcome.smaller_instances is not None:
+                    self.tried_smaller.set()
         return outcome
 
     def _search_resized(

@@ -1,6 +1,6 @@
 """Finds the vacuous properties and unused actions of a file, from the outcomes of its checks.
 
-The checks may have run in other processes. An outcome cannot be sent, because its check holds
+The checks may have run in workers of pytest. An outcome cannot be sent, because its check holds
 functions, so `coverage_data` extracts the part that these warnings depend on.
 """
 

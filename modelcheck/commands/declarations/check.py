@@ -106,11 +106,6 @@ def run(
     if emit is not None:
         for file, names in files:
             checking.emit(file, names, emit)
-    elif len(files) > 1 and options.allows_workers:
-        from modelcheck.commands.parallel_check import check_files
-
-        check_files(checking, files)
     else:
-        for file, names in files:
-            checking.check_file(file, names)
+        checking.check_files(files)
         checking.show_effort(began)

@@ -10,7 +10,7 @@ each cell has a row of its own; where even that is too wide, the cells are a lis
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from math import inf
 from typing import Any
 
@@ -18,7 +18,7 @@ from modelcheck.model.settings import Settings
 from modelcheck.report.checks import json_output, summary
 from modelcheck.report.checks.words import beside, relevant_results
 from modelcheck.report.status import Columns, result_line
-from modelcheck.results.matrix import Cell, Matrix
+from modelcheck.results.matrix import Axis, Cell, Matrix
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.result import Status
 from modelcheck.text import plural, visible, wrap_values
@@ -82,7 +82,7 @@ def record(matrix: Matrix) -> dict[str, Any]:
         "settings": matrix.common.written(),
         "cells": [
             {
-                "place": at(matrix, cell).written(),
+                "place": at(matrix.axes, cell).written(),
                 "in_file": cell.named,
                 **json_output.check(outcome),
                 # A cell without a check has no expectation to pass or fail.
@@ -94,9 +94,9 @@ def record(matrix: Matrix) -> dict[str, Any]:
     }
 
 
-def at(matrix: Matrix, cell: Cell) -> Settings:
+def at(axes: Sequence[Axis], cell: Cell) -> Settings:
     """Return the values that the axes have in a matrix cell."""
-    return Settings.from_text(zip((axis.name for axis in matrix.axes), cell.place, strict=True))
+    return Settings.from_text(zip((axis.name for axis in axes), cell.place, strict=True))
 
 
 def nearest(outcome: Outcome) -> PropertyResult | None:
@@ -141,7 +141,7 @@ def _across(matrix: Matrix) -> list[list[str]]:
 def _listed(matrix: Matrix, width: int) -> Iterator[str]:
     """Yield the axis values of each cell, and its verdict below them."""
     for cell, outcome in matrix.cells:
-        yield from wrap_values(str(at(matrix, cell)), width, _GAP)
+        yield from wrap_values(str(at(matrix.axes, cell)), width, _GAP)
         yield f"    {result_text(cell, outcome)}"
 
 

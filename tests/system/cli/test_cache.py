@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import re
 import subprocess
@@ -16,7 +15,6 @@ from modelcheck import cache
 from modelcheck.loading import loader
 from modelcheck.native import jit
 from modelcheck.parse import stored
-from tests.markers import nightly_if
 
 
 @pytest.fixture(autouse=True)
@@ -104,34 +102,6 @@ def test_a_second_run_neither_parses_nor_compiles(folder: Path) -> None:
     lacking = f"{calm}\nimport sys\nsys.modules |= dict.fromkeys(['lark.lark', 'z3'])"
     assert check(*asked, before=lacking, seed=1)[:2] == first[:2]
     assert set(folder.iterdir()) == entries
-
-
-@pytest.mark.parametrize(
-    "trouble",
-    nightly_if(
-        lambda trouble: trouble.startswith(("_SECONDS", "Runner")),
-        [
-            "",
-            "_SECONDS_A_CHECK = 0",
-            "Runner = None",
-            "report_of = lambda *_: workers.os._exit(9)",
-        ],
-    ),
-    ids=["none", "no time", "an exception", "a crash"],
-)
-def test_workers_change_nothing(tmp_path: Path, trouble: str) -> None:
-    text = "protocol P\nstate\n  s\n    x: 0..3 = 0\n    y: bool = false\naction a\n  s.x += 1\n"
-    for name, expected in zip("abcd", ["range", "range", "range", "holds"], strict=True):
-        (tmp_path / f"{name}.model").write_text(f"{text}check c\n  expect {expected}\n")
-    before = "from modelcheck.commands import parallel_check as workers\n"
-    before += f"workers.{trouble or 'check_files'}"
-    helped = check(str(tmp_path), "-j3", before=before)
-    assert helped == check(str(tmp_path), "-j1") and helped[0] == 1
-    if not trouble:
-        texts = (check(str(tmp_path), "--format", "json", j)[1] for j in ("-j1", "-j3"))
-        one, other = (re.sub(r'("seconds": )[\d.e-]+', r"\g<1>0", each) for each in texts)
-        hook = {"object_hook": lambda fields: fields | {"stats": None}}
-        assert json.loads(one, **hook) == json.loads(other, **hook)
 
 
 def test_a_worker_quotes_the_message_of_an_expected_failure_in_a_module(tmp_path: Path) -> None:

@@ -180,9 +180,10 @@ import {module} as module
 from modelcheck.commands import interruption
 interruption._PATIENCE_SECONDS = {patience}
 whole = module.{place}
+command = os.getpid()
 def hook(*given, **named):
     module.{place} = whole
-    os.kill(os.getpid(), signal.{name})
+    os.kill(command, signal.{name})
     {then}
     return whole(*given, **named)
 module.{place} = hook
@@ -219,11 +220,20 @@ WORKS_ON = "time.sleep(100)"
 @pytest.mark.parametrize("name", SIGNALS)
 @pytest.mark.parametrize("then", [ASKS, WORKS_ON], ids=["asks", "works on"])
 def test_what_was_decided_before_liveness_is_kept(here: Path, name: str, then: str) -> None:
-    out = at(here, name, "native.graph.liveness.lower_claims", "check", "short.model", then=then)
+    place = "native.graph.liveness.lower_claims"
+    out = at(here, name, place, "check", "short.model", "-j1", then=then)
     first, *_, last = out.splitlines()
     assert first.startswith("UNDECIDED  one")
     assert "Returns is undecided" in first and "4 states, depth 4" in first
     assert last.startswith("1 undecided, 1 not run in ")
+
+
+@pytest.mark.nightly
+def test_a_worker_that_does_not_poll_keeps_what_was_decided(here: Path) -> None:
+    place = "native.graph.liveness.lower_claims"  # which the long check never reaches
+    call = ("check", "short.model", "long.model", "one", "all", "--keep-going", "-j2")
+    out = at(here, "SIGINT", place, *call, then=WORKS_ON)
+    assert "UNDECIDED  one" in out and "4 states, depth 4" in out
 
 
 def test_the_compiler_is_left_alone_with_its_work(here: Path) -> None:
@@ -235,7 +245,7 @@ def test_the_compiler_is_left_alone_with_its_work(here: Path) -> None:
 
 def test_no_success_is_claimed_if_the_rest_was_not_run(here: Path) -> None:
     """The first check is as expected, and a signal comes while its line is printed."""
-    out = at(here, "SIGINT", "report.checks.summary.line", "check", "short.model")
+    out = at(here, "SIGINT", "report.checks.summary.line", "check", "short.model", "-j1")
     assert out.splitlines()[-1].startswith("1 passed, 1 not run in ")
 
 

@@ -2,25 +2,29 @@
 
 from __future__ import annotations
 
-import os
 import re
 import shutil
+import sys
 from collections.abc import Iterable
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 from attrs import asdict
 
 import modelcheck
 from modelcheck import Status
-from modelcheck.commands import parallel_check
 from modelcheck.native.options import Hunting
 from modelcheck.running.runner import Runner
 from tests import corpus
-from tests.command import run
+from tests.command import Ran, run
+from tests.forking import run_forking
 
 MODELS = Path(__file__).parent / "models"
 CASES = [path for path in sorted(MODELS.glob("*.model")) if path.stem != "deep_failure"]
+
+BATCHES = 8
+"""The files of `tests/cases` are checked in batches, because each run starts several processes."""
 
 WIDTH = 400
 """So wide that no result line is wrapped."""
@@ -82,22 +86,43 @@ def of_pytest(project: pytest.Pytester, *options: str, fails: bool) -> set[str]:
     return lines(said.read_text("utf-8"))
 
 
-@pytest.mark.parametrize(
-    "paths",
-    [
-        pytest.param(CASES, id="cases"),
-        pytest.param(
-            [*CASES, corpus.FENCED_LEADER, corpus.TWO_PHASE, corpus.ALTERNATING_BIT],
-            id="corpus",
-            marks=pytest.mark.release,
-        ),
-    ],
-)
-def test_all_entry_points_report_the_same(
-    project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch, paths: list[Path]
-) -> None:
-    files = copied(paths)
+def agreed_report(project: pytest.Pytester, files: list[str]) -> Ran:
+    """Take files through all five entry points, and return what the command has printed."""
     command = run("check", *files, "-j1")
+    assert command.code in (0, 1), command.both
+    expected = lines(command.out)
+    # Not standard error, which has notes about a search only if that takes long.
+    in_workers = run_forking("check", *files, "-j2")
+    assert (in_workers.code, in_workers.out) == (command.code, command.out)
+    assert Path("forked").exists() == (sys.platform == "linux")
+    fails = command.code == 1
+    with patch("os.fork", side_effect=AssertionError("only the command line may fork")):
+        assert set().union(*map(of_api, files)) == expected
+        assert of_pytest(project, *files, fails=fails) == expected
+    assert of_pytest(project, *files, "-n2", fails=fails) == expected
+    return command
+
+
+@pytest.mark.release
+@pytest.mark.timeout(3600)
+@pytest.mark.parametrize("path", corpus.sweep())
+def test_all_entry_points_agree_on_the_corpus(project: pytest.Pytester, path: Path) -> None:
+    copied(corpus.MODELS)  # some import others
+    agreed_report(project, [path.name])
+
+
+@pytest.mark.release
+@pytest.mark.timeout(3600)
+@pytest.mark.parametrize("batch", range(BATCHES))
+def test_all_entry_points_agree_on_the_cases(project: pytest.Pytester, batch: int) -> None:
+    folder = corpus.FOLDER.with_name("cases")
+    shutil.copytree(folder, ".", dirs_exist_ok=True, ignore=shutil.ignore_patterns("*.py", "__*"))
+    names = sorted(path.name for path in folder.glob("*.model"))
+    agreed_report(project, names[batch::BATCHES])
+
+
+def test_all_entry_points_report_the_same(project: pytest.Pytester) -> None:
+    command = agreed_report(project, copied(CASES))
     assert command.code == 1
     for phrase in (
         "With no fault at all, Once fails after 4 steps",
@@ -110,15 +135,6 @@ def test_all_entry_points_report_the_same(
     ):
         assert phrase in command.out
     assert "`ring` is not enabled" not in command.out
-    expected = lines(command.out)
-
-    # Leave every file to the worker, however late it starts.
-    main = os.getpid()
-    monkeypatch.setattr(parallel_check._Job, "claim", lambda *_: os.getpid() != main)
-    assert run("check", *files, "-j2") == command
-    assert set().union(*map(of_api, files)) == expected
-    assert of_pytest(project, fails=True) == expected
-    assert of_pytest(project, "-n2", fails=True) == expected
 
 
 def test_random_runs_decide_a_check_everywhere(

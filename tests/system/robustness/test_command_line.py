@@ -7,14 +7,13 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from pathlib import Path
 
-import psutil
 import pytest
 from attrs import frozen
 
 from tests.command import run as run_in_this_process
+from tests.command import wait_for_work
 
 from .answers import model
 
@@ -324,10 +323,7 @@ def test_an_interrupted_run_has_told_what_it_knew(here: Path) -> None:
     lines = [process.stdout.readline()]
     while lines[-1] and not lines[-1].startswith("PASS"):
         lines.append(process.stdout.readline())
-    working = psutil.Process(process.pid)
-    before = working.cpu_times().user
-    while working.cpu_times().user < before + 1:  # then it has read the next file
-        time.sleep(0.05)
+    wait_for_work(process, cpu_seconds=1)  # then it is searching the next file
     process.send_signal(signal.SIGINT)
     out, err = process.communicate(timeout=60)
     assert process.returncode == 130

@@ -1,0 +1,1 @@
+"""Runs the checks of `check` and the cells of `matrix` in forked processes: see `schedule.py`."""
