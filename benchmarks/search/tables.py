@@ -18,6 +18,7 @@ from benchmarks.search.tools import (
     tuned_spin,
     write_peer_files,
 )
+from benchmarks.search.waiting import waiting_cases
 from benchmarks.search.watch import EDITS
 
 INSTANCES = known()
@@ -189,6 +190,7 @@ TABLES = (
             first_run("long_search", MODELS / "twophase.model", "n9", "--symmetry", "off"),
         ),
     ),
+    Table("waiting", ("passed",), tuple(waiting_cases(STARTERS))),
     Table(
         "watch",
         ("first s", "plain s", "watch s", "of first", "of plain"),

@@ -52,6 +52,7 @@ def test_every_starter_has_an_edit_for_the_watch_benchmark() -> None:
     [
         "search/partitions",
         "search/deciding",
+        "search/waiting",
         "search/watch",
         "proofs/missing_lemma",
         "proofs/inferred",
