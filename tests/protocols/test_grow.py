@@ -18,7 +18,7 @@ from tests.command import run
         (
             "consensus/raft_membership",
             "changes_at_once_small",
-            "TERMS = 3, LENGTH = 2, Server = 4: OnePerTerm fails after 6 steps",
+            "TERMS = 3, LENGTH = 2, Server = 4: Leaders.OnePerEpoch fails after 6 steps",
         ),
     ],
 )
