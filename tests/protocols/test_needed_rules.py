@@ -10,7 +10,6 @@ For Zab, the solver gets the one query that each named rule is needed for.
 from __future__ import annotations
 
 import re
-from functools import cache
 from typing import Any
 
 import pytest
@@ -41,8 +40,6 @@ PROVED = [
 
 _FAILURE = re.compile(r"^\s+(?!#).*\bExactlyOnce\.(OneEffect|NoLoss) fails", re.MULTILINE)
 
-loaded = cache(shipped_protocol)
-
 
 def broken_checks(name: str) -> list[str]:
     """The checks that expect exactly-once to fail, by the text, so that collecting is cheap."""
@@ -69,13 +66,13 @@ def variants() -> list[Any]:
 
 @pytest.mark.parametrize("name", PROVED)
 def test_no_broken_check_is_overlooked(name: str) -> None:
-    file = loaded(name)
+    file = shipped_protocol(name)
     assert broken_checks(name) == [each for each in file if expected_failures(file, each)] != []
 
 
 @pytest.mark.parametrize(("name", "check"), variants())
 def test_the_proof_of_a_broken_variant_is_violated(name: str, check: str) -> None:
-    file = loaded(name)
+    file = shipped_protocol(name)
     (info,) = (each for each in file.checks if each.name == check)
     proofs = (open_proof(file.resolved, each.name) for each in file.proofs)
     proof = next(each for each in proofs if set(EXACTLY_ONCE) <= set(each.goal_names))
@@ -114,7 +111,9 @@ ZAB_RULES = {
 
 @pytest.mark.nightly
 def test_no_rule_of_zab_is_overlooked() -> None:
-    assert {rule for each in loaded(ZAB).checks for rule in each.settings.rules} == set(ZAB_RULES)
+    assert {rule for each in shipped_protocol(ZAB).checks for rule in each.settings.rules} == set(
+        ZAB_RULES
+    )
 
 
 @pytest.mark.nightly
@@ -123,7 +122,7 @@ def test_the_solver_needs_each_rule_of_zab(rule: str) -> None:
     """A check shows each of these variants to be broken. Here no search answers for the solver."""
     lemma, line, action = ZAB_RULES[rule]
     without = as_overrides(Settings(rules={rule: False})).settings
-    proof = open_proof(loaded(ZAB).resolved, "AnySize", without)
+    proof = open_proof(shipped_protocol(ZAB).resolved, "AnySize", without)
     known: list[Invariant] = []
     for argument in proof.arguments:
         induction = Induction(proof, argument, tuple(known))
@@ -141,7 +140,7 @@ def test_the_solver_needs_each_rule_of_zab(rule: str) -> None:
 def test_the_proof_of_zab_is_violated_if_a_leader_selects_any_history() -> None:
     without = Settings(rules={"best_history": False})
 
-    (result,) = run_proofs(loaded(ZAB), "AnySize", settings=without)
+    (result,) = run_proofs(shipped_protocol(ZAB), "AnySize", settings=without)
 
     assert result.verdict is ProofVerdict.VIOLATED
     runs = {met.name: met for each in result.lines for met in each.counterexamples}

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import subprocess
 from collections.abc import Iterator
-from functools import cache
 from pathlib import Path
 
 import pytest
@@ -16,6 +15,7 @@ from modelcheck.report.checks import recorded
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.trace.picture.mermaid import LONGEST, mermaid
 from modelcheck.results.outcome import PropertyResult
+from tests.protocols.mechanisms import shipped_protocol
 from tests.samples import Sample
 from tests.searching import plain_search
 from tests.unit.report.runs import hostile
@@ -29,13 +29,12 @@ for (const text of JSON.parse(readFileSync(0, "utf8")))
   await mermaid.parse(text).catch((error) => errors.push(`${error}\\n${text}`));
 console.log(JSON.stringify(errors));
 """
-load = cache(loader.load)
 
 
 def diagrams(path: Path) -> Iterator[str]:
     record = recorded.read(path.read_text("utf-8"))
     for run in record.runs:
-        opened = open_run(load(record.file)[record.check], run)
+        opened = open_run(shipped_protocol(record.file)[record.check], run)
         assert isinstance(opened.result, PropertyResult), path
         yield mermaid(picture_of_finding(opened.check, opened.result))
 
