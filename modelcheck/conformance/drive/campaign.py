@@ -56,6 +56,11 @@ class Campaign:
     played           the scripts that were run, and how far the system followed each
     cut_short        true if the budget ended before the required runs did
     out_of_time      true if the time limit kept the test from doing some of its work
+
+    A `Node` is the number of a state of the model, and an edge is an input in the state `source`;
+    it is not `enabled` if the model rejects it. `run.settled` has the states in which the system
+    may be once it has no fair step left to take by itself. Plans go on from the first of them, but
+    an input is given only if `run.offers` it, which means in all of them.
     """
 
     def __init__(self, session: Session, options: DriveOptions) -> None:
@@ -105,6 +110,7 @@ class Campaign:
         for planner in self.required:
             planner.survey()
         self._required_runs()
+        # There are sightings once some call was seen to have a contact.
         if self.session.routes.sightings:
             self._overlapping_runs()
         else:
@@ -137,6 +143,10 @@ class Campaign:
     # --- kinds of run ---
 
     def _find_starts(self) -> None:
+        """Enter the states from which plans begin in `graph.starts`.
+
+        If the adapter cannot start in a given state, an empty run shows which one the system picks.
+        """
         graph = self.graph
         if graph.interface.can_start_in:
             for node in graph.initial:
@@ -191,6 +201,7 @@ class Campaign:
             self._walk(run, _TAIL_STEPS, with_faults=False)
 
     def _near_goal(self, run: SystemRun, main: Planner) -> tuple[Planner, PlannedPath] | None:
+        """Return the cheapest short path to an open goal, with its planner; None to end the run."""
         if self._is_over_budget():
             return None
         planners = self.required if self._is_spent() else [main, *self.required]
@@ -257,6 +268,7 @@ class Campaign:
 
     def _follow(self, run: SystemRun, planner: Planner, path: PlannedPath) -> None:
         """Give the inputs of a path, for as long as the system does what was planned."""
+        # A goal is given up after a few attempts. One that the budget ends is not counted.
         planner.attempt(path)
         for edge in path.edges:
             if edge.source not in run.settled or not run.offers(edge.input):
@@ -288,6 +300,11 @@ class Campaign:
         return [edge for edge in edges if run.offers(edge.input)]
 
     def _give(self, run: SystemRun, input_: Input) -> None:
+        """Give an input, and credit the goals that it achieves. Raises RunFailed.
+
+        If the system goes to another allowed state than was planned, later plans expect that one.
+        """
+        # There are several edges if it is open in which state the system got the input.
         edges = run.request(input_)
         for planner in self.planners:
             planner.credit(edges, run.facts[-1])

@@ -57,6 +57,7 @@ def diagnose(found: SystemRun, subject: Subject | None, width: int, *, shrink: b
     deviation = run.deviation
     follower = run.follower
     assert deviation is not None
+    # One for each state of the closest run, from the initial one, with the `step` that led there.
     prefixes = deviation.closest.in_order()
     if deviation.violated:  # later entries may have been needed to rule out the other candidates
         prefixes = prefixes[: 1 + next(n for n, each in enumerate(prefixes) if each.violated)]
@@ -84,6 +85,8 @@ def diagnose(found: SystemRun, subject: Subject | None, width: int, *, shrink: b
         failed = evolve(failed, allowed_by=tuple(each.name for each in allowing), notes=notes)
     if deviation.disabled is None:
         return _with_differences(failed, run, deviation, width)
+    # An event must take a step that is disabled. These are the step's text, its action, the state
+    # in which it was tried, and the selector of its arguments.
     call, (name, state, select, _) = deviation.disabled
     stepper = Stepper(follower.model)
     tried = list(attempts(stepper.semantics, stepper.actions[name], state, select))
@@ -94,7 +97,12 @@ def diagnose(found: SystemRun, subject: Subject | None, width: int, *, shrink: b
 def _with_differences(
     failed: FailedRun, run: SystemRun, deviation: Deviation, width: int
 ) -> FailedRun:
-    """Add the variables that differ from the closest run, and the guard that may be ignored."""
+    """Add the variables that differ from the closest run, and the guard that may be ignored.
+
+    `deviation.overdue` is a fair step that the system should have taken by itself, or None.
+    `deviation.unused` has the steps that the system may have taken although the closest run has
+    not. One `is_idle` if that run has no step in its place; for a call, the model rejects it.
+    """
     follower = run.follower
     state = deviation.closest.state
     overdue = deviation.overdue
@@ -170,6 +178,10 @@ def _allows(name: str, run: SystemRun) -> bool:
 
 
 def _follows(follower: Follower, run: SystemRun) -> bool:
+    """Return true if a follower accepts the recorded run. The system is not called again.
+
+    There is one observation more than there are records: the first is that of the start.
+    """
     found: Candidates | Deviation = {state: History(state) for state in follower.initial}
     for number, (record, seen) in enumerate(
         zip([None, *run.records], run.observations, strict=True)
@@ -220,6 +232,8 @@ def _labelled(action: Action, move: Move, *, is_own: bool) -> Action:
     """Return the action under the name that a trace shows for it. A disabled one does nothing."""
     if move.after is None:
         return evolve(action, name=f"(disabled) {action.name}", body=(), counter=None, at_most=None)
+    # `truths` has the conjuncts of the guards. In a step that was taken, only a `limit` can be
+    # false.
     if False in move.truths:
         body = tuple(each for each in action.body if not (isinstance(each, Guard) and each.limit))
         return evolve(action, name=f"(past a limit) {action.name}", body=body)

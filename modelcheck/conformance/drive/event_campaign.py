@@ -92,6 +92,7 @@ class EventCampaign:
                 break  # the model cannot even follow the start, so the budget would never end
 
     def _run(self, schedule: Schedule) -> SystemRun:
+        """Give a new system the events that a schedule picks. `_listed` gets each list offered."""
         self._listed = []
         with self.session.run() as run:
             while run.deviation is None:
@@ -116,7 +117,11 @@ class EventCampaign:
             yield RandomSchedule(random, self._source.weights, length)
 
     def _with_grown_bounds(self, run: SystemRun) -> SystemRun:
-        """While a bound that can grow has ended a run, raise it and repeat the run."""
+        """While a bound that can grow has ended a run, raise it and repeat the run.
+
+        This replaces the follower, so all later runs have the larger bounds too. A deviation with
+        `obstacles` is no failure: the model may only have been too small to follow.
+        """
         while (end := run.deviation) and end.obstacles and self._futile_lifts < _MOST_FUTILE_LIFTS:
             instance = self._follower.instance
             larger = instance.with_lifted(bounds_behind(instance, end.obstacles))

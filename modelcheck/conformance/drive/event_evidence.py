@@ -36,8 +36,13 @@ from modelcheck.text import plural
 class Evidence:
     """The totals of the runs that were added.
 
-    unapplied  the lines of properties whose condition was never true
-    disabled_within  as in `Transitions`, but also of the runs before a bound has grown
+    instance         the check; `checked` is its model with all `limit`s, and with only the safety
+                     properties that should hold
+    left_out         the actions that the adapter leaves out on purpose
+    unapplied        the lines of properties whose condition was never true, as the `A` of
+                     `A implies B`
+    disabled_within  the `if_enabled` actions that counted as disabled in some run, each with a
+                     parameter whose growth might enable it
     """
 
     def __init__(self, instance: WidenedCheck, left_out: Collection[str]) -> None:
@@ -66,7 +71,15 @@ class Evidence:
         ]
 
     def add(self, run: SystemRun, listed: Sequence[Collection[SystemEvent]]) -> None:
-        """Count a run, as far as the model has followed it, and the events that were listed."""
+        """Count a run, as far as the model has followed it, and the events that were listed.
+
+        The run must not have failed. So if it has a `deviation`, that has `obstacles`, such as a
+        bound that stopped a step, and its `candidates` are the last ones that the model reached.
+
+        Events are numbered from 1. Event n is `run.entries[n - 1]`, and `run.records[n - 1]` has it
+        with its steps. `run.facts[n]` has the variables observed after it, and `run.facts[0]` those
+        at the start. `listed[n]` has the events that could happen at the same moment.
+        """
         follower = run.follower
         assert isinstance(follower, EventFollower)
         self.disabled_within |= follower.transitions.disabled_within
@@ -77,8 +90,13 @@ class Evidence:
             if not run.records:
                 return
         known = [[f for f in facts if is_known(f.type, f.pattern)] for facts in run.facts]
+        # A history is a run of the model that ends in a candidate state. Its `suspected` are the
+        # properties that some run to that state violates.
         histories = list(run.candidates.values())
         self._suspected.update(*(each.suspected for each in histories))
+        # Suspicions come from all histories. The steps, the start, the effects and the applied
+        # lines come from the first alone: it fits all observations, but the system may have made
+        # another.
         prefixes = histories[0].in_order()
         self.model_steps += len(prefixes) - 1
         self._starts.add(prefixes[0].state)
@@ -88,6 +106,7 @@ class Evidence:
         triggers = Triggers(follower.transitions)
         before = None
         for each in prefixes:
+            # A `Move` is a step of a requested call. The step is None in the initial state.
             assert not isinstance(each.step, Move)
             self.unapplied = triggers.remaining(self.unapplied, before, each.step, each.state)
             before = each.state
@@ -103,11 +122,19 @@ class Evidence:
 
         enabled = [[n for n in self._required if is_enabled(n, state)] for state in run.candidates]
         schedule = tuple(map(str, run.entries))
+        # Every candidate has some fair action enabled. The report names those of the first.
         if all(enabled):
             for name in enabled[0]:
                 self._overdue[name] = min(self._overdue.get(name, schedule), schedule, key=len)
 
     def _note_effects(self, prefixes: Sequence[History], known: Sequence[Sequence[Fact]]) -> None:
+        """Note which variables each action has changed, and whether one of them was observed.
+
+        prefixes  one for each state of a run of the model, with the `step` that led there and, as
+                  `entry`, the number of that step's event
+        known     by that number, the variables observed after the event. `each.value(state)` is the
+                  value of such a variable in the model, and not the observed one
+        """
         for before, after in pairwise(prefixes):
             assert after.step is not None
             action = after.step.action.name
@@ -120,7 +147,11 @@ class Evidence:
             self._changed.setdefault(action, set()).update(n for n, (a, b) in pairs if a != b)
 
     def gaps_of_runs(self, session: Session) -> Iterator[Gap]:
-        """Yield what was not examined in the runs that were made."""
+        """Yield what was not examined in the runs that were made.
+
+        `session.parts.observed` has the variables that were ever observed, as (position in the
+        state, member). `session.taken` has the actions that the system has certainly taken.
+        """
         for cause, help in dict.fromkeys(self._incomplete):
             runs = plural(self._incomplete.count((cause, help)), "run")
             yield Gap("incomplete-runs", f"the model could not follow {runs}: {cause}", help)
@@ -150,6 +181,7 @@ class Evidence:
 
 def _cause(instance: WidenedCheck, obstacle: Obstacle) -> tuple[str, str]:
     """Return a clause that says why a run ended early, and the help for it."""
+    # A bound that is a `str` is a parameter. The others are inferred, and the user cannot set them.
     names = [each for each in bounds_behind(instance, [obstacle]) if isinstance(each, str)]
     raising = f"raise {' or '.join(names)}, or let `events` keep the system within the bound"
     match obstacle:

@@ -131,11 +131,14 @@ class Overlapper:
         try:
             call = self._begin(record, Watch([each.stop for each in phases], self._adapter.wake))
             for phase in phases:
+                # Wait until the call ends or reaches its next stop, where the watch sets `hold`.
                 call.job.wait(None, lambda: call.watch.hold)
                 if call.watch.hold is None or not self._stop(call, call.watch.hold, phase, read):
                     break
             self._finish_all(call)
             last = record.stops[-1].stop if record.stops else None
+            # The `others` of a kill are the fault that goes with it, such as a crash. It is made
+            # only now that the call has ended.
             if last is not None and last.interruption is not None:
                 for input_ in phases[len(record.stops) - 1].others:
                     record.stops[-1].others.append(CallRecord(input_))
@@ -152,6 +155,7 @@ class Overlapper:
     def caveats(self, atomic: frozenset[str]) -> Caveats:
         """Return what could not be controlled, except in the calls that are declared atomic."""
         lists = {key: [n for n in names if n not in atomic] for key, names in self._notes.items()}
+        # These three come from overlaps that did happen, so `atomic` does not excuse them.
         lists |= {key: list(self._notes.get(key, ())) for key in (_SILENT, _ABORTED, "aborts")}
         lists["unseen"] = [n for n in lists.get("unseen", ()) if n not in self._with_contacts]
         gaps = [
@@ -168,8 +172,10 @@ class Overlapper:
     # --- one call ---
 
     def _begin(self, record: CallRecord, watch: Watch) -> _Started:
+        """Start a call without waiting for it. `record.points` grows as the watch sees contacts."""
         self.steps += 1
         record.points = watch.points
+        # One call in progress is the paused one. A second is blocked, and may go on at any time.
         self._set_running(watch, record if len(self._in_progress) < 2 else None)
         job = self._adapter.begin(record.input, None if self.stage is None else watch)
         call = _Started(job, watch, record)
@@ -185,7 +191,13 @@ class Overlapper:
                 self.stage.bypasses.attribute_to(action)
 
     def _finish(self, call: _Started, *, may_abort: bool) -> object:
-        """Wait for a call to end, record how it has, and return its result."""
+        """Wait for a call to end, record how it has, and return its result.
+
+        Of an AdapterFailure, `fatal` means that the adapter cannot be used again, `invalid` that it
+        broke the rules for adapters, and `aborted` that the call reports a conflict.
+
+        may_abort  true if the call overlapped with another, which alone excuses a conflict
+        """
         record = call.record
         ending = Ending.RETURNED
         reply = None
@@ -278,7 +290,13 @@ class Overlapper:
     # --- stops ---
 
     def _stop(self, call: _Started, hold: Hold, phase: Phase, read: Read | None) -> bool:
-        """Carry out a phase. Return false if the call cannot be stopped again."""
+        """Carry out a phase. Return false if the call cannot be stopped again.
+
+        That is so after a kill, and if another call or `observe` is blocked. In the second case the
+        call is still held, and `_finish_all` releases it.
+
+        hold  the stop that the call has reached; `hold.stop.interruption` is None for a pause
+        """
         assert call.record is not None and hold.stop.point is not None
         contact = hold.stop.point.contact
         has_thread = contact not in (*_AT_PROXY, *_AT_AWAIT)
@@ -313,7 +331,12 @@ class Overlapper:
         return True
 
     def _make_during_pause(self, record: CallRecord, situation: tuple[str, ContactPoint]) -> bool:
-        """Make a call, and return false if it is blocked."""
+        """Make a call, and return false if it is blocked.
+
+        A blocked call stays in `_in_progress`.
+
+        situation  the action of the paused call, and the contact at which it is held
+        """
         action = record.input.action
         call = self._begin(record, Watch())
         record.was_blocked = not self._waits.ends(action, situation, call.watch, call.job.wait)
@@ -331,6 +354,10 @@ class Overlapper:
         return not record.was_blocked
 
     def _observe(self, read: Read | None, situation: Hashable) -> Sequence[Fact]:
+        """Return the variables observed during a pause; none if that is unwanted or impossible.
+
+        If `observe` is blocked, it stays in `_in_progress`, and is not called again in this pause.
+        """
         if read is None or len(self._in_progress) > 1:
             return ()
         self._set_running(watch := Watch())
@@ -347,6 +374,7 @@ class Overlapper:
         points = call.watch.points
         if any(each.contact is Contact.SEND for each in points):
             self._remote.add(input_.action)
+        # `Breakpoint()` is a pause, and `counts` says whether that is possible at a contact.
         if any(map(Breakpoint().counts, points)):
             self.pausable.add(input_.action)
         # An `await` for a thread pool says nothing about what happens in there.
@@ -419,6 +447,7 @@ def _waits_for_lock(call: _Started) -> bool:
 
 
 def _changes(before: Sequence[Fact], after: Sequence[Fact]) -> Iterator[Fact]:
+    """Yield the facts of `after` that contradict those of `before` about the same variable."""
     earlier = {(each.position, each.slot): each.pattern for each in before}
     for each in after:
         if _differ(earlier.get((each.position, each.slot), each.pattern), each.pattern):

@@ -251,7 +251,11 @@ class SystemRun:
                 self._call(entry)
 
     def request(self, input_: Input) -> list[InputEdge]:
-        """Give an input, and return the edges that the system may have taken. Raises RunFailed."""
+        """Give an input, and return the edges that the system may have taken. Raises RunFailed.
+
+        An edge is the input in one of the `settled` states. If there are several, those from which
+        the call leads to none of the new candidates are dropped, unless that drops all.
+        """
         follower = self.follower
         assert isinstance(follower, RequestFollower)
         edges = [follower.graph.edges(node)[input_] for node in self.settled]
@@ -268,7 +272,12 @@ class SystemRun:
         return edges if len(edges) == 1 else list(filter(is_possible, edges)) or edges
 
     def follow(self, record: FollowedRecord | None) -> None:
-        """Observe the system until the model explains it, for as long as a fair step may come."""
+        """Observe the system until the model explains it, for as long as a fair step may come.
+
+        This sets `candidates` or `deviation`. Only the last observation is kept.
+
+        record  the entry that was just given, already in `records`; None for the start
+        """
         session = self.session
         end = time.monotonic() + session.patience
         pause = _FIRST_PAUSE_SECONDS
@@ -281,6 +290,7 @@ class SystemRun:
             found = self.follower.advance(self.before, record, facts, len(self.records))
             if not isinstance(found, Deviation) or not found.may_pass or is_last:
                 break
+            # With `overdue` the observation fits a state, and only a fair step is missing.
             session.has_skipped_observation |= found.overdue is None
             time.sleep(pause)
             pause = min(2 * pause, _LONGEST_PAUSE_SECONDS)
@@ -292,6 +302,7 @@ class SystemRun:
             self._accept(found, facts)
 
     def _accept(self, found: Candidates, facts: list[Fact]) -> None:
+        """Adopt new candidates, and end the run if the history of each violates a property."""
         session = self.session
         follower = self.follower
         self.candidates = found
@@ -312,12 +323,15 @@ class SystemRun:
             self.deviation = Deviation(first, facts, obstacles=obstacles, violated=first.violated)
 
     def _call(self, entry: Input | Overlap) -> None:
+        """Make a call, with those at its stops if it is an overlap, and follow it in the model."""
         session = self.session
         input_, phases = entry if isinstance(entry, Overlap) else (entry, ())
         edges = [session.graph.edges(node).get(input_) for node in self.settled]
         session.refusals += not any(edge and edge.enabled for edge in edges)
         self.records.append(record := CallRecord(input_))
         session.system.overlapper.make(record, phases, self._facts_during_pause)
+        # With a `stage`, calls are watched, and `make` has written this one's contacts with the
+        # outside into `record`. Overlaps are planned from the contacts of calls that ran alone.
         if session.system.overlapper.stage is not None and not record.stops and edges[0]:
             session.routes.add(edges[0], record, self.start, lambda: self.entries[:-1])
         self.follow(record)

@@ -81,6 +81,7 @@ class Shrinker:
         return self.best is not before
 
     def _try_fewer_overlapping_calls(self) -> None:
+        """Simplify one overlap: to serial calls, to one stop, or to one call at its first stop."""
         entries = self.best.entries
         for position, entry in enumerate(entries):
             if not isinstance(entry, Overlap):
@@ -99,6 +100,8 @@ class Shrinker:
         """Try the model's shortest path to the state before the last entry, and then that entry."""
         graph = self._session.graph
         run = self.best
+        # `before` has a run of the model for each state that was possible before the last entry.
+        # Any will do, because the replay decides.
         last = next(iter(run.before.values()))
         start = graph.settled(graph.node(last.in_order()[0].state))
         way = _shortest_way(graph, start, graph.settled(graph.node(last.state)))
@@ -106,6 +109,11 @@ class Shrinker:
             self._try([*way, run.entries[-1]])
 
     def _try(self, entries: Sequence[Entry]) -> bool:
+        """Replay entries, and return true if the run has become `best`.
+
+        The replay skips entries that cannot be given, and ends at a failure, so it may be shorter.
+        Raises AdapterFailure if that is `fatal`: the adapter cannot be used again.
+        """
         texts = tuple(map(str, entries))
         if self._entries >= _MOST_ENTRIES or self._deadline.has_expired or texts in self._tried:
             return False
@@ -122,7 +130,12 @@ class Shrinker:
 
 
 def _symptom(run: SystemRun) -> tuple[object, ...] | None:
-    """Return a key that tells failures apart, so that shrinking does not slip to another bug."""
+    """Return a key that tells failures apart, so that shrinking does not slip to another bug.
+
+    None if the run has not failed. The key has the name of the last event, the type of the
+    adapter's exception, the action of a disabled step, the violated property, whether a fair step
+    is missing or a reply is wrong, and the first variable that differs from the model.
+    """
     if (found := run.deviation) is None or not run.has_failed:
         return None
     last = run.records[-1].entry

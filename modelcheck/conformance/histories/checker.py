@@ -124,6 +124,8 @@ class HistoryChecker:
                 problem = keys.problem(operations)
         except OutOfTime:
             problem = self._memory.reached or deadline.reason
+        # `problem` is None for a linearizable history. Besides a violation, it can be a limit that
+        # was reached, or a runtime error of the object.
         violation = problem if isinstance(problem, HistoryViolation) else None
         obstacle = None if isinstance(problem, HistoryViolation) else problem
 

@@ -122,6 +122,7 @@ class Keys:
         if self._library_name != "Queue" or not has_distinct_values(history):
             return None
         # If coarse times hide the order of a caller's operations, that of the lines may show it.
+        # A fault counts only by the real times. An order by either clock is verified against them.
         for clock in ("time", "position"):
             queue = QueueHistory(history, attrgetter(clock))
             if (fault := queue.fault()) is None:
@@ -137,6 +138,10 @@ class Keys:
     def _problem_of_merging(
         self, operations: Sequence[HistoryOperation], orders: list[_Order]
     ) -> Problem | None:
+        """Search conflicting keys together until all orders merge; return None if they then do.
+
+        `conflict` gives positions in `orders`, and these orders are replaced by their joint one.
+        """
         whole = in_caller_order(operations)
         while conflicting := conflict(whole, orders):
             keys = {each.key for position in conflicting for each in orders[position]}
@@ -149,6 +154,11 @@ class Keys:
         return None
 
     def _searched(self, history: Sequence[HistoryOperation], max_nodes: int) -> _Order | Problem:
+        """Search for an order of some operations, which may have several keys.
+
+        If none is found, return a `Stop` at the limit on nodes, or else the `Failure` of a runtime
+        error that may hide one, or else the violation.
+        """
         keys = sorted({each.key for each in history if each.key is not None})
         is_store = self._library_name == "KeyValue" and len(keys) < 2
         self._earlier_nodes = self.nodes
@@ -163,6 +173,8 @@ class Keys:
             return Stop(StopReason.STATES, max_nodes)
         if search.failure is not None:
             return search.failure
+        # The operation with the first return that no order explains, and its object's possible
+        # states.
         position, states = search.stuck()
         stuck = history[position]
         of_same_key = tuple(each for each in history if each.key == stuck.key)
@@ -190,6 +202,8 @@ def is_linearization(
     It starts from the first initial state of the object. A runtime error makes it false.
     """
     state = next(sequential.first())
+    # An operation is identified by its call. `previous` is that of the caller's last operation that
+    # returned, or None if there is none.
     done: set[HistoryEvent | None] = {None}
     latest_call: Time = -math.inf
     for each in polling(order):

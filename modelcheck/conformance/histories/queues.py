@@ -117,6 +117,10 @@ class QueueHistory:
         return math.inf if returned is None else self._clock(returned)
 
     def _paired(self, abandoned: list[HistoryOperation]) -> Iterator[_Item]:
+        """Pair each value that enters with its first dequeue, an `abandoned` one, or None.
+
+        The time of a call or a return that does not exist is infinity.
+        """
         left = []
         for value, enqueue in self._enqueues.items():
             if value in self._dequeues:

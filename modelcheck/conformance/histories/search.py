@@ -111,6 +111,8 @@ class LinearizationSearch:
         self.order: list[HistoryOperation] = []
         self._object = sequential
         keys = dict.fromkeys(each.key for each in history)
+        # A key names an object. With several, a state is a tuple, and this is each key's index in
+        # it.
         self._slots = {key: slot for slot, key in enumerate(keys)} if len(keys) > 1 else None
         self._unfinished: list[_Candidate] = []
         self._returns = list(self._schedule(history))
@@ -235,11 +237,16 @@ class LinearizationSearch:
         if done & each.bit or not _is_in_turn(each, moment, done):
             return None
         effect = self._effect(each.operation, state)
+        # `answer` is the recorded result. Its unknown parts compare equal to anything.
         if effect is None or each.operation.answer != effect[1]:
             return None
         return effect[0]
 
     def _effect(self, operation: HistoryOperation, state: State) -> Effect:
+        """Return the whole state after an operation and its result; None if it is impossible.
+
+        A runtime error also gives None, and the first is kept in `failure`.
+        """
         own = self._state_of(operation, state)
         try:
             effect = self._object.effect(operation.kind, operation.arguments, own)
@@ -268,6 +275,10 @@ def _in_order(taken: _Taken) -> list[HistoryOperation]:
 
 
 def _is_in_turn(candidate: _Candidate, moment: _Return, done: int) -> bool:
-    """Return true if the caller's previous operation has taken effect."""
+    """Return true if the caller's previous operation has taken effect.
+
+    `previous` is the call of that operation, or None if there is none. One that is not in
+    `moment.bits` is not pending, and holds nothing back.
+    """
     previous = candidate.operation.previous
     return previous not in moment.bits or bool(done & moment.bits[previous])

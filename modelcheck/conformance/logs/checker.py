@@ -186,9 +186,11 @@ class _LogChecker:
         if instance.request.require_stop:
             _require_final_states(self._instance)
         self._survey = self._new_survey(instance)
+        # For each bound, the value that it needs for its types to hold the largest logged number.
         self._needs: dict[Bound, int] = {}
         self._prepared: tuple[WidenedCheck, Transitions, Triggers, EventParser] | None = None
         self._unapplied = property_lines(self._instance.checked)
+        # These four are only collected for the assumptions and gaps of a pass.
         self._literal_limits: list[str] = []
         self._disabled_within: dict[str, str] = {}
         self._raised_for_one_key: dict[Bound, int] = {}
@@ -231,6 +233,8 @@ class _LogChecker:
                 self._survey.read(logs, lambda n: self._advance(LogProgress("reading", n, None)))
                 break
             except EventBeyondBounds as beyond:
+                # A line has a key of a map or group, `number`, outside the type `key`. Unless a
+                # bound determines that type, the line is invalid.
                 obstacle = BeyondType(beyond.cause.key, beyond.cause.number)
                 if not (bounds := bounds_behind(self._instance, [obstacle])):
                     raise invalid_event(beyond.line, beyond.cause) from None
@@ -321,7 +325,10 @@ class _LogChecker:
         return failure._replace(obstacles=failure.obstacles or alone.obstacles)
 
     def _check(self, run: RunIndex) -> _Failure | None:
-        """Search one run, and again with larger bounds as long as a bound is in the way."""
+        """Search one run, and again with larger bounds as long as a bound is in the way.
+
+        Return None if the run is explained. Lifted bounds stay in `_instance` for the later runs.
+        """
         best_depth = -1
         futile_lifts = 0
         must_stop = self._instance.request.require_stop
@@ -335,6 +342,8 @@ class _LogChecker:
                 self._unapplied = search.found.unapplied
                 self._disabled_within |= search.problem.transitions.disabled_within
                 return None
+            # The closest run, with the `event` that it cannot take and the `others` that could come
+            # next. None if there is no initial state, or no event is left.
             end = dead_end(search)
             if end is not None:
                 for event in (end.event, *end.others):
@@ -342,6 +351,7 @@ class _LogChecker:
             obstacles = tuple(
                 each for each in dict.fromkeys(obstacles) if not self._is_wrong_number(each)
             )
+            # `bounds` gets the bounds to lift, each with a number that it has to admit, or 0.
             if obstacles:
                 bounds = bounds_behind(self._instance, obstacles)
             else:
@@ -430,10 +440,16 @@ class _LogChecker:
     ) -> MatchAttempt:
         """Search deepest first, and level by level too if that was inconclusive.
 
-        main      true if this is the search whose progress is reported
-        for_hint  true if no verdict depends on it: it ignores properties and may be incomplete
-        must_stop, most_visits  as in `Problem`
+        The first search is inconclusive if it `forgot` states that it had not expanded. Return the
+        search that got furthest, with the obstacles of both.
+
+        goal         the number of events to explain
+        main         true if this is the search whose progress is reported
+        for_hint     true if no verdict depends on it: it ignores properties and may be incomplete
+        must_stop    true if the run has to end in a state of `stops when`
+        most_visits  each search gives up after this many states, which is an obstacle
         """
+        # The parser looks names up in this shared object, and each run numbers its own.
         self._survey.names.members = run.members
         if self._prepared is None or self._prepared[0] is not instance:
             patterns = Patterns(instance.model, self._survey.names, self._opaque)
@@ -500,6 +516,9 @@ class _LogChecker:
         patterns = [(*e.arguments.values(), *(fact.pattern for fact in e.facts)) for e in events]
         patterns += [(pattern,) for each in events for _, pattern in each.returned]
         needed = max(numbers_in(tuple(patterns)), default=0)
+        # `roles` has the kinds of place that a bound affects. MEMBERS is the size of an `each`
+        # group or a majority, and ENUMERATED a type whose values are all visited, so that it must
+        # stay small.
         suspects = [
             bound
             for bound, influence in instance.influences.items()
@@ -536,6 +555,10 @@ class _LogChecker:
         return self._instance is not before
 
     def _advice(self, bounds: dict[Bound, int], *, in_rule: bool = False) -> list[NeedsSettings]:
+        """Return one obstacle that suggests larger values for the parameters among the bounds.
+
+        in_rule  true if no `limit` or type was reached, so that they may be part of the design
+        """
         instance = self._instance
         names = [bound for bound in bounds if isinstance(bound, str)]
         needed = {name: max(bounds[name], self._needs.get(name, 0)) for name in names}

@@ -82,7 +82,7 @@ class RunIndex:
 
     key      as JSON text; None in logs without keys
     members  the names in its events, as in `SystemNames`
-    numbers  for each opaque type, the numbers of the events without `maybe`
+    numbers  for each opaque type, the numbers on lines without `maybe` or an optional step
     """
 
     __slots__ = ("files", "key", "members", "numbers")

@@ -234,11 +234,18 @@ class LogSearch:
 
         step  None if the event takes no step, and its facts fit the node's own state
         """
+        # The numbering is empty if the run has no opaque numbers. Only None is a contradiction.
         if not node.numbering:
             return node.numbering
         return self.problem.numbers.related(node.numbering, _opaque_pairs(event, node, step))
 
     def _take_events(self, node: Node) -> None:
+        """Add the nodes that explain one more event, with a step or without one.
+
+        A step must agree with the event's `reply` and with its `facts`, the logged variables. No
+        step is needed if the event only observes, or its mode allows that (`is_optional`); its
+        facts then still apply. With `maybe` the whole line may not have happened, so they do not.
+        """
         # The node that is added last is expanded first, so the likeliest comes last.
         for file, event in reversed(self.next_events(node)):
             consumed = (*node.consumed[:file], node.consumed[file] + 1, *node.consumed[file + 1 :])
@@ -274,6 +281,7 @@ class LogSearch:
                 self._add(new, node.state, None)
 
     def _take_unlogged(self, node: Node) -> None:
+        """Add the nodes after one step without an event, except between the steps of one line."""
         transitions = self.problem.transitions
         if any(event.is_continuation for _, event in self.next_events(node)):
             return
@@ -289,7 +297,11 @@ class LogSearch:
                 self._add(new, node.state, step)
 
     def _add(self, node: Node, before: State | None, step: ActionInstance | None) -> None:
-        """Store and enqueue a node, unless it is known or its run violates a property."""
+        """Store and enqueue a node, unless it is known or its run violates a property.
+
+        before  the previous state; None for an initial one
+        step    None for an initial state, and for an event that takes no step
+        """
         level = self._levels.get(node.depth)
         if level is not None and level.has(node[:3]):
             return
@@ -299,6 +311,7 @@ class LogSearch:
             unapplied = self.problem.triggers.remaining(node.unapplied, before, step, node.state)
             node = node._replace(unapplied=unapplied)
         if level is None:
+            # A step goes at most one level deeper, so a new level is the deepest.
             level = self._levels[node.depth] = _Level()
             self.depth = node.depth
         level.add(node)
@@ -318,6 +331,11 @@ class LogSearch:
             return False
 
     def _is_safe(self, node: Node, before: State | None, step: ActionInstance | None) -> bool:
+        """Return true if a step and its state violate nothing; keep the deepest violation.
+
+        A runtime error in a property also gives false. `note` records it as an obstacle, which
+        keeps a failure of the search from counting as a rejection.
+        """
         transitions = self.problem.transitions
         try:
             violation = transitions.violation(before, step, node.state)
@@ -374,6 +392,7 @@ def _extended(node: Node, step: ActionInstance, event: LogEvent | None) -> tuple
 def _opaque_pairs(
     event: LogEvent, node: Node, step: ActionInstance | None
 ) -> Iterator[tuple[Opaque, int]]:
+    """Yield each opaque number of an event with the model's number at the same place."""
     after = node.state if step is None else step.after
     assert after is not None
     for fact in event.facts:

@@ -131,10 +131,16 @@ class Survey:
         raise SpecError([Diagnostic("unordered-logs", headline, notes=notes, help=(advice,))])
 
     def _add(self, log: JsonLines, line: JsonLine) -> None:
+        """Validate a line, and enter its position, its names and its numbers in its run.
+
+        `run.files` has one sequence of lines for each file, or for each process of a file with
+        times. The search keeps the order within each of them.
+        """
         try:
             run = self._run(line.key())
         except BadValue as error:
             raise invalid_event(line, error, "key") from None
+        # The parser adds new names to this dictionary, and leaves the line's time in its `stamp`.
         self.names.members = run.members
         events = self._parser.parse(line)
         self._stray.check_event(line.data)

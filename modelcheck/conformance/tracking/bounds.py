@@ -77,6 +77,10 @@ class WidenedCheck:
     raised  the bounds that do not have the check's own value
     kept_limits  the texts of the `limit`s to keep, if they are known from a similar instance.
             Finding them takes one more instantiation for each bound
+
+    There are three models. `check.model` is the file's own, with the raised values. `checked` has
+    only the safety properties that should hold, and no constraint. `model` also lacks the fault
+    budgets, and the `limit`s that are not kept.
     """
 
     def __init__(
@@ -173,6 +177,7 @@ class WidenedCheck:
         if other is None or all(isinstance(bound, Inferred) for bound in values):
             return other
         roles = self._constants.influence(other._constants).roles
+        # A step would have to enumerate a type with `UNBOUNDED` values.
         is_endless = Role.ENUMERATED in roles and UNBOUNDED in values.values()
         return None if is_endless or roles & _ROLES_OF_DESIGN else other
 
@@ -193,7 +198,11 @@ class WidenedCheck:
         return max(2 * self.values[bound], self.values[bound] + 1, needed)
 
     def lifted(self, bound: Bound, needed: int = 0) -> WidenedCheck | None:
-        """Return the instance in which a bound is removed or has grown; None if impossible."""
+        """Return the instance in which a bound is removed or has grown; None if impossible.
+
+        `bound` must be in `influences`. `needed` is a number that it has to admit, or 0 if none is
+        known. The new value may fall short of it if the model does not allow more.
+        """
         kind = self.kind(bound)
         if kind is Kind.FIXED:
             return None

@@ -71,6 +71,7 @@ class Transitions:
         self.obstacles: dict[object, Obstacle] = {}
         self.disabled_within: dict[str, str] = {}
         self._disabled_cases: set[tuple[str, ...]] = set()
+        # The faults to which the check gives a budget of 0.
         self.switched_off = instance.switched_off
         ordered = sorted(model.actions, key=lambda action: action.fault)
         self.fillers = [each.name for each in ordered if each.name not in self.switched_off]
@@ -111,7 +112,11 @@ class Transitions:
     def choices_for(
         self, event: LogEvent, state: State
     ) -> tuple[list[semantics.ActionInstance], bool]:
-        """Return the steps for an event, and whether its mode lets it happen without a step."""
+        """Return the steps for an event, and whether its mode lets it happen without a step.
+
+        Only the action and the arguments are matched; the caller compares variables and replies. No
+        step has an `after` of None. What keeps a step from being listed is added to `obstacles`.
+        """
         if event.mode is Mode.MUST:
             return self._steps_for(event, state), event.is_observation
         # Collect this event's obstacles separately: they decide whether its step is disabled.
@@ -150,6 +155,8 @@ class Transitions:
         unknown_types = {
             part for each in unknown if _is_constant(each) for part in types_in(each.type)
         }
+        # A `str` is a parameter. It is GROWING if it ends an enumerated type, and so is only raised
+        # on demand. `influence.types` has the types that change with it.
         for bound, influence in instance.influences.items():
             if isinstance(bound, str) and instance.kind(bound) is Kind.GROWING:
                 enumerating = depending_on_size(instance.checked, influence.types)
@@ -168,7 +175,10 @@ class Transitions:
     def steps(
         self, action: str, state: State, event: LogEvent | None
     ) -> list[semantics.ActionInstance]:
-        """List the steps of an action that can be taken. Without an event, any arguments do."""
+        """List the steps of an action that can be taken. Without an event, any arguments do.
+
+        A runtime error, or a `limit` that stops a step, is added to `obstacles`.
+        """
         select = self.selector(action, state, event)
         taken = []
         for step in self.semantics.steps_of(action, state, select):
@@ -259,6 +269,7 @@ def _is_constant(binder: Binder) -> bool:
 
 
 def _matching(wanted: Pattern, binder: Binder, values: Iterable[Value]) -> Iterator[Value]:
+    """Yield the values that match a pattern, whose unknown parts compare equal to anything."""
     is_sorted = isinstance(binder.domain, Values) and isinstance(binder.domain.term.type, Set | Bag)
     if is_sorted and isinstance(values, tuple) and len(values) > _FEW_ELEMENTS:
         values = candidates_for(wanted, values)

@@ -59,7 +59,12 @@ _Layer: TypeAlias = dict[State, list[tuple[State, semantics.ActionInstance | Non
 
 
 class EventFollower(Follower):
-    """Takes the steps of events in one instance, and checks its properties on them."""
+    """Takes the steps of events in one instance, and checks its properties on them.
+
+    instance     the check with its bounds raised so far
+    transitions  computes the steps. As a side effect it collects the obstacles of the present run
+                 in its `obstacles`, which `_start` resets
+    """
 
     def __init__(self, instance: WidenedCheck, *, checks_properties: bool = True) -> None:
         self.instance = instance
@@ -72,7 +77,14 @@ class EventFollower(Follower):
     def advance(
         self, before: Candidates, record: FollowedRecord | None, facts: Sequence[Fact], entry: int
     ) -> Candidates | Deviation:
-        """See `Follower`."""
+        """Return the candidates after an event that agree with the facts, or else a deviation.
+
+        Raises BadValue if the event's steps do not fit the model.
+
+        before  for each candidate state, a run of the model (a `History`) that leads there
+        record  the event with the steps that the adapter names; None for the start of a run
+        entry   the number of the event, from 1, with which its steps are labelled
+        """
         claims = list(map(self._claim, record.steps)) if isinstance(record, EventRecord) else []
         found = self._after(before, claims, facts, entry) if record else self._start(facts)
         if not isinstance(found, Deviation):
@@ -84,11 +96,17 @@ class EventFollower(Follower):
         return found._replace(obstacles=obstacles)
 
     def of_check(self, name: str) -> Iterator[Follower]:
-        """See `Follower`. The second follower is only needed if a bound has stopped the first."""
+        """Yield followers for another check of the file, with the same sorts. Raises SpecError.
+
+        The first is cheap to build. The second has its bounds lifted, and comes only if the first
+        has met an obstacle, so the caller must use each follower before it asks for the next.
+        """
         instance = self.instance
+        # `unset` is true for the names of sorts, and false for those of parameters.
         unset = instance.request.file.resolved.unset
         sorts = {key: n for key, n in instance.check.sizes().numbers.items() if unset.get(key)}
         request = instance.request._replace(check=name, sorts=Settings(sorts))
+        # The parameters that were raised but not removed, with their values.
         grown = instance.grown
         yield (first := EventFollower(_WithoutLimits(request, grown), checks_properties=False))
         if first.obstacles():
@@ -96,7 +114,10 @@ class EventFollower(Follower):
             yield EventFollower(lifted, checks_properties=False)
 
     def obstacles(self, error: BadValue | None = None) -> list[Obstacle]:
-        """See `Follower`."""
+        """Return the obstacles of the present run or, given an error, the one that caused it.
+
+        A number outside a type that no bound would extend is left out: it is the system's mistake.
+        """
         met: list[Obstacle] = list(self.transitions.obstacles.values())
         if error is not None:
             met = [BeyondType(error.key, error.number)] if isinstance(error, KeyOutOfRange) else []
@@ -131,6 +152,7 @@ class EventFollower(Follower):
     def _after(
         self, candidates: Candidates, claims: Sequence[Claim], facts: Sequence[Fact], event: int
     ) -> Candidates | Deviation:
+        """Apply the claims of the event with this number, and keep what agrees with the facts."""
         layers: list[_Layer] = []
         states = list(candidates)
         for claim in claims:
@@ -150,6 +172,7 @@ class EventFollower(Follower):
         return self._dead_end(candidates, claims, layers, closest(states, facts), facts, event)
 
     def _layer(self, states: Sequence[State], claim: Claim, facts: Sequence[Fact]) -> _Layer:
+        """Return the states to which a claim leads from any of these; none if they are too many."""
         # Huge ranges are guessed from the facts.
         line = claim.line._replace(facts=facts)
         layer: _Layer = {}
@@ -159,6 +182,7 @@ class EventFollower(Follower):
                 steps = [
                     each for each in steps if self.fits(claim.action, each.replies, claim.reply)
                 ]
+                # Without a step nothing is returned, so the reply must be absent or unknown.
                 is_optional = is_optional and claim.reply in (None, "?")
             if is_optional:
                 layer.setdefault(state, []).append((state, None))
@@ -171,6 +195,7 @@ class EventFollower(Follower):
         return layer
 
     def _extended(self, before: Candidates, layer: _Layer, event: int) -> Candidates:
+        """Continue the runs of `before` along the ways of a layer, and check the properties."""
         found: Candidates = {}
         for state, ways in layer.items():
             runs = (self._then(before[s], step, event) for s, step in ways if s in before)
@@ -181,6 +206,7 @@ class EventFollower(Follower):
     def _then(
         self, run: History, step: semantics.ActionInstance | None, event: int
     ) -> History | None:
+        """Add a step, if there is one, to a run. Return None if a property has a runtime error."""
         if step is None:
             return run
         if (name := self._violated(run.state, step)) is None:
@@ -209,7 +235,12 @@ class EventFollower(Follower):
         facts: Sequence[Fact],
         event: int,
     ) -> Deviation:
-        """Build the deviation whose closest run ends in a state of the last layer."""
+        """Build the deviation whose closest run ends in a state of the last layer.
+
+        The run follows the first way to each state. The claims for which it takes no step become
+        `unused`, and the diagnosis looks among them for a guard that the system ignores. There are
+        fewer layers than claims if one claim was impossible.
+        """
         ways = []
         for layer in reversed(layers):
             state, step = layer[state][0]

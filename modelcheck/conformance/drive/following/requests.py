@@ -40,6 +40,12 @@ from modelcheck.reference.replay import selector
 class RequestFollower(Follower):
     """Takes the steps of calls, and those that the system may take by itself around them.
 
+    An *entry* of the schedule is one call with those that are made at its `stops`, where it is
+    paused or interrupted. The parameter `entry` is always its number, from 1, or 0 for the start.
+    `Candidates` maps a state to a `History`: a run of the model, linked backwards by `previous`,
+    whose steps are labelled with that number and with whether they are `own`.
+
+    graph        computes the model's steps. It takes a state by its number, `graph.node(state)`
     other_check  returns another check of the file with the same sorts; None if that is invalid
     """
 
@@ -49,6 +55,8 @@ class RequestFollower(Follower):
         super().__init__(graph.model, graph.stepper.initial)
         self.graph = graph
         self._other_check = other_check
+        # `inputs` maps each action with a method to the first action that shares that method, and a
+        # call's `input.action` is such a first one. `by_itself` has the actions of own steps.
         inputs = graph.interface.inputs
         shared = {name for pair in inputs.items() if pair[0] != pair[1] for name in pair}
         # The actions that the system chooses: those without a method, and those that share one.
@@ -57,9 +65,17 @@ class RequestFollower(Follower):
     def advance(
         self, before: Candidates, record: FollowedRecord | None, facts: Sequence[Fact], entry: int
     ) -> Candidates | Deviation:
-        """See `Follower`. The system must have come to rest: see `InputGraph.is_settled`."""
+        """Return the candidates after an entry that agree with the facts, or else a deviation.
+
+        At least one must be *settled*, with no fair own step left to wait for. If the deviation has
+        `may_pass`, the caller may wait, observe again, and repeat this with the same `before`.
+
+        record  what the call did; None for the start, where `before` has the initial states
+        """
         graph = self.graph
         if isinstance(record, CallRecord):
+            # If the replies or the changes during a pause rule out every run, `possible` still gets
+            # runs from which the report can pick the closest.
             allowed = self.after(before, record, entry)
             possible = allowed or self.after(before, record, entry, compares=False)
         else:
@@ -73,20 +89,27 @@ class RequestFollower(Follower):
         run = possible[closest(possible, facts)]
         found = Deviation(run, facts, may_pass=not all(map(self.is_settled, possible)))
         if allowed and fitting:
+            # Only unsettled states fit, so that of `run` has a fair step: a (move, target) pair.
             return found._replace(overdue=graph.fair_steps(graph.node(run.state))[0][0])
+        # The diagnosis explains a call with stops later, order by order.
         if not isinstance(record, CallRecord) or record.stops:
             return found
         reply = None if allowed else self.wrong_reply(run, record)
         return found._replace(reply=reply, unused=list(self._unused(run, record)))
 
     def of_check(self, name: str) -> Iterator[Follower]:
-        """See `Follower`."""
+        """Yield a follower for another check of the file, if it can read the same observations.
+
+        The check must have the same variables, and all actions of the adapter's `sequences`: the
+        methods that take several steps. Other actions may be missing.
+        """
         check = self._other_check(name)
         interface = self.graph.interface
         if check is not None and _layout(check.model) == _layout(self.model):
             names = {action.name for action in check.model.actions}
             inputs = {name: first for name, first in interface.inputs.items() if name in names}
             if all(names.issuperset(each.actions) for each in interface.sequences.values()):
+                # Nothing is planned in this graph, so its budget of inputs to explore is 0.
                 yield RequestFollower(InputGraph(check.model, evolve(interface, inputs=inputs), 0))
 
     def is_settled(self, state: State) -> bool:
@@ -112,11 +135,21 @@ class RequestFollower(Follower):
     def after_part(
         self, before: Candidates, part: CallStep, entry: int, *, compares: bool = True
     ) -> Candidates:
-        """Return the states after one step of an order, and own steps that follow it."""
+        """Return the states after one step of an order, and own steps that follow it.
+
+        The `part` has three fields:
+
+        call        the record of the call. Its `changes` are the facts that changed while it ran
+                    during the pause of another call; otherwise they are empty
+        position    which step of the call this is, from 0. A method may stand for several actions
+        is_enabled  for the first of several steps, True if this order has it taken, and False if it
+                    has the whole call rejected. None for any other step, which may go either way
+        """
         graph = self.graph
         (call, position, is_enabled) = part
         if call.input.action not in graph.interface.inputs.values():
             return before  # this is another check, which lacks the action
+        # A call that was interrupted, has aborted or has failed gives no reply.
         compares = compares and call.ending is Ending.RETURNED
         # `idle` gets the runs in which the step does nothing although the call was seen to change
         # something. They remain only if they agree with that change, perhaps after own steps.
@@ -124,12 +157,16 @@ class RequestFollower(Follower):
         idle: Candidates = {}
         for state, run in before.items():
             for move in graph.outcomes(graph.node(state), call.input, position):
+                # `move` is None for a later step that is skipped, and adds nothing to the run.
+                # `move.after` is None for a rejected first step, which the run records.
                 is_taken = move is not None and move.after is not None
                 if is_enabled not in (None, is_taken):
                     continue
                 if compares and not self._fits_reply(state, part, move):
                     continue
                 has_effect = move is not None and move.after not in (None, state)
+                # With `is_enabled` or a `position` above 0, the call takes several steps, so
+                # another of them may have made the change.
                 is_explained = has_effect or is_enabled or position or not compares
                 violated = "" if move is None else graph.properties.violated_by(state, move)
                 extended = run if move is None else run.then(move, entry, violated)
@@ -152,14 +189,17 @@ class RequestFollower(Follower):
         return found
 
     def has_reply(self, call: CallRecord) -> bool:
-        """Return true if the result of a call is compared with the model."""
+        """Return true if the result of a call is compared: an action of its method returns one."""
         interface = self.graph.interface
         action = call.input.action
         shared = (name for name, first in interface.inputs.items() if first == action)
         return not self._returning.isdisjoint([*shared, *interface.later_steps(action)])
 
     def wrong_reply(self, run: History, call: CallRecord, steps: int = 0) -> WrongReply:
-        """Compare the reply of a call with that of a run's last entry, or of its last `steps`."""
+        """Compare the reply of a call with that of a run's last entry, or of its last `steps`.
+
+        Own steps are not counted, and `steps=0` means all steps of the entry.
+        """
         made = [each for each in run.in_order() if each.entry == run.entry and not each.own]
         expected = [
             reply
@@ -170,10 +210,17 @@ class RequestFollower(Follower):
         return WrongReply(call.input.text, show_replies(expected), show_reported(call.reply))
 
     def _fits_reply(self, state: State, part: CallStep, move: Move | None) -> bool:
+        """Return false if the call's reply rules out this outcome of one of its steps.
+
+        A step that is skipped or rejected returns nothing. A reply that the adapter has left
+        unknown fits, and `fits` then adds the action to `uncompared`.
+        """
         call, position, is_enabled = part
         if not self.has_reply(call):
             return True
         actions = (call.input.action, *self.graph.interface.later_steps(call.input.action))
+        # At most one action of a sequence returns a value, and only that step is compared. But if
+        # the call has no other step, or is rejected, this one has to account for the reply.
         is_last = len(actions) == 1 or is_enabled is False
         if not is_last and actions[position] not in self._returning:
             return True
@@ -182,7 +229,11 @@ class RequestFollower(Follower):
         return self.fits(move.action.name, self.graph.stepper.replies(state, move), call.reply)
 
     def _unused(self, run: History, call: CallRecord) -> Iterator[Unused]:
-        """Yield each action of a call's method, in the state in which the call began."""
+        """Yield each action of a call's method, in the state in which the call began.
+
+        The diagnosis tries them without their guards, to find a guard that the system ignores. The
+        last field of each says that `run` has the call rejected.
+        """
         graph = self.graph
         first = next((h for h in run.in_order() if h.entry == run.entry and not h.own), None)
         if first is None or first.previous is None or first.step is None:
@@ -207,4 +258,5 @@ class RequestFollower(Follower):
 
 
 def _layout(model: Model) -> list[object]:
+    """List the variables, each with the type of its `each` group's members, or else None."""
     return [(variable.full_name, variable.owner.key) for variable in model.variables]

@@ -80,6 +80,7 @@ class Decisions(Criterion):
         self._actions: dict[str, list[str]] = {}
         actions = graph.stepper.actions
         semantics = graph.stepper.semantics
+        # An input is named after the `first` of the actions that share its method.
         for name, first in graph.interface.inputs.items():
             self._mutators[name] = Mutator(actions[name], semantics, with_conjuncts=False)
             self._actions.setdefault(first, []).append(name)
@@ -161,7 +162,11 @@ class Decisions(Criterion):
         return found
 
     def _outcomes(self, mutant: Mutant, edge: InputEdge) -> tuple[StepOutcome, list[StepOutcome]]:
-        """Return the outcome of a mutant, and those that the model allows."""
+        """Return the outcome of a mutant, and those that the model allows.
+
+        `edge.moves` has the input's enabled actions or, if it is rejected, the disabled ones. An
+        outcome's `after` is the unchanged state after a rejection, and None after a runtime error.
+        """
         attempts = self._attempts(edge)
         state = self.graph.states[edge.source]
         wrong = self._mutators[mutant.action].mutated(mutant, state, attempts[mutant.action].names)
@@ -184,10 +189,12 @@ class Decisions(Criterion):
                 wrong = self._mutators[name].mutated(mutant, state, attempt.names)
                 if not wrong.enabled and others:
                     continue  # the system would take another action of the same method
+                # The system may pick any allowed outcome, so the mutant has to differ from all.
                 if sign := min(self._sign(wrong, right) for right in allowed):
                     yield mutant, sign
 
     def _sign(self, wrong: StepOutcome, right: StepOutcome) -> Sign:
+        """Return how the outcome of a mutant differs from one that the model allows."""
         if wrong.after is None:
             return Sign.RUNTIME_ERROR
         if wrong.replies != right.replies:

@@ -185,9 +185,11 @@ class InputGraph:
             state = self.states[node]
             moves: dict[Input, list[Move]] = {}
             if self.stepper.semantics.is_within_constraint(state):
+                # Actions that share a method are one input, named after the `first` of them.
                 for name, first in self.interface.inputs.items():
                     for move in self._tried(name, state):
                         moves.setdefault(self._input(first, move.arguments), []).append(move)
+                        # All guards are true, so it is the updates that have failed.
                         if move.after is None and all(move.truths):
                             self.erroneous[name] = None
             else:
@@ -211,10 +213,13 @@ class InputGraph:
         return enabled if enabled or all(map(self._is_disabled, tried)) else None
 
     def outcomes(self, node: Node, input_: Input, position: int) -> Sequence[Move | None]:
-        """Do the same for a step that the system was given. None stands for one that it skips.
+        """Return what may come of a step that the system was given; there is always something.
 
-        Own steps may have led it to a state in which the driver would not have given the input. If
-        it has delivered a message by itself, an input that delivers the same must change nothing.
+        A move whose `after` is None is a rejected first step. None is a later step that is skipped.
+
+        Own steps may have led the system to a state in which the driver would not have given the
+        input. If it has delivered a message by itself, an input that delivers the same must change
+        nothing.
 
         A system knows nothing of the model's limits. If only a `limit` stops the step, the system
         may also carry it out, provided that the types of the model can hold the result.
@@ -268,16 +273,26 @@ class InputGraph:
         return False in move.truths and all(self._when_truths(move))
 
     def _when_truths(self, move: Move) -> tuple[bool | None, ...]:
+        """Return a move's `truths` without those of `limit`s.
+
+        `truths` has the value of each conjunct of the guards, in order, even after a false one. It
+        is None for a conjunct that is undefined.
+        """
         pairs = zip(self._conjuncts[move.action.name], move.truths, strict=True)
         return tuple([truth for (guard, _), truth in pairs if not guard.limit])
 
     def _is_disabled(self, move: Move) -> bool:
         """Return true if a `when` stops a move. A system knows nothing of the model's limits."""
+        # An undefined conjunct before the first false one is a runtime error, not a rejection.
         first = next((truth for truth in move.truths if not truth), True)
         return first is False and False in self._when_truths(move)
 
     def _is_predictable(self, moves: list[Move]) -> bool:
-        """Return true if an input with these moves may be given: see `edges` for the exceptions."""
+        """Return true if an input may be given, from the moves of the actions of its method.
+
+        Each move must be enabled or stopped by a `when`. If none is enabled, none may be a fault or
+        in the adapter's `only_if_enabled`. A refusal may add to `limits` or `withheld`.
+        """
         stopped = [move for move in moves if move.after is None]
         if not all(map(self._is_disabled, stopped)):
             self._note_limits(stopped)
@@ -349,6 +364,10 @@ class InputGraph:
         return layers
 
     def _edge(self, node: Node, input_: Input, tried: list[Move]) -> InputEdge | None:
+        """Build an edge from the moves of an input's first step; None if a later one is unclear.
+
+        A later step is unclear if it has no enabled move, and a `limit` or an error stops one.
+        """
         state = self.states[node]
         moves = tuple([move for move in tried if move.after is not None] or tried)
         enabled = moves[0].after is not None
@@ -382,6 +401,7 @@ class InputGraph:
     def _changes_of(self, move: Move, state: State) -> Hashable:
         """Return the variables that a move changes or would change."""
         name = move.action.name
+        # The footprint is the part of the state that matters to the action.
         key = name, move.arguments, self._footprints[name].of(state)
         if key not in self._changes:
             # A missing guard shows only in a state in which the step would change something.

@@ -63,8 +63,11 @@ class Planner:
         self.behind: dict[Hashable, str] = {}
         self.complete = False
         self._attempts: Counter[Hashable] = Counter()
+        # The memories that the current run may have; None is that of a run without steps.
         self._memories: list[Hashable] = [None]
         self._parents: _Parents = {}
+        # The goals of the last survey, each with the step that achieves it. The last is tried
+        # first.
         self._waiting: list[tuple[Hashable, PlanPosition, InputEdge]] = []
         self._surveyed_version: int | None = None
 
@@ -127,6 +130,7 @@ class Planner:
         if not graph.leaves_choices:
             return
         roots = [(node, None) for node in graph.initial] if graph.has_all_starts else []
+        # For each position, the first own action on the way to it; "" if the way has only inputs.
         causes: dict[PlanPosition, str] = dict.fromkeys([*self._parents, *roots], "")
         queue = list(causes)
         for position in queue:
@@ -201,7 +205,11 @@ class Planner:
         }
 
     def _choices(self, position: PlanPosition) -> Iterator[tuple[PlanPosition, str]]:
-        """Yield each position that may come next, with the own action or "" for an input."""
+        """Yield each position that may come next, with the own action or "" for an input.
+
+        An *input* is a call of the adapter, and an *own* action is one that the system takes
+        unasked. Inputs are given only in *settled* states, with no fair own step to wait for.
+        """
         graph = self.graph
         (node, memory) = position
         if not graph.may_expand(node):
@@ -210,6 +218,7 @@ class Planner:
         is_settled = graph.is_settled(node)
         if is_settled:
             for edge in graph.edges(node).values():
+                # The states after the input's last step; there are none if it is rejected.
                 for end in graph.passed(edge)[-1]:
                     yield (end, self.criterion.remember(memory, edge)), ""
         for move, target in graph.own_steps(node):
@@ -242,7 +251,12 @@ class Planner:
     def _search(
         self, roots: Iterable[PlanPosition], parents: _Parents
     ) -> Iterator[tuple[int, PlanPosition]]:
-        """Yield the reachable positions with their costs, cheapest first (Dijkstra's algorithm)."""
+        """Yield the reachable positions with their costs, cheapest first (Dijkstra's algorithm).
+
+        `parents` must be empty. Before a position is yielded, it is entered there with the position
+        and the step before it, or with None if it is a root. Once the graph's budget of inputs is
+        spent, `may_expand` is false for new states, and the search does not go on from them.
+        """
         order = count()
         heap: list[tuple[int, int, PlanPosition, tuple[PlanPosition, InputEdge] | None]]
         heap = [(0, next(order), root, None) for root in roots]

@@ -116,6 +116,8 @@ class Plans:
             path = planner.path_to(position, edge)
             return Sighting(path.start, tuple(each.input for each in path.edges[:-1]), edge)
 
+        # A position is a pair of a state's number and the faults so far, or None before the first.
+        # An edge is a call in that state; it is not `enabled` if the model rejects it.
         rejections = []
         for position in (each for each in planner.positions() if graph.may_expand(each[0])):
             self.nodes.add(position[0])
@@ -155,6 +157,10 @@ class Plans:
                     yield key, Phase(Breakpoint(), (edge.input,))
 
     def _goal_of(self, edge: InputEdge) -> Hashable:
+        """Return a call's kind, and whether a variable that it changes has left its initial value.
+
+        All rejected calls of an action have the same goal.
+        """
         if not edge.enabled:
             return edge.input.action
         if edge.kind not in self._changed_by_kind:
@@ -164,6 +170,7 @@ class Plans:
         return edge.kind, any(state[n] != initial[n] for n in self._changed_by_kind[edge.kind])
 
     def _add_call(self, call: _Call) -> None:
+        """Plan each interruption of a call and, unless it is `atomic`, the calls in its pauses."""
         graph = self._graph
         edge = call.edge
         for interrupt, phase in self._interrupts(edge):
@@ -175,10 +182,17 @@ class Plans:
         between = [node for layer in graph.passed(edge)[:-1] for node in layer]
         for stage, start in enumerate(dict.fromkeys((edge.source, edge.expected, *between))):
             for first, first_key in self._others(start, edge):
+                # Leave out a call that several conditions reject at once.
                 if first.decisive:
                     self._add_overlaps(call, first, (call.goal, stage, first_key))
 
     def _add_overlaps(self, call: _Call, first: InputEdge, goal: Hashable) -> None:
+        """Plan the pauses of a call during which `first` is called, alone or before a second call.
+
+        The pair is required unless both calls are rejected; all other plans are optional. An edge
+        leads from the state `source` to `expected`. `Breakpoint()` is a pause whose contact is
+        chosen when the plan is run.
+        """
         edge = call.edge
         phase = Phase(Breakpoint(), (first.input,))
         if edge.enabled or first.enabled:
@@ -204,6 +218,10 @@ class Plans:
                     )
 
     def _interrupts(self, call: InputEdge) -> Iterator[tuple[Hashable, Phase]]:
+        """Yield the interruptions that the adapter declares for a call, each with its phase.
+
+        A kill may name a `fault` of the model, which then is the other call of the phase.
+        """
         for interrupt in self._graph.interface.interrupts.get(call.input.action, ()):
             stop = Breakpoint(1, interrupt.interruption)
             if interrupt.fault is None:
@@ -213,13 +231,21 @@ class Plans:
                     yield interrupt, Phase(stop, (other.input,))
 
     def _is_fault_of(self, fault: str | None, call: InputEdge, other: InputEdge) -> bool:
-        """Return true if `other` is the fault with which an interruption kills a call."""
+        """Return true if `other` is the fault with which an interruption kills a call.
+
+        If the arguments of both have `members` of sorts, they must share one: `crash(n1)` does not
+        kill `write(n2)`.
+        """
         is_related = not other.members or not call.members or bool(other.members & call.members)
         inputs = self._graph.interface.inputs
         return fault is not None and is_related and other.input.action == inputs[fault]
 
     def _others(self, node: Node, paused: InputEdge) -> Iterator[tuple[InputEdge, Hashable]]:
-        """Yield the inputs that may be given during a pause, each with what makes it a new goal."""
+        """Yield the inputs that may be given during a pause, each with what makes it a new goal.
+
+        Those that are left out are noted in `kept_apart` and `fatal_faults`. The `caller` is the
+        first argument if that is a member of a sort, and `shared` lets its calls overlap.
+        """
         graph = self._graph
         caller = paused.input.caller
         faults = [each.fault for each in graph.interface.interrupts.get(paused.input.action, ())]
@@ -237,7 +263,10 @@ class Plans:
     def _require(
         self, group: _Group, goal: Hashable, call: _Call, phase: Phase, other_route: Route | None
     ) -> None:
-        """Plan a goal once for each route of both calls, or else once where these are unknown."""
+        """Plan a goal once for each route of both calls, or else once where these are unknown.
+
+        other_route  that of the call during the pause; `()` for an interruption
+        """
         key = goal, call.route
         self._wanted[key] = call.edge.input.action
         if call.route is not None and other_route is not None:
@@ -249,6 +278,7 @@ class Plans:
             self._guesses[key] = group, plan
 
     def _add_guesses(self) -> None:
+        """Adopt the guesses for goals that still lack a plan, those with a known route first."""
         for key in sorted(self._guesses, key=lambda each: each[1] is None):
             if key not in self._planned:
                 group, plan = self._guesses[key]
@@ -262,12 +292,14 @@ class Plans:
             self.is_complete = False
 
     def _add(self, group: _Group, key: Hashable, call: _Call, phase: Phase) -> bool:
+        """Add a plan unless the group has one for this key. Return true if it has one now."""
         # If the overlap is impossible here, a later state may allow it.
         if key not in group and (plan := self._plan(call, phase)):
             group[key] = plan
         return key in group
 
     def _plan(self, call: _Call, phase: Phase) -> Plan | None:
+        """Build a plan; None unless the model predicts the overlap's steps in every order."""
         overlap = Overlap(call.edge.input, (phase,))
         if not is_offered(self._graph, call.edge.source, overlap):
             return None

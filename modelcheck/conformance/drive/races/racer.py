@@ -140,6 +140,13 @@ class Racer(ABC):
         self._is_thorough = False
 
     def _race_retry(self, plan: Plan, record: CallRecord) -> None:
+        """Repeat a run that had one stop, with a second stop at each contact after that one.
+
+        Each kind of second phase is run once for an action and its route or, if `_is_thorough`,
+        once for each plan and first stop.
+
+        record  of the stopped call: `points` has its contacts, and `entry` repeats its overlap
+        """
         first = record.entry
         point = record.stops[0].stop.point
         assert isinstance(first, Overlap) and point is not None
@@ -197,6 +204,10 @@ class Racer(ABC):
         return Caveats(gaps, (*assumptions, *uncontrolled.assumptions))
 
     def _gaps(self, tested: Sequence[str], *, has_faults: bool) -> Iterator[Gap]:
+        """Yield gaps for calls that cannot pause, faulty or unused proxies, and missed interrupts.
+
+        tested  the actions that are not declared `atomic`
+        """
         interface = self.system.interface
         overlapper = self.system.overlapper
         # Any code may read a file, such as a template, so that does not show the right connection.
@@ -243,6 +254,10 @@ class Racer(ABC):
         """Stop at the first contact that has not had its turn, until all of `expected` have.
 
         So no contact is skipped if other traffic, such as that of a new connection, shifts it.
+
+        earlier   the phases that come before this one in each run
+        phase     gives the kind of stop and the other calls, but not the contact
+        expected  the contacts of an earlier run. `counts` picks those that allow this kind of stop
         """
         stopped = plan.overlap.stopped
         interruption = phase.stop.interruption

@@ -90,6 +90,8 @@ class SerialSearch(Racer):
         self._known: dict[tuple[Entry, ...], _Transcript] = {}
         self._records: list[CallRecord] = []
         self._prefixes: dict[Hashable, tuple[Input, ...]] = {}
+        # By the names of the operations and interruptions involved: the race, or a gap if it could
+        # not be confirmed.
         self._closed: dict[frozenset[str], FailedRun | Gap] = {}
         self._coverage: list[Coverage] = []
 
@@ -122,11 +124,16 @@ class SerialSearch(Racer):
         return self._summary(evolve(result, reason=reason, coverage=tuple(self._coverage)))
 
     def attempt(self, plan: Plan, entry: Input | Overlap) -> CallRecord:
-        """See `Racer`. Only a failure that comes again, and serial runs that do too, is a race."""
+        """Make the calls of a plan's prefix and then an entry; return the record of the entry.
+
+        If no serial order explains the run, close its operations and raise Avoided, which makes the
+        caller give up the plan.
+        """
         if isinstance(entry, Input):
             return self._serial((*plan.prefix, entry)).records[-1]
         found = self._transcript((*plan.prefix, entry))
         record = found.records[-1]
+        # The call never reached its stop, or there is an order with no reason against it.
         if not record.stops or not all(each.reason for each in self._orders(plan, found)):
             return record
         kinds = [str(s.stop.interruption) for s in record.stops if s.stop.interruption]
@@ -138,7 +145,7 @@ class SerialSearch(Racer):
         raise Avoided
 
     def second_phases(self, plan: Plan, first: Overlap) -> Iterator[tuple[Hashable, Phase]]:
-        """See `Racer`."""
+        """Yield the second stops after `first` that are not closed, with a key for their kind."""
         for phase in self._phases(first.stopped):
             if not self._is_closed(Overlap(first.stopped, (*first.phases, phase))):
                 yield (phase.stop, *(each.action for each in phase.others)), phase
@@ -146,6 +153,11 @@ class SerialSearch(Racer):
     # --- the search ---
 
     def _search(self) -> None:
+        """Race the first plan for each goal and, if no race shows, others within the budget.
+
+        To *race* a plan is to run it once for each contact of its call; `points` lists these.
+        `race_retries` adds a second stop to the runs in which the first has changed the contacts.
+        """
         self._explore()
         goals: dict[Hashable, Plan] = {}
         plans = []
@@ -190,6 +202,11 @@ class SerialSearch(Racer):
                     queue.append(longer)
 
     def _phases(self, call: Input) -> Iterator[Phase]:
+        """Yield the ways to stop a call: each declared interruption, and a pause for each call.
+
+        Calls of one caller overlap only if the adapter declares `shared`. The contact of the
+        `Breakpoint` is chosen when the plan is run.
+        """
         interface = self.system.interface
         for interrupt in interface.interrupts.get(call.action, ()):
             yield Phase(Breakpoint(1, interrupt.interruption))
@@ -237,7 +254,10 @@ class SerialSearch(Racer):
             self._coverage += [Coverage(name, done, len(plans), is_required)] if plans else []
 
     def _is_closed(self, overlap: Overlap) -> bool:
-        """Return true if an overlap includes operations whose race is known."""
+        """Return true if an overlap includes operations whose race is known.
+
+        A closed set with one name is a race of an operation with itself, so that must occur twice.
+        """
         kinds = {str(each.stop.interruption).replace(" ", "-") for each in overlap.phases}
         actions = [each.action for each in (overlap.stopped, *overlap.others)]
         return any(
@@ -273,11 +293,16 @@ class SerialSearch(Racer):
     # --- runs, and the comparison with serial ones ---
 
     def _serial(self, entries: tuple[Entry, ...]) -> _Transcript:
+        """Return the transcript of entries that overlap with nothing. Each series is run once."""
         if entries not in self._known:
             self._known[entries] = self._transcript(entries)
         return self._known[entries]
 
     def _transcript(self, entries: Sequence[Entry]) -> _Transcript:
+        """Give entries to a new system, and read its state with `_probe`, or else `observe`.
+
+        `_records` has the calls so far, for the report if one of them hangs.
+        """
         system = self.system
         records: list[CallRecord] = []
         self._records = records

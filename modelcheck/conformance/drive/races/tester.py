@@ -82,7 +82,12 @@ class OverlapTester(Racer):
         self.race_further(run_groups, must_stop)
 
     def attempt(self, plan: Plan, entry: Input | Overlap) -> CallRecord:
-        """See `Racer`."""
+        """Run a plan with an entry in place of its overlap, and return the record of that call.
+
+        Raises RunFailed if the model cannot follow. Raises Avoided if each try goes astray: an
+        entry cannot be given, or the calls of `plan.prefix` do not lead to the state `plan.source`.
+        Any state will do if that is None. `run.settled` has the states in which the system may be.
+        """
         for _ in range(_ATTEMPTS):
             with self._new_run(plan.start) as run:
                 has_followed_prefix = all(_give(run, each) for each in plan.prefix)
@@ -103,10 +108,15 @@ class OverlapTester(Racer):
         raise Avoided
 
     def second_phases(self, plan: Plan, first: Overlap) -> Iterator[tuple[Hashable, Phase]]:
-        """See `Racer`."""
+        """Yield the second stops that the model predicts after `first`, each with a key.
+
+        Similar stops have equal keys. The plan must have been attempted, so that its state is
+        known.
+        """
         graph = self._graph
         source = self._sources[plan]
         paused = graph.edges(source)[first.stopped]
+        # The paused call may have taken any number of its steps before the calls of its first stop.
         nodes = [source, *(node for layer in graph.passed(paused) for node in layer)]
         for other in first.others:
             nodes = [graph.edges(n)[other].expected for n in nodes if other in graph.edges(n)]
@@ -115,6 +125,7 @@ class OverlapTester(Racer):
                 yield key, phase
 
     def _run_all(self, plans: Iterable[Plan]) -> None:
+        """Race the plans that are new, the shortest first, and then stop rerouted calls twice."""
         for plan in sorted(plans, key=lambda each: len(each.prefix) + len(each.overlap.others)):
             if plan in self._done or plan in self.missed:
                 continue
