@@ -116,6 +116,8 @@ class _Stages:
         self.file = workers.searcher.file
         self.monitor = monitor
         self.is_named = is_named
+        # By check, the sizes of its inferred ranges and capacities. The search in `_check` fills
+        # them in.
         self.bounds = defaultdict[str, Bounds](dict)
 
     def run(self, names: Sequence[str], on_section: Callable[[Audit, Section], None]) -> Audit:
@@ -154,6 +156,7 @@ class _Stages:
         return self.monitor.with_cause(outcome)
 
     def _target(self, outcome: Outcome) -> MutationTarget:
+        """Describe a check that has passed. Without bounds, a mutant may raise them as it needs."""
         return MutationTarget.of(
             outcome, {} if self.settings.thorough else self.bounds[outcome.check.name]
         )
@@ -195,11 +198,15 @@ class _Stages:
         return evolve(audit, outcomes=tuple(outcomes), unexamined_fairness=tuple(unexamined))
 
     def _with_findings(self, audit: Audit, audited: Sequence[MutationTarget]) -> Audit:
-        """Add the verdicts on the mutants, the larger instances, and the findings."""
+        """Add the verdicts on the mutants, the larger instances, and the findings.
+
+        Some findings need an audit that `is_whole`: one of all checks and all lines of the file.
+        """
         settings = self.settings
         targets = Targets.of(audited, audit.outcomes, all_main=settings.thorough or self.is_named)
         warnings, unfinished = self._without_mutants(audit, audited) if audit.is_whole else ([], [])
         tautologies = {str(each.subject) for each in warnings if each.id == "tautology"}
+        # Groups of properties that are reported unless a mutant violates one of the group.
         must_fail = guarantees.must_fail(
             audit.outcomes,
             () if settings.lines else audit.properties,
@@ -208,6 +215,8 @@ class _Stages:
         )
         evidence = self._initial_evidence(audit, targets)
         findings = PossibleFindings(audit, targets, must_fail, evidence)
+        # The queue writes all results into `evidence`. It returns false if it was stopped while
+        # searches in the checks themselves were left.
         has_searched_checks = Queue(findings, targets, settings, self.workers).run()
         too_large = targets.too_large_to_compare(needs_a_verdict=settings.tries_every_mutant)
         audit = evolve(
@@ -236,6 +245,7 @@ class _Stages:
         }
         if self.settings.lines and not records and not self.monitor.stopped:
             raise _nothing_to_audit("the selected lines have no well-typed mutant")
+        # A control that removes a named rule has already searched the mutant without that rule.
         for record, target in product(records.values(), targets.checks):
             rule = record.mutant.rule
             if rule and (trial := trial_by_control(rule, target, audit.outcomes)):
@@ -248,11 +258,14 @@ class _Stages:
 
     def _results(self, findings: PossibleFindings) -> Iterator[MutantResult]:
         """Yield the result of each mutant, except those that a stopped audit has not decided."""
+        # The indexes of the mutants with a search that a finding depends on, and that was not made.
         awaited = {search.mutant for search, need in findings.awaited() if need is Need.VERDICT}
         indexes = (*findings.audited_mutants(), *findings.killed_constants())
         for index in sorted(indexes, key=lambda each: self.searcher.mutants[each].span.start):
             result = findings.evidence.records[index].result(is_awaited=index in awaited)
             if result.lost and not self.settings.thorough:  # the checks do notice it
+                # It lacks a failure that a control expects, so its violation in a larger instance
+                # does not show that the checks are too small.
                 result = evolve(result, larger=None)
             if not (self.monitor.stopped and result.verdict is MutantVerdict.UNFINISHED):
                 yield result

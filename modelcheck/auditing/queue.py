@@ -67,7 +67,12 @@ def _share(settings: AuditSettings) -> int:
 
 
 class Queue:
-    """Runs the searches of one audit, and records their results in the evidence of `findings`."""
+    """Runs the searches of one audit, and records their results in the evidence of `findings`.
+
+    A search's `mutant` is an index into `evidence.records`, or None for the unchanged protocol.
+    Costs are in states: a target's `stored` counts those of the protocol after symmetry reduction,
+    and `COMPILING` is the number that takes as long as one compilation.
+    """
 
     def __init__(
         self,
@@ -98,6 +103,7 @@ class Queue:
             has_searched_checks |= all(each.target.is_larger for each in needs)
             if not needs or monitor.is_over():
                 break
+            # `waiting` is the rest of `batch`. A search drops out of `needs` once it is in `made`.
             waiting = [each for each in waiting if each in needs]
             is_new = not waiting
             if is_new:
@@ -137,6 +143,7 @@ class Queue:
                 return inf
 
     def _cheapest_batch(self, needs: dict[AwaitedSearch, Need]) -> list[AwaitedSearch]:
+        """Return the batch to run next, with the searches that a finding depends on first."""
         batches = defaultdict[tuple[SearchPurpose, MutationTarget | None], list[AwaitedSearch]](
             list
         )
@@ -233,6 +240,12 @@ class Queue:
     def _effort(
         self, method: SearchPurpose, target: MutationTarget, record: MutantRecord
     ) -> MutantEffort:
+        """Choose how far a mutant is searched.
+
+        ALL looks for every violation, and the others for the first. PERSIST has the highest limit
+        on states; the others get about three times the protocol's, BOUNDED with a larger margin. An
+        `environment` mutant changes a fault or a channel, and is not reported if it survives.
+        """
         if method is not SearchPurpose.TRIAL:
             return (
                 MutantEffort.ALL if method is SearchPurpose.ALL_VIOLATIONS else MutantEffort.PERSIST
@@ -246,6 +259,11 @@ class Queue:
     def _search_protocol(
         self, instances: Sequence[MutationTarget], progress: tuple[int, int]
     ) -> int:
+        """Search the unchanged protocol in larger instances, and return the work in states.
+
+        An instance gets a target for mutants only if its search finishes and a required property
+        holds.
+        """
         tasks = [(each, self._settings) for each in instances]
         answers = self._workers.map("larger instances", search_protocol, tasks, progress)
         for instance, (result, target, _) in zip(instances, answers, strict=True):
@@ -257,6 +275,7 @@ class Queue:
     def _sample_protocol(
         self, instances: Sequence[MutationTarget], progress: tuple[int, int]
     ) -> None:
+        """Make random runs in larger instances. The runtime errors of their searches are kept."""
         tasks = [(each, self._settings) for each in instances]
         answers = self._workers.map("random runs", sample_protocol, tasks, progress)
         for instance, sampled in zip(instances, answers, strict=True):
@@ -267,6 +286,10 @@ class Queue:
                 self._evidence.instances[instance] = evolve(sampled, errors=tuple(errors))
 
     def _compare(self, records: dict[int, MutantRecord]) -> None:
+        """Record whether each of these mutants is shown to have the same runs as the protocol.
+
+        The answer is None if time or memory ran out.
+        """
         tasks = []
         for index, record in records.items():
             is_needed = self._findings.needs_a_verdict(record)

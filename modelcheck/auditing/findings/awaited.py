@@ -97,6 +97,18 @@ class PossibleFindings:
     audit      has the checks and the properties, but no mutants yet
     must_fail  groups of properties, which are findings unless a mutant violates one of a group
     made       the searches that the queue has made; none is awaited twice
+
+    A mutant is given by its index in `evidence.records`, which the queue keeps updating. A record
+    has these fields and properties:
+
+    trials            by the name of the check. A trial's `open` names what it has left undecided,
+                      and it `is_conclusive` if it found more than an overflow
+    has_passed        its trials so far were complete and found nothing; also true if there is none
+    is_equivalent     whether it was shown to have the protocol's runs; None until it is compared
+    lost_failures     the failures that a control expects, and that the mutant lacks
+    larger_violation  a violation in a larger instance, if no check notices the mutant; else None
+    mutant            the change. It `is_safeguard` if it removes a named `rule` or a majority. With
+                      `environment` it changes a fault or a channel, and may survive unreported
     """
 
     def __init__(
@@ -177,11 +189,16 @@ class PossibleFindings:
     # --- `survivor`, `unneeded-rule` and `idle-rule` ---
 
     def _for_survivor(self, index: int) -> Iterator[AwaitedSearch]:
-        """Yield, in order, the searches that a mutant must pass before it is reported."""
+        """Yield, in order, the searches that a mutant must pass before it is reported.
+
+        Only the first that has not been made is used. So each condition below matters only once the
+        searches above it have their results in the record.
+        """
         record = self._records[index]
         mutant = record.mutant
         yield from self._trials(index, self._targets.main)
         if record.has_passed:
+            # The comparison covers all main checks; the target only puts it into a batch.
             yield AwaitedSearch(SearchPurpose.COMPARISON, self._targets.main[0], index)
         if mutant.environment or not self.needs_a_verdict(record):
             return
@@ -222,6 +239,11 @@ class PossibleFindings:
     # --- `never-broken` ---
 
     def _for_never_broken(self, mutants: Collection[int]) -> _Awaited:
+        """Yield the searches that may still violate a property which no mutant has violated.
+
+        First come the missing trials, then further searches of noticed mutants, and, if neither is
+        left, the mutants of constants.
+        """
         unbroken = set(self.unbroken())
         reported = unbroken - self._accepted_properties
         claiming = [each for each in self._targets.checks if each.claims & reported]
@@ -272,6 +294,11 @@ class PossibleFindings:
     # --- `missing-property` ---
 
     def _for_missing_property(self, mutants: Collection[int]) -> _Awaited:
+        """Yield the searches that may rule out, or complete, a finding `missing-property`.
+
+        All missing trials are awaited until there is evidence both for safety and for progress. An
+        unfinished trial is repeated with a higher limit if such a finding depends on its mutant.
+        """
         results = tuple(self._records[index].result() for index in mutants)
         audit = evolve(self._audit, mutants=results)
         if missing_properties.lacks_evidence(audit):
@@ -310,6 +337,11 @@ class PossibleFindings:
         ]
 
     def _for_check_too_small(self) -> _Awaited:
+        """Yield the searches in larger instances: of the protocol, by random runs, and of mutants.
+
+        `evidence.instances` has all of them. `evidence.larger` has a target for each in which the
+        search of the protocol has finished and some claim holds.
+        """
         searches = (AwaitedSearch(SearchPurpose.PROTOCOL, each) for each in self.evidence.instances)
         yield from ((each, Need.INSTANCE) for each in searches if each not in self.made)
         yield from ((each, Need.VERDICT) for each in self._samples() if each not in self.made)
@@ -332,6 +364,7 @@ class PossibleFindings:
         if self._audit.settings.tries_every_mutant:
             return searches
         ascending = sorted(searches, key=lambda each: sum(each.target.sizes.numbers.values()))
+        # The key has the names of the raised sizes, and the last search with each key is kept.
         highest = {tuple(each.target.sizes.numbers): each for each in ascending}.values()
         others = (each for each in searches if each not in highest)
         return [*highest, *others][: max(_FEWEST_SAMPLES, len(highest))]

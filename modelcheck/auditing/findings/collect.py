@@ -128,6 +128,8 @@ def with_findings(
         Finding(evolve(each, severity=Severity.ERROR), accepted.reason if accepted else None)
         for each, accepted in zip(diagnostics, map(_acceptance, diagnostics), strict=True)
     )
+    # The unfinished mutants that might be findings, each with the comment that would accept it, or
+    # None. Such a comment counts as used.
     awaited = awaited_mutants(audit) if audit.is_whole else set()
     undecided = {
         result.mutant: acceptance_of(result.mutant.finding, result.mutant.span)
@@ -336,6 +338,7 @@ def _not_in_a_check(
 
     A check shows one if it differs from the instance at most in other sizes and in its faults.
     """
+    # The sizes that can grow, other than those that this instance has raised.
     free = audit.file[larger.check].growth().sizes.values.keys() - larger.sizes.values.keys()
 
     def fixed(all_settings: Settings) -> Settings:

@@ -80,6 +80,7 @@ def lost_effect(
     # For each safety property, the pair of its premises and its changes.
     groups = [(list(_premises(audit, each)), list(_changes(audit, each))) for each in safety]
     conditions = [goal for pair in groups for goal in chain(*pair)]
+    # `lost` maps the index of a mutant to the texts of the goals that it loses.
     goals, lost = _lost_goals(searcher, targets, dropped, _well_typed(searcher, conditions))
     if demands_progress:
         groups = [([e for e in a if e in goals], [e for e in b if e in goals]) for a, b in groups]
@@ -87,6 +88,7 @@ def lost_effect(
     # A check that expects a failure notices a mutant that lacks it. Keep those that lack none.
     for control in controls:
         group = tuple(lost)
+        # None means that the search did not finish, and also drops the mutant.
         lost = {i: lost[i] for i in group if searcher.lost_failures(i, control, group) == []}
     if not lost:
         return None
@@ -131,6 +133,7 @@ def _premises(audit: Audit, prop: Property) -> Iterator[str]:
 def _changes(audit: Audit, prop: Property) -> Iterator[str]:
     """Yield, for each variable that a property reads, that it differs from its initial value."""
     model = next(e.check.model for e in audit.outcomes if prop in e.check.model.properties)
+    # A negative position stands for the history of operations, which is no variable.
     variables = (model.variables[position] for position in read_by([prop]) if position >= 0)
     read = {(each.owner.name, each.name) for each in variables}
     states = (e for e in audit.file.syntax.declarations if isinstance(e, tree.State))
@@ -209,7 +212,9 @@ def _lost_goals(
         for index in group:
             trial = extended.trial(index, with_goals, group, MutantEffort.ALL)
             if target.claims:
+                # A goal is a `reachable`, so it is violated if the mutant never reaches it.
                 lost[index] &= {each.name for each in trial.violations}
+            # Drop a mutant that the check notices or leaves undecided, or that loses no goal.
             if trial.errors or trial.open or not trial.violates_only(texts) or not lost[index]:
                 del lost[index]
     return [texts[e] for e in reached], {i: {texts[e] for e in lost[i]} for i in lost}

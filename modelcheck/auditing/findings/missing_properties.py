@@ -55,6 +55,9 @@ def missing_properties(audit: Audit, lost: LostEffect | None) -> list[Diagnostic
     """Return the findings `missing-property` of an audit of all checks and lines.
 
     A finding about the whole protocol replaces those about its parts, which have the same cause.
+
+    lost  a dropped update that passes every check although the design then loses its main effect;
+          None if none was found
     """
     found = [*_unchecked(audit), *_fairness_without_liveness(audit)]
     if audit.stopped:  # the mutants that it did not reach might have been noticed
@@ -196,10 +199,16 @@ def _shows_safety(audit: Audit) -> bool:
 
 
 def _tests(results: Sequence[MutantResult]) -> list[MutantResult]:
+    """Select the tests, except those that change a fault or a channel (the `environment`)."""
     return [e for e in results if e.mutant.kind not in _NO_TESTS and not e.mutant.environment]
 
 
 def _no_safety(audit: Audit) -> Iterator[Diagnostic]:
+    """Yield a finding if no safety property fails, in a check or with a weakened safeguard.
+
+    `audit.properties` names the properties that some check requires. A result has `larger` if the
+    mutant violates one in a larger instance: then the check is too small, and nothing is missing.
+    """
     if _shows_safety(audit):
         return
     tests = _tests(audit.mutants)
@@ -305,6 +314,8 @@ class _Parts:
         """Return the findings by the name of the variable or action."""
         properties = self.model.properties
         observed = read_in((self.model.stops, self.model.constraint, self.model.scenarios))
+        # Three sets of positions of variables: those that can affect anything that is checked,
+        # those that can affect a guarantee, and those that a safety property reads directly.
         used = self._cone(properties, observed)
         guaranteed = self._cone(list(filter(guarantees.is_guarantee, properties)))
         bounded = read_by(filter(guarantees.is_safety, properties))
@@ -332,6 +343,7 @@ class _Parts:
         return self.influence.cone({*read_by(properties), *enabling, *more})
 
     def _is_own(self, variable: Variable) -> bool:
+        """Return true if this file declares a variable, and not for a module, process or proof."""
         is_here = variable.span is not None and variable.span.source is self.source
         return is_here and not (variable.module or variable.is_process or variable.for_proofs)
 

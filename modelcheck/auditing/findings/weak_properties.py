@@ -247,6 +247,8 @@ def _follows_from_others(
         claimed = [e for e in invariants.values() if e.name in target.claims and not e.lemma]
         own = [each for each in claimed if each.name == copy.original]
         others = [each for each in claimed if each.name != copy.original]
+        # `implies(premises)` asks the solver whether these invariants imply the stronger copy.
+        # `own` is empty if the original is a liveness property.
         implies = partial(follows, model, invariants[copy.name])
         if not (others and implies(claimed)) or implies(own):
             return False

@@ -149,6 +149,8 @@ def _outside_actions(model: Model) -> object:
 
 def _relevant_positions(model: Model, *versions: Action) -> set[int]:
     """The entries of a state that the versions of an action can read or write."""
+    # A state has the variables, then the counters of faults, and then the history of calls, if the
+    # model has one. All but the variables always count.
     positions = set(range(len(model.variables), model.history_position + bool(model.history)))
     for each in walk(versions):
         if isinstance(each, Read | Place):
@@ -173,6 +175,8 @@ def _successors(semantics: Semantics, action: str, state: State) -> set[State | 
             if model.inferred:
                 return None
             found.add(step.failure.kind)
+        # The counters of faults lie between the two slices. A step that changes only these is
+        # ignored.
         elif step.after[:variables] != state[:variables] or step.after[history:] != state[history:]:
             found.add(step.after)
     return found

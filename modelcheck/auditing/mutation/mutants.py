@@ -154,7 +154,16 @@ _Change = tuple[Mutation, tree.Node, tree.Node | None, str]
 
 
 class _Finder:
-    """Finds the places of a file that can be mutated."""
+    """Finds the places of a file that can be mutated.
+
+    file         `file.file` is the syntax tree, and `file.protocol` has those of its declarations
+                 that only the protocol uses
+    observers    recognizes the code on which only ghost variables and histories depend
+    lost         the names of the groups of variables that some `lose` resets
+    uses         for each named rule, the number of places with its label
+    environment  the ids of the nodes whose mutants have `environment`
+    guards       the ids of the conditions whose removal `adds_steps`
+    """
 
     def __init__(self, file: Separated, model: Model, others: Iterable[Model]) -> None:
         self.file = file
@@ -259,6 +268,10 @@ class _Finder:
                     yield Mutation.DURABILITY, each, volatile, f"with `{each.name.name}` volatile"
 
     def _changes(self, node: tree.Node, *, in_conjunction: bool = False) -> Iterator[_Change]:
+        """Yield the changes of a node and of all its parts. A replacement of None drops the node.
+
+        in_conjunction  true if the parent is an `and`, whose conjuncts have been yielded already
+        """
         if self.observers.only_observes(node) or is_limit(node):
             return
         match node:

@@ -63,6 +63,12 @@ class MutantSearcher(Searcher):
 
     most_states  a mutant that violates nothing in this many stored states, or in 10 times as many
                  as its check has, is given up
+
+    A target has the results of the unchanged protocol. `states` and `stored` count its states
+    before and after symmetry reduction, and `generated` its initial states and steps. `errors` has
+    the kinds of runtime error that it may have itself, for which no mutant is blamed. `bounds` has
+    the inferred ranges and capacities that it needs. A mutant gets a little more, and overflows
+    beyond that; if `bounds` is empty, they grow as far as the mutant needs.
     """
 
     def __init__(
@@ -165,6 +171,7 @@ class MutantSearcher(Searcher):
 
         group  the mutants that are searched in this target next; it need not contain this one
         """
+        # `open` names what is undecided, so a plain `Trial()` says that everything holds.
         unfinished = Trial(open=target.claims | target.scenarios)
         if self.is_over():
             return unfinished
@@ -185,7 +192,14 @@ class MutantSearcher(Searcher):
     def _trial(
         self, target: MutationTarget, effort: MutantEffort, check: Check, code: SharedCode | None
     ) -> Trial:
-        """Search briefly for all violations; if that shows none, search further for the first."""
+        """Search briefly for all violations; if that shows none, search further for the first.
+
+        An overflow alone is not conclusive, so the search goes on after it. Raises SpecError.
+
+        effort  ALL gives the whole limit to the first search. FIRST, BOUNDED and PERSIST differ
+                only in their limits
+        code    the machine code of the mutant's group; None if it is built alone
+        """
         scenarios = run_scenarios(check) if target.scenarios else ()
         if not target.claims:
             return _trial_of(scenarios, target, None)
@@ -262,6 +276,7 @@ class MutantSearcher(Searcher):
         compared = []
         for target in (each for each in targets if each.claims):
             # Another mutant in the same code may have forced the search to store an unread ghost.
+            # Otherwise `counts` has the mutant's `states` and `generated`.
             counts = None if target.has_unread_ghosts else trials[target.check].counts
             if mutant.adds_steps and counts == (target.states, target.generated):
                 continue  # it has all steps of the protocol, and no more

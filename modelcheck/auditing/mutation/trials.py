@@ -105,7 +105,8 @@ class Trial:
     """The result of searching one mutant in one target.
 
     errors  new kinds of runtime error, or the id of the diagnostic that rejects the mutant
-    open    the claims that have no verdict
+    open    the claims and scenarios that have no verdict and, if a search was cut short, the kinds
+            of runtime error
     counts  the numbers of distinct and of generated states, if the search was complete
     assumptions  those of the search, such as the limits that cut off its runs
     work    its cost in states

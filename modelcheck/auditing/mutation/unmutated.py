@@ -72,6 +72,10 @@ class _Finder:
         """Yield the unmutated parts of a node. Those within a listed part are not listed again.
 
         is_tested  the node is a part of a condition that a mutant replaces as a whole
+
+        `polarity` is POSITIVE if making the node true can only make its guard true, NEGATIVE if
+        only false, and MIXED if that is unknown. It tells `joins_tests` whether a node demands
+        several things without an `and`, as the `or` in `not (a or b)` does.
         """
         if self.observers.serves_ghosts(node) or is_limit(node):
             return

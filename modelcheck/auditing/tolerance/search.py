@@ -68,6 +68,11 @@ class BudgetSearch(FrontierSearch):
     allowance   is spent by the searches. What it does not cover is unknown in the result
     max_faults  each budget from 0 to this number is tried, besides the check's own and any number
     states      one search is given up after this many states, or twice those of the check
+
+    The base class provides `varied` and `levels`, the names and the budgets of the faults in the
+    order of `faults`, and `_budgets`, which converts a point. Its `lattice` calls `_decide` for the
+    points that it needs. Its `_attempt` calls `_search` and spends the allowance, and returns None
+    if the model is rejected or the search raises for lack of time or memory.
     """
 
     def __init__(
@@ -97,6 +102,7 @@ class BudgetSearch(FrontierSearch):
 
     def tolerance(self) -> Tolerance:
         """Explore the budgets, then build the traces, then count the unlimited faults."""
+        # The point of the check's own budgets, whose verdicts are known without a search.
         own = tuple(e.index(f.at_most) for e, f in zip(self.levels, self.faults, strict=True))
         known = self._verdicts(own, self.base)
         self.lattice.record(own, {n: v for n, v in known.items() if v is not Verdict.UNDECIDED})
@@ -150,6 +156,10 @@ class BudgetSearch(FrontierSearch):
         return {each: self._outcome(self._budgets(each), traces=True) for each in sorted(points)}
 
     def _frontier(self, name: str, traced: dict[Point, Outcome | None]) -> Frontier:
+        """Read a property's frontier from the lattice; `traced` has the searches with traces.
+
+        It `holds` only where no run is cut off either. Elsewhere it holds `within_limits`.
+        """
         lattice = self.lattice
         holds = lattice.greatest_holding(name, _NOT_CUT_OFF)
         within_limits = [each for each in lattice.greatest_holding(name) if each not in holds]
@@ -166,7 +176,10 @@ class BudgetSearch(FrontierSearch):
         )
 
     def _max_occurrences(self, faults: Sequence[str]) -> dict[str, int | None]:
-        """How often each of these faults can take effect; one is left out if that is unknown."""
+        """How often each of these faults can take effect; one is left out if that is unknown.
+
+        None means that there is no maximum.
+        """
         most: dict[str, int | None] = {}
         # This search has found the inferred bounds that the model needs without budgets.
         if faults and (unlimited := self._outcome((None,) * len(self.varied))) is not None:
@@ -224,6 +237,7 @@ def _verdicts_of(outcome: Outcome | None) -> dict[str, Verdict]:
     if outcome is None:
         return {}
     verdicts = verdicts_of(outcome)
+    # The search has met a state outside the constraint, or a step that a `limit` stops.
     if outcome.outside or any(outcome.stats.at_limits):
         verdicts[_NOT_CUT_OFF] = Verdict.FAILS
     elif outcome.complete:
