@@ -88,7 +88,8 @@ def search_model(
 def model_to_search(instance: Proof, budgets: Mapping[str, int | None]) -> Model:
     """Return the model of an instance, with ample bounds for the types that have none.
 
-    budgets  fault budgets by name. None is raised, so the result has no runs that the proof lacks
+    budgets  fault budgets by name, where None is no limit. They can only lower those of the proof,
+             so the result has no runs that the proof lacks
     """
     model = with_capacities(instance, AMPLE).model
     counters = count(len(model.variables))

@@ -111,6 +111,13 @@ class _Run:
     lemmas   the lemmas that lines `by pdr` have found and proved
     module_lines  the lemmas of modules that are proved; None until a goal has asked for them
     sizes    the conditions on the open parameters that the proof assumes
+
+    `options.suggest` is on by default. Without it, a line assumes only proved lines, and no lemma
+    is suggested. `violations.found` has a violating run for each false (name, conjunct index).
+    `table.broken` has the open queries with a counterexample to induction, and `table.fails` says
+    that there is one of these or a false conjunct. `table.go_on(effort)` does one round, at most
+    once: `MORE` tries small instances, `REST` larger ones and the solver's other strategies, and
+    `ALL` gives each query its whole time limit. A line's `claims` are its goals and lemmas.
     """
 
     task: Task
@@ -222,6 +229,10 @@ class _Run:
     def _fill_table(
         self, number: int, argument: Argument, proved: Iterable[QueryResult] = ()
     ) -> Table:
+        """Create and register the table of a line, and ask each of its queries with little work.
+
+        proved  results to list in the table from the start: those about the initial values
+        """
         induction = self.task.induction(argument, self.known)
         table = Table(self.task, argument, induction, self.violations, list(proved))
         self.tables[number] = table
@@ -244,11 +255,15 @@ class _Run:
                         table.go_on(effort, fails)
 
     def _assumptions_are_proved(self) -> bool:
-        """Settle the tables so far. If one fails, no long work on later lines may delay it."""
+        """Retry the open queries; return false if later lines would assume an unproved line.
+
+        If not, the callers skip long work on later lines, which would delay the report.
+        """
         self._retry_open_queries()
         return not self.task.options.suggest or all(e.is_proved for e in self.tables.values())
 
     def _prove_by_pdr(self, number: int, argument: Argument) -> None:
+        """Prove a line with inferred lemmas, unless it would assume an unproved line."""
         if not self._assumptions_are_proved():
             return
         broken_in: Mapping[str, int] | None = None
@@ -306,6 +321,7 @@ class _Run:
         has_pdr = any(each.method == "pdr" for each in proof.arguments)
         may_infer = has_pdr and self._assumptions_are_proved()
         claims = (each for line in proof.arguments for each in line.claims)
+        # True if some invariant of a written line cannot be assumed, because that line has failed.
         lacks_a_line = _with(self.known, claims) != self.known
         steps = self._without_inference(argument) if may_infer else None
         known = _with(self.known, self.lemmas)
@@ -357,6 +373,7 @@ class _Run:
         self.check_agreement()
 
     def _search_larger_instances(self, also: Iterable[Mapping[str, int]]) -> None:
+        """Search beyond the small instances, and at the sizes in `also`, if no run is known yet."""
         first = self._first_broken()
         if self.violations.found or (first is not None and not self.task.options.suggest):
             return

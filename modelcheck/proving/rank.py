@@ -122,9 +122,11 @@ def _confirmed(
     assert all(semantics.evaluate(line, state) for line in lines), "a lemma holds for the solver"
     assert breach is not None, f"the rank of `{ranking.name}` fails for the solver only"
     run = explore(semantics, Limits(states=_REFERENCE_STATES), lambda _: False, deadline=deadline)
+    # `capacities` are bounds that only this instance has, so they may hide reachable states.
     is_exhaustive = run.complete and not instance.capacities
     reach = Reach.NOT_IN_SCOPE if is_exhaustive else Reach.UNKNOWN
     path = None
+    # Such a condition is about initial states only, so no deeper state can be a witness.
     initial = condition.kind == "uncovered" and ranking.demands[condition.demand].initial
     for number, (reached, depth) in enumerate(zip(run.graph.states, run.graph.depths, strict=True)):
         if (initial and depth > 0) or deadline.has_expired:

@@ -62,6 +62,11 @@ class Table:
     argument     the line as it is written. That of `induction` lacks the known lemmas
     open_queries the queries that are not proved, with the solver's last answer
     broken       those of them that have a counterexample to induction
+
+    A query's `name` and `line` identify the conjunct, and `about` is the base case or the action.
+    It asks for a violation, so the answer "unsat" proves it. Each value of `broken` is the solver's
+    example together with its confirmed replay. `violations.found`, which all tables share, has a
+    run for each false (name, line).
     """
 
     task: Task
@@ -129,6 +134,7 @@ class Table:
         goals = {each.name for each in self.argument.goals}
         try:
             self._try_consequences()
+            # The queries are built lazily, so the lines that `_derive` adds to `_done` get no more.
             for query in self._unproved(self.induction.queries(self._done), SolverEffort.LITTLE):
                 if query.name in goals:  # to derive it would spare its other queries
                     self._derive(query.name, SolverEffort.LITTLE)
@@ -197,6 +203,7 @@ class Table:
         memory = self.task.options.memory or Memory()
         premises = tuple(each.name for each in self.induction.known)
         for query in self.induction.consequence_queries(self.induction.invariants):
+            # The last assertion says that the line fails, so it identifies the line's formula.
             attempt = premises, memory.addresses(query.assertions[-1:])
             if attempt not in memory.done:
                 self._keep_consequence(query, answer := ask_cheaply(query, self.task.options))
@@ -295,6 +302,7 @@ class Table:
         if example is None:
             return False
         confirmed = replayed(self.task.proof, example)
+        # An example that begins in an initial state is a real run, so its line is false.
         if confirmed.initial:
             self.violations.add([confirmed])
         else:

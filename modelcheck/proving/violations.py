@@ -155,6 +155,10 @@ class Violations:
 
         limits  those of the native engine; None for the reference engine alone
         only    the goals to test; everything if empty
+
+        `budgets` limits faults by name, and `{}` keeps the proof's own budgets. If `instance` is
+        None, it is built from the sizes. An instance is `sampled` if its open sets and maps have
+        only some of their values: it then need not be symmetric, and no search of it is complete.
         """
         if self.task.options.deadline.has_expired:
             return None
@@ -251,4 +255,5 @@ def _runs(
 
 
 def _covers(sizes: _Sizes, other: _Sizes) -> bool:
+    """Return true if `sizes` is at least as large as `other` for every name that both have."""
     return all(sizes.get(name, size) >= size for name, size in other.items())

@@ -67,7 +67,12 @@ class Failure:
 
 @define(eq=False)
 class AnySize:
-    """Checks the candidates of one search for any size. Raises Unsupported."""
+    """Checks the candidates of one search for any size. Raises Unsupported.
+
+    _known     invariants that were proved before
+    _probes    a solver for each instance and action name; None if it could not be encoded
+    _enlarged  for given sizes, the instance with larger capacities
+    """
 
     task: Task
     _samples: Samples
@@ -98,7 +103,11 @@ class AnySize:
         failures: list[Failure] = []
 
         def retries(query: Query) -> Iterator[ProofOptions]:
-            """Alternate between looking for a counterexample and giving the solver more time."""
+            """Alternate between looking for a counterexample and giving the solver more time.
+
+            It yields the options for each further try of a query that is not proved yet, and to
+            return gives up. The last entry of `failures` then says why.
+            """
             own = (each for each in whole.claims if each.name == query.name)
             goal = lemmas[query.line] if query.name == name else next(own)
 
@@ -156,6 +165,7 @@ class AnySize:
             self._probes[instance, action] = self._probe(instance, action)
         with suppress(Unsupported, OutOfTime):
             probe = self._probes[instance, action]
+            # There is no unsat core exactly if the solver has a counterexample.
             return probe is not None and probe.core(goal, lemmas) is None
         return False
 

@@ -5,6 +5,9 @@ expression has it. A set of states is a bit mask in one integer. So a connective
 instruction for dozens of states, and an operator is applied once for each combination of values,
 not once for each state. For example, if `x` is 5, 7 and 5 in three states, its column is
 `{5: 0b101, 7: 0b010}`.
+
+The masks of a column are disjoint, so `sum` gives their union. Columns are cached by identity, and
+must not be changed once they are cached.
 """
 
 from __future__ import annotations
@@ -127,10 +130,13 @@ class Columns:
         return known[1]
 
     def _column(self, term: Term, names: Names) -> Column:
+        """Evaluate an expression other than a name, without looking it up in the cache."""
         match term:
             case Read(variable, None):
                 return _grouped(state[variable.position] for state in self.states)
             case Read(variable, index) if index is not None and variable.owner.key is not None:
+                # A member's variable: `owner.key` is the type of the members, and a state has a
+                # tuple with a value for each of them.
                 positions = key_positions(variable.owner.key)
                 keys = self.of(index, names)
                 return _merged(
@@ -142,6 +148,8 @@ class Columns:
             case Not(operand):
                 return {not value: mask for value, mask in self.of(operand, names).items()}
             case And(operands) | Or(operands):
+                # Short-circuit evaluation: an undefined operand matters only in the states that no
+                # earlier operand has decided.
                 decisive = isinstance(term, Or)
                 undecided = self.all
                 decided = 0
@@ -205,6 +213,7 @@ class Columns:
         return self._known[key]
 
     def _either(self, condition: Term, then: Column, otherwise: Column, names: Names) -> Column:
+        """Return the column of `if condition then ... else ...`, given those of the branches."""
         return _merged(
             (value, mask & selected)
             for truth, selected in self.of(condition, names).items()
@@ -232,7 +241,10 @@ class Columns:
         return self._operators[id(term)]
 
     def applied(self, operator: Callable[[Any], Any], operands: Sequence[Column]) -> Column:
-        """Apply the operator to each combination of operand values that some state has."""
+        """Apply the operator to each combination of operand values that some state has.
+
+        It takes one tuple of values. Where it raises `Failed`, the result is undefined.
+        """
         combinations: Iterable[tuple[tuple[Any, ...], int]] = [((), self.all)]
         if prod(map(len, operands)) > 8 * len(self.states):
             # With far more combinations than states, it is cheaper to go through the states.

@@ -165,6 +165,7 @@ class FiniteInstance:
         except Violated:
             if generous is declared:
                 raise
+        # This raises the plain `Violated` if a claim also fails within the declared budgets.
         self._reachable(declared, options)
         raise Violated(self.sizes, beyond_budgets=True)
 
@@ -179,6 +180,10 @@ class FiniteInstance:
         return searchable(with_capacities(self.proof, bounds))
 
     def _reachable(self, proof: Proof, options: ProofOptions) -> list[State]:
+        """Sample by a search if the sizes are small, otherwise by random runs. Raises Violated.
+
+        A proof without open sizes has only this instance, so it gets both if the search is cut off.
+        """
         model = proof.model
         states: list[State] = []
         with suppress(Unsupported, NotCompiled, OrderMatters):

@@ -10,6 +10,10 @@ Operands are grown from *roots*: variables, parameters, `let`s and the elements 
 gives its components (fields, the item of an option, a length), and may be a key into a *holder*, a
 map or a sequence. The result of a lookup is `indirect` and is not used as a key again, which keeps
 the operands few. A *pattern* is an expression of the file with holes, which operands fill.
+
+An operand's `guards` are the conditions under which it is defined. It is `static` if it reads only
+variables that never change, and one with a greater `weight` is tried later. A variable's
+`owner.key` is the type of the members of its `each` group, or None if it has only one copy.
 """
 
 from __future__ import annotations
@@ -233,6 +237,7 @@ class Operands:
         return is_small and bool(self._values(type_))
 
     def _fits(self, operand: Operand, hole: Term) -> bool:
+        """Return true if the operand may replace `hole`, a subexpression of a pattern."""
         if isinstance(operand.term, Parameter):
             return False  # a hole is something that varies, and `log[LENGTH]` is seldom defined
         if is_number(operand.type) and is_number(hole.type):
@@ -259,7 +264,10 @@ class Operands:
             if key.indirect or key.static or (constructed and not isinstance(key.term, Make)):
                 continue
             poll()
+            # The holder None stands for the key's own variables and `let`s: `n.term`, `f(n)`.
             own = key.uses == uses and (key, None) not in done
+            # `type_key` names an operand's type, and then that of its keys or items. This is only a
+            # quick filter, which any number passes because it may index a sequence.
             key_type = key.type_key[0]
             untried_holders = [
                 each
@@ -300,6 +308,12 @@ class Operands:
         return bool(reads) and not reads & ~self._static
 
     def _roots(self, places: tuple[Place, ...]) -> Iterator[Operand]:
+        """Yield the operands from which the others for exactly these elements are grown.
+
+        For no element these are the single variables, the open parameters, and calls of `let`s on
+        enum values. For one, they are its bound names and, for an index, the item there. Operands
+        of several elements have no roots: they come from lookups and patterns.
+        """
         if not places:
             for variable in self.model.variables:
                 if variable.owner.key is None:
@@ -512,6 +526,7 @@ def _is_key(type_: Type, key: Type) -> bool:
     """Return true if values of the type can be used where the type `key` is expected."""
     if isinstance(key, Int) and key == INT:
         return is_number(type_)
+    # Equal ranges that are declared under different names are kept apart.
     return type_ == key and len({_range_name(type_), _range_name(key)} - {None}) < 2
 
 

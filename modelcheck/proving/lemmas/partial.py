@@ -82,6 +82,7 @@ def _inductive(search: LemmaSearch, options: ProofOptions) -> list[Clause]:
     solver = Solver(search.solvers[0].instance, (), search.known, options)
     needs: dict[Clause, list[Clause]] = {}
     while (clause := next((each for each in pool if each not in needs), None)) is not None:
+        # The indices of the assumptions that suffice, or None if a step breaks the clause.
         core = solver.core(search.lemma_of[clause], [search.lemma_of[each] for each in pool])
         if core is None:
             pool.remove(clause)
@@ -97,6 +98,7 @@ def _relevant(search: LemmaSearch) -> list[Clause]:
     wanted = [each for each in search.wanted() if isinstance(each, Clause)]
     claims = {id(each) for each in (*search.goals, *(search.lemma_of[e] for e in wanted))}
     for clause in (each for each in search.candidates if each in search.excluded):
+        # The claim that a step broke, and the state before that step, which the clause excludes.
         made_for, state = search.excluded[clause]
         # Two candidates that were made for one state are often the same in other words.
         if id(made_for) in claims and all(map(state.allows, wanted)):

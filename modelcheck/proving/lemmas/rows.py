@@ -55,6 +55,10 @@ class States(ABC):
     """Some states of a finite instance, in which clauses can be evaluated.
 
     every  the set of all these states, as a bit mask
+
+    A block's `positions` say which of the shape's elements its family is about. In a family,
+    `names` are the binders of these elements, `slots[operand]` the indices of the elements that an
+    operand reads, and `where[atom]` the atom's group with its index in that group.
     """
 
     def __init__(self, vocabulary: Vocabulary, instance: FiniteInstance, every: int) -> None:
@@ -116,7 +120,12 @@ class States(ABC):
         return extended((), self.every) if self.every else None
 
     def _quantified(self, group: Quantifier, body: Body, chosen: Chosen) -> int:
-        """Return the states in which enough inner elements satisfy the body."""
+        """Return the states in which enough inner elements satisfy the body.
+
+        `body` has the indices of two of `group.literals`, which must both hold, and a threshold
+        (None for `exists`). A literal is an atom with the wanted `truth`. Its elements are those of
+        `chosen` at the indices `outer`, followed by the inner one.
+        """
         # Entry i is the set of states in which exactly i of the elements so far satisfy the body.
         by_count = [self.every]
         for satisfying, element in self.elements(group.kind):
@@ -135,7 +144,10 @@ class States(ABC):
 
 
 class Rows(States):
-    """One state, with a bit vector of atom values (a row) for each choice of elements."""
+    """One state, with a bit vector of atom values (a row) for each choice of elements.
+
+    A set of states is 0 or 1 here, and an element is the tuple of the values of its binders.
+    """
 
     def __init__(self, vocabulary: Vocabulary, instance: FiniteInstance, state: State) -> None:
         super().__init__(vocabulary, instance, 1)
@@ -170,6 +182,7 @@ class Rows(States):
             assert isinstance(group, Quantifier)
             return self._quantified(group, atom.body, chosen)
         values = [self._value(family, each, chosen) for each in atom.operands]
+        # `polarity` is false for an atom of the form `guards and not test`.
         return None not in values and atom.test(*values) is atom.polarity
 
     def _value(self, family: Family, operand: Operand, chosen: Chosen) -> Any:
@@ -250,7 +263,7 @@ class Sample(States):
             yield states, _Element(names[each.name] for each in binders)
 
     def nearest(self, shape: ClauseShape, row: int, part: int) -> int | None:
-        """Prefer a row that also agrees with `row` on many other bits."""
+        """Find a row that equals `row` on `part`, and on many other bits too; None if none does."""
         found = self._falsifying_choice(Clause(shape, part, row & part))
         if found is None:
             return None
@@ -308,6 +321,10 @@ class Sample(States):
         return table
 
     def _tabulated(self, group: Relation, operands: list[Column]) -> Column:
+        """Compute the result of `_table` from a column for each operand of the group.
+
+        The sets of states in a column are disjoint, so their sum is their union.
+        """
         test = group.atoms[0].test
         if isinstance(test, Contains):
             # A set of messages may differ in every state, so its values are not gone through.

@@ -104,6 +104,11 @@ class LemmaSearch:
     candidates   those that are not refuted, the cheapest first
     excluded     for each candidate but the seeds: the claim that it was made for, and the bad state
     stuck        the last counterexample to induction; or the query for any size that was not proved
+
+    `goals` also has the lemmas that the user gave. `solvers` has one solver for each finite
+    instance in which candidates must be inductive. A counterexample to induction (`Cti`) is a step
+    of `action` from `before` to `after` that breaks `goal`; `before` is None if an initial state
+    does. `Rows` wraps one state, and `allows(clause)` says whether the clause holds in it.
     """
 
     def __init__(
@@ -148,6 +153,7 @@ class LemmaSearch:
         any_size = AnySize(self.task, self.samples, self._argument, self.known)
         sizes = self.samples.sizes
         small = (each for each, _ in scopes(self.task.proof, self.task.instances))
+        # Begin with size 2 throughout, or else with the first small instance that can be encoded.
         first = chain([sizes.uniform(2)], small)
         if not any(self._solve_in(self.samples.instance(each)) for each in first):
             if self._unsupported is not None:
@@ -169,6 +175,8 @@ class LemmaSearch:
             self.stuck = outcome.goal, outcome.query
             self.task.options.check_time()
             spend(_ATTEMPT_WORK * self._query_work)
+            # Go on if there is a new instance with a counterexample (`outcome.instance` is None if
+            # none was found), or if `refute` has dropped a chosen clause during the attempt.
             if self._solve_in(outcome.instance) or not set(self.candidates).issuperset(chosen):
                 continue
             if not chosen:
@@ -214,6 +222,7 @@ class LemmaSearch:
         return Separator(self.samples.vocabulary, self.samples.all())
 
     def _add_sample(self, sizes: Sizes) -> bool:
+        """Sample an instance; return false if that was done before or the sizes are rejected."""
         self.task.options.check_time()
         self.task.on_progress("looking for lemmas: running small instances")
         is_new = self.samples.add(sizes, [each.name for each in self.goals], self.task.options)
@@ -224,6 +233,7 @@ class LemmaSearch:
         """Sample more instances, and drop the candidates that they refute."""
         for sizes in wanted:
             if self._add_sample(sizes):
+                # `all()` also appends the new sample to the list that the separator shares.
                 self._keep(self.samples.all()[-1].allows)
 
     def _refuted_by_runs(self, sizes: Sizes) -> bool:
@@ -242,11 +252,13 @@ class LemmaSearch:
         for instance in filter(None, map(self.samples.instance, self.samples.sizes.tested(sizes))):
             for state in instance.violations(lemmas, self.task.options):
                 rows = self.rows(instance, state)
+                # From now on, no clause that excludes this state is proposed.
                 self._separator.assumed.append(rows)
                 self._keep(rows.allows)
         return len(self.candidates) < before
 
     def _untested(self) -> list[Clause]:
+        """List the candidates, other than seeds, that have not been tested on random runs."""
         return [e for e in self.excluded if e in self.candidates and e not in self._tested]
 
     def _refuted_by_samples(self, chosen: Sequence[Clause]) -> bool:
@@ -303,6 +315,8 @@ class LemmaSearch:
         """Find the candidates that the claim needs, or make one more, or drop the claim.
 
         Return false if it is a goal, and no clause helps.
+
+        chosen  the candidates that are needed already, and so are preferred in the core
         """
         core = self._core(claim, self.candidates)
         if isinstance(core, Solver):
@@ -344,6 +358,7 @@ class LemmaSearch:
         lemmas = [self._lemma(each) for each in assumed]
         used: set[int] = set()
         for solver in self.solvers:
+            # Indices into `lemmas`, or None if a step breaks the goal. The goals are assumed too.
             core = solver.core(goal, lemmas)
             if core is None:
                 return solver
@@ -351,6 +366,7 @@ class LemmaSearch:
         return [assumed[number] for number in sorted(used)]
 
     def _lemma(self, clause: Clause) -> Invariant:
+        """Return the clause as a nameless lemma of one line, and record it in `lemma_of`."""
         if clause not in self.lemma_of:
             term = term_of(clause, self.samples.vocabulary, self.task.proof.names)
             self.lemma_of[clause] = Invariant("", (term,), lemma=True)
@@ -383,7 +399,10 @@ class LemmaSearch:
         return bool(taken)
 
     def _first_inductive(self, ranked: Sequence[Clause]) -> list[Clause]:
-        """Return one of the first clauses that is inductive relative to the candidates, or none."""
+        """Return [c] for the best clause c that is inductive relative to the candidates, or [].
+
+        Only the first `_TESTED` clauses are tried.
+        """
         for each in ranked[:_TESTED]:
             if not isinstance(self._core(each, [*self.candidates, each]), Solver):
                 return [each]
@@ -394,7 +413,7 @@ class LemmaSearch:
     ) -> tuple[int, list[Clause]]:
         """Return the first level that has new clauses against the state, and these, the best first.
 
-        variables  the slice, as bits
+        variables  the slice (what the broken claim and the action read), as bits
         levels     the level of a clause is its cost with the weight counted twice, and one more if
                    it reads variables outside the slice
         known      clauses that are not new either

@@ -13,6 +13,11 @@ Karp, 2013).
 
 For example, the bad row 0b011 differs from the allowed rows 0b001 and 0b110 in 0b010 and 0b101.
 The part 0b011 hits both differences, and gives the clause "not both of the first two atoms".
+
+The *weight* of an atom, from 0 to `HEAVIEST`, says how unusual it is: 0 for a plain comparison,
+more for an `exists` or a count. A shape of weight w has all atoms up to that weight. The *kind* of
+an element is a number that stands for its domain, such as `Node` or a set of messages.
+`Clause(shape, part, values)` forbids that the atoms in `part` have the truth values `values`.
 """
 
 from __future__ import annotations
@@ -64,21 +69,23 @@ class Separator:
     def clauses(
         self, bad: Rows, cost: int, weight: int, variables: int = ALL_VARIABLES
     ) -> Iterator[Clause]:
-        """Yield the clauses of this cost and weight that exclude the bad state.
+        """Yield clauses of this cost that exclude the bad state, from atoms up to this weight.
 
         variables  those that a clause may read, as bits
 
-        The search assumes that no cheaper clause does.
+        The search assumes that no cheaper clause excludes the state.
         """
         kinds = self.vocabulary.kinds
         elements = [(kind, each) for kind in kinds for _, each in bad.elements(kind)]
         for size in range(MOST_ELEMENTS + 1):
+            # What is left for the atoms. It must pay for at least one atom of this weight.
             literals = cost - size
             if not 1 <= literals - weight <= _MOST_LITERALS or size + weight > MOST_ELEMENTS + 1:
                 continue
             for chosen in combinations(elements, size):
                 poll()
                 shape = self._shape(tuple(kind for kind, _ in chosen), weight)
+                # `up_to_weight[w]` is the mask of the atoms of weight at most w, so this is all.
                 among = shape.up_to_weight[HEAVIEST]
                 if variables != ALL_VARIABLES and not (among := shape.reading_only(variables)):
                     continue
@@ -87,6 +94,7 @@ class Separator:
                 if self._failed_budget.get(key, 0) < literals:
                     parts = self._parts(shape, row, among, literals)
                     if parts is None:
+                        # The largest budget there is, so this row is never tried again.
                         self._failed_budget[key] = HEAVIEST + _MOST_LITERALS
                     elif not parts:
                         self._failed_budget[key] = literals
@@ -96,13 +104,18 @@ class Separator:
         """Yield the clauses of one literal that hold in all samples and are seldom a coincidence.
 
         They rule out one value of one variable, or a negative number, or they are linear laws.
+
+        A *law* is an equation or inequality guessed from the samples; its atom has `seed` set
+        unless it is a last resort. These clauses are the first candidates of a search for lemmas.
         """
         vocabulary = self.vocabulary
+        # The kinds that range over a whole type, and not over a collection in the state.
         members = [e for e in vocabulary.kinds if not vocabulary.domain_reads(e)]
         for kinds in ((), *((each,) for each in members)):
             laws = vocabulary.laws.about(tuple(enumerate(kinds)))
             shape = self._shape(kinds, max((e.weight for e in laws if e.seed), default=0))
             for number, (atom, block) in enumerate(shape.atoms):
+                # `block.positions` are the elements that the atom mentions: it must mention all.
                 if len(block.positions) == len(kinds) and (atom.seed or _is_simple(atom)):
                     both = (Clause(shape, 1 << number, truth << number) for truth in (0, 1))
                     yield from (e for e in both if all(s.allows(e) for s in self.samples))
@@ -117,13 +130,17 @@ class Separator:
 
         among  the atoms that may be used
 
-        Return None if no subset of any cost will do.
+        Return None if no subset of any cost will do, and [] if none was found within the budget.
+
+        The shape keeps what is learnt for later calls: `shape.allowed` gains the allowed rows that
+        refute a subset, and `shape.conclusion_only` the atoms that can be undefined.
         """
         # An atom that is true in the row would be a premise of the clause.
         usable = among & ~(row & shape.conclusion_only)
         # Rows are bit masks of true atoms. A subset tells the bad row from an allowed one exactly
         # if it has an atom in which they differ, that is, if it hits their XOR.
         known = [(row ^ each) & usable for each in shape.allowed]
+        # With no allowed row known, `[usable]` only demands that the subset is not empty.
         differences = nsmallest(_NEAREST, known, key=int.bit_count) or [usable]
         found: list[int] = []
         work = iter(range(_MOST_WORK))
@@ -191,13 +208,18 @@ class Separator:
         for number in set_bits(atoms):
             atom, block = shape.atoms[number]
             operands = block.family.operands_of(atom)
+            # `partial` has the operands whose evaluation has failed in the sample so far.
             if any(not sample.partial.isdisjoint(operands) for sample in self.samples):
                 found |= 1 << number
         return found
 
 
 def _is_simple(atom: Atom) -> bool:
-    """Return true for a test of one variable. Of a number that changes, only the sign counts."""
+    """Return true for a test of one variable. Of a number that changes, only the sign counts.
+
+    `atom.parts` are its guards and then its condition, so one part means no guard. `operand.reads`
+    is a mask of variables. The only `<=` with one operand is `0 <= x`.
+    """
     if atom.weight or len(atom.operands) != 1 or len(atom.parts) != 1:
         return False
     (operand,) = atom.operands

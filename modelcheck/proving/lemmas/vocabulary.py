@@ -94,7 +94,14 @@ class Vocabulary(Operands):
 
     observer  the source of linear equations and inequalities; there are none without it
 
-    See `Operands` for the other arguments.
+    `static` is the mask of the variables that never change. `with_limits` says whether numbers are
+    compared with the bounds in `limit` lines.
+
+    From the base class, `operands(places)` lists the operands that mention exactly these elements,
+    `pool(places)` those that mention no others, and `named` the values of small enums. `patterns`
+    are expressions of the file with holes for operands. An operand's `reads` is a mask of
+    variables, so one with neither `reads` nor `uses` is a constant. `units.related` says whether
+    two numbers measure the same thing, and so are worth comparing.
     """
 
     def __init__(
@@ -116,6 +123,8 @@ class Vocabulary(Operands):
         """Return the atoms of one weight that mention exactly these quantified elements."""
         if (places, weight) not in self._families:
             plain = [each for each in self._unquantified(places) if each.weight == weight]
+            # A law (a linear equation or inequality guessed from samples) is about at most one
+            # element, and then has a weight of at least 1.
             if len(places) <= min(weight, 1):
                 plain += (each for each in self.laws.about(places) if each.weight == weight)
             kinds = self.kinds if weight == _QUANTIFIER_WEIGHT and len(places) <= 1 else ()
@@ -126,6 +135,7 @@ class Vocabulary(Operands):
         return self._families[places, weight]
 
     def _unquantified(self, places: tuple[Place, ...]) -> list[Atom]:
+        """List the unquantified atoms of any weight about exactly these elements, except laws."""
         if places not in self._plain:
             uses = position_mask(places)
             pool = [e for e in self.pool(places) if not (e.static or is_process(e.type))]
@@ -180,6 +190,8 @@ class Vocabulary(Operands):
         """Yield the pairs that mention exactly `uses`, and whose types may have an atom."""
         for index, left in enumerate(pool):
             poll()
+            # Keys for its type and for that of its items, if any. A pair has the same type, or one
+            # is a collection of the other.
             own, inner = left.type_key
             for right in pool[index + 1 :]:
                 is_alike = own in right.type_key or inner == right.type_key[0]
@@ -256,6 +268,7 @@ class Vocabulary(Operands):
                 union = holder.type.element
                 assert isinstance(union, Union)
                 for index, variant in enumerate(union.variants):
+                    # A lemma must be able to write the record's constructor.
                     if union.is_fresh or variant.name not in self.proof.names:
                         continue
                     types = [each.type for each in variant.fields]
@@ -300,6 +313,7 @@ class Vocabulary(Operands):
         singles = [(each, each) for each in free if len(literals[each].outer) == len(places)]
         links = [pair for pair in singles if places and literals[pair[0]].is_link]
         bodies = [Body(*pair, None) for pair in links]
+        # A quorum counts the members of a whole type, not the items of a collection in the state.
         is_member = len(binders) == 1 and not self.domain_reads(kind)
         if is_member and (quorums := self._thresholds_of(binders[0].type)):
             pairs = [*singles, *_literal_pairs(literals, free)] if places else singles
@@ -314,12 +328,17 @@ class Vocabulary(Operands):
         return [each for each in self._thresholds if type_name(element) and each.element == element]
 
     def _inner_literals(self, places: tuple[Place, ...], kind: int) -> list[InnerLiteral]:
-        """List the light literals about the inner element; first those that link it to others."""
+        """List the light literals about the inner element; first those that link it to others.
+
+        A literal's `outer` has the indices into `places` of the outer elements that it mentions.
+        """
         literals: list[InnerLiteral] = []
         for some in (*proper_subsets(places), places):
             family = self.family((*some, (INNER, kind)), 0)
             outer = tuple(map(places.index, some))
             for atom in family.atoms:
+                # Two kinds of atom are not negated: an equality of numbers, whose negation says
+                # little, and one with guards (several parts), whose opposite is an atom already.
                 is_rare = atom.link and all(is_number(each.type) for each in atom.operands)
                 truths = (True,) if is_rare or len(atom.parts) > 1 else (True, False)
                 literals += (InnerLiteral(family, atom, outer, truth) for truth in truths)
@@ -372,6 +391,7 @@ def _quantified_term(
 
 
 def _sides(term: Term) -> tuple[Term, ...]:
+    """Return the two sides of `==` or `!=`, and () for any other expression."""
     term = term.operand if isinstance(term, Not) else term
     return (term.left, term.right) if isinstance(term, Equal) else ()
 
