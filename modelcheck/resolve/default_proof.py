@@ -294,7 +294,11 @@ def _values(check: CheckInfo) -> dict[str, str]:
 def _sizes(
     file: ResolvedFile, check: CheckInfo | None, given: Collection[str]
 ) -> tuple[list[str], dict[str, str]]:
-    """Return the names to leave open, and for each of the others the reason to keep its value."""
+    """Return the names to leave open, and for each of the others the reason to keep its value.
+
+    The names in `given` are in neither result. Nor is a parameter that is computed from others,
+    unless an axiom mentions it.
+    """
     settings = {} if check is None else file.table.settings(file.table.checks[check.name])
     upper = file.module.upper
     settable = [name for name in file.table.settable() if name not in given]
@@ -354,6 +358,10 @@ def _sizes_that_break_goals(
 
 
 def _differences(file: ResolvedFile, one: Settings, other: Settings) -> set[str]:
+    """Return the names whose settings differ as text. To set a default is no difference.
+
+    Besides sorts, parameters and rules, they can be the `LINES`: "faults", "init", "constraint".
+    """
     return {name for name, _ in set_apart(file, one) ^ set_apart(file, other)}
 
 
@@ -430,6 +438,8 @@ def _excess_budgets(file: ResolvedFile, check: CheckInfo, proof: Proof) -> Itera
     for fault in proof.model.actions:
         if fault.at_most is None:
             continue  # also a budget that depends on an open size: the proof does not rely on it
+        # A number, the text of an expression, or None for unlimited. If the check does not set the
+        # budget, 0 stands for "no excess".
         wanted = check.settings.budgets.get(fault.name, 0)
         if isinstance(wanted, str):
             _, evaluated = sizes_and_budgets(file, check.name)

@@ -55,6 +55,13 @@ class Instantiation:
     fixed      the variables that stand for parameters
     truncated  whether one of these has an unbounded type, so that an instance has only some of its
                values
+
+    `sorts` and `values` cache the results. `pending` is the stack of parameters being computed,
+    which reveals cycles. After an error, a sort is the type `NOTHING` and a value has that type.
+
+    `module.upper` has the declarations that the file can name. A sort or parameter that is not
+    there belongs to an imported file, and no setting applies to it. An expression is *settled* if
+    it depends on nothing that is open, and so can be evaluated.
     """
 
     file: Module
@@ -231,6 +238,8 @@ class Instantiation:
         self, entity: ParameterEntity, term: core.Term, type_: Type, span: Span
     ) -> core.Term:
         """Validate the expression that a parameter is set to, and fold it if it is a scalar."""
+        # If the value or its type depends on an open name, it cannot be tested against a range or
+        # capacity. So the type must have none.
         open_ = term if dependence(term) is not None else type_
         if self.general and dependence(open_) is not None and not always_fits(type_):
             self._reject_open(entity.name, open_, entity.span, span)
@@ -292,6 +301,7 @@ class Instantiation:
     # --- what a proof leaves open -----------------------------------------------------
 
     def _open_parameter(self, entity: ParameterEntity, type_: Type) -> core.Term:
+        """Return the expression for a parameter after `for any`: a literal if `sizes` has it."""
         if isinstance(type_, Nothing):
             return self.terms.wrong(entity.span)
         if entity.name in self.sizes:

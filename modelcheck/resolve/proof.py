@@ -54,6 +54,7 @@ def check_scopes(file: ResolvedFile, proof: Proof) -> list[CheckScope]:
     }
 
     def variant(settings: Settings) -> set[tuple[str, str]]:
+        """Return the settings, as (name, text), that distinguish variants of the protocol."""
         values = (defaults | settings.excluding_properties().written()).items()
         return {(n, text) for n, text in values if n not in (*open_names, *LINES) and text != WITH}
 
@@ -67,6 +68,8 @@ def check_scopes(file: ResolvedFile, proof: Proof) -> list[CheckScope]:
             values, budgets = sizes_and_budgets(file, check.name)
         except SpecError:
             continue
+        # A check's expected failures carry over if it has the proof's variant of the protocol, or
+        # at least removes the same rules.
         is_alike = not differences(check) or (
             removed and removed == set(check.settings.removed_rules)
         )

@@ -72,6 +72,8 @@ def elaborate_proof(
         frozenset(each.name for each in declared.generalised),
         sizes or {},
     )
+    # For an instance, the elaborator shares this dictionary and fills it: each type without a bound
+    # gets an entry, from `first_sizes` (the smallest of each kind) unless it has one already.
     used = dict(capacities or {})
     if sizes is not None:
         instantiation.terms.types.capacities = used
@@ -89,8 +91,10 @@ def elaborate_proof(
             instantiation.module, table, declared, instantiation, sizes is not None
         ).proof()
     except SpecError as error:
+        # If a constant does not fit an inferred bound, this raises that bound in `used`.
         if enlarge_for_constant(error.diagnostics[0], used):
             return elaborate_proof(table, name, sizes, others, used, unbounded)
+        # A wrong `use` of a module is reported once, without the errors that follow from it.
         blamed = one_for_each_use(error.diagnostics, module)
         raise SpecError(map(instantiation.with_settings, blamed)) from None
     if not used:
@@ -110,7 +114,17 @@ def _with_overrides(declared: tree.Proof, others: Sequence[tree.Setting]) -> tre
 
 @define(eq=False)
 class _Proving:
-    """Builds one `Proof` from its declaration; `finite` is true for a finite instance."""
+    """Builds one `Proof` from its declaration; `finite` is true for a finite instance.
+
+    module         the symbol table that elaboration fills. `upper` maps upper-case names (such as
+                   sorts and parameters) to their declarations, and `lower` the others (such as
+                   `let`s)
+    table          the file's proofs and properties, whose names are validated already
+    instantiation  applies the settings. `terms` is its elaborator of expressions, and `values` has
+                   the expression for each parameter. An open number or Boolean is a `Parameter`
+                   there, or a literal in an instance. Any other open parameter becomes a variable
+                   that no step writes, and is listed in `fixed`
+    """
 
     module: Module
     table: ProofTable
@@ -124,11 +138,14 @@ class _Proving:
             self.module,
             self.instantiation.terms,
             self.instantiation.collector,
+            # The names of the goals, and of the lemmas that they use or that `by pdr` may ask for.
             only=self.table.wanted(self.declared),
         )
+        # Sizes and values are computed on demand. This computes them all, to report their errors.
         self.instantiation.everything()
         self.instantiation.collector.raise_if_errors()
         protocol.elaborate()
+        # Only a default proof, made for a file without a `proof` block, adds axioms of its own.
         for axiom in self.table.added_axioms:
             protocol.add_axiom(axiom)
         subject = f"the proof `{self.declared.name.name}`"
@@ -146,6 +163,7 @@ class _Proving:
         truths = [
             e for e, value in self.instantiation.values.items() if isinstance(value.type, Bool)
         ]
+        # The `let`s that the model calls, identified by the positions of their declarations.
         called = {each.span for each in walk(model) if isinstance(each, Function)}
         proof = Proof(
             name=self.declared.name.name,
@@ -182,7 +200,7 @@ class _Proving:
                 yield tree.Identifier(name, span=path[0].span.to(path[-1].span))
 
     def _functions(self, wanted: Callable[[str, LetEntity], bool]) -> Iterator[Function]:
-        """Yield some `let`s for their declared parameter types, until one of them has an error.
+        """Yield the wanted `let`s, for their declared parameter types, until one has an error.
 
         What a proof cannot express is no hint for lemma inference, and no error either.
         """
@@ -195,13 +213,21 @@ class _Proving:
                     yield evolve(made, name=name)
 
     def _hints(self, proof: Proof) -> Iterator[Function]:
-        """Yield the file's own `let`s that the model does not use, as hints for lemma inference."""
+        """Yield the file's own `let`s that the model does not use, as hints for lemma inference.
+
+        One is left out if it depends on anything but the open names and the model's variables.
+        """
         used = {each.name for each in proof.lets}
         available = {*proof.general, *(each.name for each in proof.model.variables)}
         others = self._functions(lambda name, let: let.module is self.module and name not in used)
         return (each for each in others if dependencies(each.body) <= available)
 
     def _module_lemmas(self, model: Model, absent: Absent) -> tuple[Argument, ...]:
+        """Return, for each `use` of a module with lemmas, an argument that proves them together.
+
+        There are none unless a line is `by pdr`. `absent` has the modules that are left out of the
+        model. The names in a group begin with the same module, so the first stands for all.
+        """
         lemmas = {each.name: each for each in model.properties if isinstance(each, Invariant)}
         offered = (e for e in self.table.offered(self.declared) if not is_absent(e[0], absent))
         groups = (tuple(lemmas[name] for name in names) for names in offered)
@@ -223,6 +249,7 @@ class _Proving:
         return Settings({name: value_from_text(text) for name, text in texts.items()})
 
     def _names(self) -> frozenset[str]:
+        """Return the names that the file defines, which a generated lemma must not declare."""
         module = self.module
         claims = (
             e.name.name for e in module.declarations if isinstance(e, tree.Property | tree.Axiom)
@@ -230,11 +257,17 @@ class _Proving:
         return frozenset((*module.lower_names(), *module.upper_names(), *claims))
 
     def _process_locals(self) -> Iterator[tuple[int, str]]:
+        """Yield (position of a process's variable in the state, name) for each of its locals."""
         for process in self.module.processes:
             if process.variable is not None:
                 yield from ((process.variable.position, name) for name in process.locals)
 
     def _model(self, protocol: Protocol) -> Model:
+        """Build the model. For an instance, raise SpecError if an axiom is false at its sizes.
+
+        An axiom about a parameter that has become a variable cannot be evaluated yet, so in an
+        instance it restricts the initial states.
+        """
         written = settings_of(self.instantiation.settings.values())
         model = protocol.model(Settings(self.instantiation.sizes) | written)
         if not self.finite:
@@ -245,6 +278,11 @@ class _Proving:
         return evolve(model, init=(*model.init, *axioms_on_variables))
 
     def _argument(self, goal: tree.Goal, model: Model, protocol: Protocol) -> Argument:
+        """Look up the goals and lemmas of one line of the proof; report a lemma that is a goal.
+
+        A line `by rank` has no `goals`: its liveness properties are in its rankings. `goal.k` is
+        the depth of a k-induction, or None for the usual depth of 1.
+        """
         found = {each.name: each for each in model.properties}
         goals: list[Goal] = []
         if goal.rank is None:

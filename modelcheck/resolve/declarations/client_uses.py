@@ -141,6 +141,7 @@ class ClientUses:
                     return whole.fields[0]
             case core.Get(subject):
                 whole = self.shape(subject, names)
+                # `places` has the field's index in each variant, or None if the variant lacks it.
                 if isinstance(whole, Known) and (position := term.places[whole.tag]) is not None:
                     return whole.fields[position]
             case core.If(_, then, otherwise):

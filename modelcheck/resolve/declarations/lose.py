@@ -10,6 +10,10 @@ value of the *key* type of an `each` group. The class of all groups is `Owner`. 
 
 Inside a module, the crash of a member is limited to the variables of that module and of those
 inside it, unless it is written `lose all x`.
+
+A group's `key` is None unless it is an `each` group. `module.instance` is the full name of a module
+instance, or "" for the protocol. `origin_of(type)` is the declaration of a union or named range,
+with the `instance` that declares it, and None for other types.
 """
 
 from __future__ import annotations
@@ -198,6 +202,7 @@ class Losing:
         return [each for each, key in keyed if is_member(type_, key) or self._can_name(key)]
 
     def _can_name(self, type_: Type) -> bool:
+        """Return false for a type that another module instance declares."""
         origin = origin_of(type_)
         return origin is None or origin.instance in ("", self.scope.module.instance)
 
@@ -242,7 +247,10 @@ class Losing:
         own: list[stmt.Statement],
         linked: Iterable[stmt.Bind | core.Binder],
     ) -> list[stmt.Statement]:
-        """Add the crashes of some connections to the statements for a member or group itself."""
+        """Add the crashes of some connections to the statements for a member or group itself.
+
+        linked  a `Bind` names one connection, and a `Binder` ranges over several, in a loop
+        """
         binds: list[stmt.Statement] = []
         crashes: list[stmt.Statement] = []
         loops: list[stmt.Statement] = []
@@ -265,7 +273,10 @@ class Losing:
     def _resets(
         self, lose: tree.Lose, owners: Sequence[Owner], member: core.Term | None
     ) -> list[stmt.Statement]:
-        """Build the statements that reset the volatile variables and processes of some groups."""
+        """Build the statements that reset the volatile variables and processes of some groups.
+
+        member  the member of these `each` groups that crashes; None for named groups
+        """
         module = self.scope.module
         within = "" if member is None else _limiting_instance(lose, module)
         volatile = [
@@ -279,6 +290,8 @@ class Losing:
         losing = list(dict.fromkeys(v.owner for v in volatile))
         if member is not None and not all_of_one_type(losing):
             ambiguous_member(self.terms.collector, "`lose`", losing, lose.owner.span)
+        # `stmt.Lose` resets a process whose initial state is a constant, since its variable is
+        # volatile. Any other process needs an assignment.
         restarts = [
             each.restart(member, lose.span)
             for each in module.processes

@@ -12,6 +12,15 @@ use     a call of a module, or an access to a volatile variable, for some client
 shape   what the text shows of that client's value: a pattern such as `Pooled(_, true)`
 rival   a use of a possibly equal value by another process, or by an action outside processes
 beside  in the same block, or in one around or inside it
+
+A part of a shape is `Known` (a literal or constructor), `Unknown.MEMBER` (the member that runs the
+process), `Unknown.VARYING` (a constant that depends on a setting or on the path taken) or
+`Unknown.ANY`. `parts` yields the whole shape first. `use.module` is the module instance that is
+called, or "" for a variable, and `use.writes` is false for a read or the call of a `let`.
+
+A `Crash` is one `lose`. Its `member` is the expression `n` of `lose n`, or None if it names a group
+or a module. `groups` are those whose processes it restarts, `module` is the instance that it
+crashes, if any, and `place.instance` is the one in whose text it stands ("" for the protocol).
 """
 
 from __future__ import annotations
@@ -90,6 +99,7 @@ class Ownership:
             if not use.writes and any(e.writes and isinstance(e.shape, Known) for e in rivals):
                 continue  # it only looks at the connection of another process
             rivals += (each for _, each in self._uses_by_plain_actions if _contests(each, use))
+            # The declaration of the type. Only a union or a named range has one.
             origin = origin_of(use.type)
             if origin is None or rivals or not _is_definite(use, crash):
                 undecided.append((use, next(iter(rivals), None)))
@@ -120,6 +130,8 @@ class Ownership:
     def _is_sometimes_named(self, use: ClientUse, crash: Crash) -> bool:
         """Return true if a value has its own `lose` beside a crash, which may not be executed."""
         for other, shape in self._loses_beside(crash, use.type):
+            # It must be in the same block or one around it, and no named rule that a check can
+            # remove.
             is_certain = other.block.contains(crash.block) and other.statement.rule is None
             if shape == use.shape and not is_certain:
                 return True

@@ -184,6 +184,7 @@ class Protocol:
         instances: list[Module] = []
         for each in self.module.declarations:
             if module_use := module_use_of(each, self.module):
+                # The call instantiates the module, giving its symbol table and declarations.
                 if instance := self.module.instances[module_use.alias.name]():
                     instances.append(instance.table)
                     placed += instance.placed
@@ -251,8 +252,15 @@ class Protocol:
                 self._views[view.name] = evolve(view, assumptions=(*view.assumptions, made))
 
     def _find_connections(self, placed: Sequence[Placed]) -> None:
-        """Record which connections each `lose` crashes, for the models of checks and proofs."""
+        """Record which connections each `lose` crashes, for the models of checks and proofs.
+
+        A *connection* is a value under which only the crashing process calls a module, as in
+        `db.begin(Relay)`. The result goes into `module.facts`, where `lose` reads it, and the
+        affected entries of `actions` are replaced.
+        """
         volatile = (each for each in self.module.variables if each.volatile)
+        # Each type whose values have state that a crash resets, with the module instance that keeps
+        # it. `owner.key` is the member type of an `each` group, and None for other groups.
         keys = [(each.owner.key, each.module) for each in volatile if each.owner.key is not None]
         for reaction in self.statements.reactions:
             keys.append((key_of(reaction, self.terms), reaction.module.instance))
@@ -413,6 +421,7 @@ class Protocol:
         owner = process.entity.owner
         for declared, binders, body, written in process.actions():
             action = self._assemble(declared, self.module, binders, body, written)
+            # `process` is the index of the argument that acts. A process's member is always first.
             yield evolve(action, process=None if owner.key is None else 0, group=owner.name)
 
     def _assemble(
@@ -423,7 +432,11 @@ class Protocol:
         body: tuple[stmt.Statement, ...],
         written: BodyWrites,
     ) -> Action:
-        """Build an action from its elaborated parameters and body."""
+        """Build an action from its elaborated parameters and body.
+
+        `written.calls` are the body's calls of operations, whose guards may stand below updates.
+        The action's `counter`, the position of its fault count in a state, is set later by `model`.
+        """
         name = declared.name.name
         if written.calls:
             body = with_guards_first(body)
@@ -507,6 +520,7 @@ class Protocol:
         The equations go before the first line that reads a computed variable, so that a value is
         computed only for the choices that satisfy the earlier lines.
         """
+        # The first variable that an equation reads is the one that it defines.
         computed = {
             next(e.variable for e in walk(t) if isinstance(e, core.Read)) for t in self.computed
         }

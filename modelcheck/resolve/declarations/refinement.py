@@ -3,6 +3,12 @@
 The abstract file is elaborated again with its sorts and parameters replaced by the concrete
 protocol's types and expressions, so that both use the same values. A module is instantiated with
 its arguments, and then treated as a protocol.
+
+`concrete.terms` elaborates expressions. It is `instantiated` when the settings of a check or proof
+are applied, and not while the file is only type-checked. `terms.uses` records references for the
+language server, and has no effect on the model. A symbol table's `upper` maps upper-case names,
+such as sorts and parameters, to their declarations. In a line `a.b = t` of the mapping, `name` is
+`a` and `field` is `b`; `field` is None if the line gives a sort, a parameter or an argument.
 """
 
 from __future__ import annotations
@@ -276,6 +282,10 @@ def _abstract_protocol(
 def _sort(
     entity: SortEntity, mapping: tree.Binding | None, concrete: Protocol, declared: tree.Refines
 ) -> Type:
+    """Return the concrete type for an abstract sort: the mapped one, or that of the same name.
+
+    The result is `NOTHING` after an error.
+    """
     terms = concrete.terms
     module = concrete.module
     if mapping is None:
@@ -306,6 +316,11 @@ def _parameter(
     declared: tree.Refines,
     abstract: Elaborator,
 ) -> core.Term:
+    """Return the value of an abstract parameter, or report that it has none.
+
+    It comes from the mapping, else from the same name in the concrete protocol, else from the
+    default.
+    """
     type_ = abstract.types.of(entity.type, entity.module)
     terms = concrete.terms
     module = concrete.module
@@ -446,6 +461,7 @@ def _counterpart(key: Type, concrete: Protocol) -> Type:
 def _mapped(
     mapping: tree.Mapping, variable: Variable, name: str, concrete: Protocol
 ) -> tuple[str | None, core.Term]:
+    """Elaborate one line to (name of the member, expression); the name is None outside `each`."""
     scope = Scope(concrete.module, MAPPING)
     member: str | None = None
     if variable.owner.kind == "each":

@@ -135,6 +135,7 @@ class _SequentialChecker:
         above: list[_Write],
         earlier: Sequence[_Write],
     ) -> list[_Write]:
+        """Check one statement, and return `above` followed by the writes that it may make."""
         span = line.span
         match line:
             case stmt.Choice(condition, then, otherwise):
@@ -282,7 +283,13 @@ def _writes(made: Iterable[Access], line: Span | None) -> list[_Write]:
 
 
 def _depends_on(access: Access, write: Access) -> bool:
-    """Return true if a module is involved, and an access would differ if it came after a write."""
+    """Return true if a module is involved, and an access would differ if it came after a write.
+
+    The origin of an access is `MODULE` in the code of another module or of `on lose`, and for the
+    reset of another module's variable. It is `ARGUMENT` for a read that decides such a call or a
+    `lose`. `literal` is the assigned value if that is a literal. The two places may overlap, so
+    paths of equal length mean that neither is a proper part of the other.
+    """
     involves_module = Origin.MODULE in (access.origin, write.origin)
     if access.kind is Kind.READ:
         return involves_module or (access.origin is Origin.ARGUMENT and write.kind is Kind.RESET)

@@ -5,6 +5,11 @@ result. Both are elaborated once for each combination of argument types and ghos
 
 Ghost variables must not affect behaviour. So `scope.site` says whether an expression may read them,
 and inside an `if` or `for` that has read one (`under_ghost`), only ghosts may be written.
+
+`with terms.watch() as reads` sets `reads.ghost` to the position of the first read of a ghost in the
+block, or leaves it None. `under_ghost` is such a position too. An expression of type `Nothing` has
+an error that is reported already. `statement.rule` is set for a *named rule*, which a check can
+remove with `without`. A condition's `lets` are the names that its patterns bind, with their values.
 """
 
 from __future__ import annotations
@@ -212,6 +217,7 @@ class Statements:
         )
 
     def _returns(self, value: tree.Term, span: Span, scope: Scope) -> list[stmt.Statement]:
+        """Elaborate `returns value`, which only an operation with a result type may contain."""
         if (type_ := self.written.result) is not None:
             self._reject_under_ghost("the result depends", span, scope)
             result = self.terms.wanted(value, scope.at(_site(scope, "a result")), type_)
@@ -268,6 +274,11 @@ class Statements:
         return evolve(place, span=term.span)
 
     def _update(self, update: tree.Update, scope: Scope) -> list[stmt.Statement]:
+        """Elaborate `:=`, `+=` or `-=` to one statement.
+
+        There is none for an invalid target or operator, or in a check for a variable that only
+        proofs use. One element that is added to a set or bag, or removed, is wrapped in a literal.
+        """
         terms = self.terms
         with terms.watch() as reads:
             place = self.place(update.place, scope)
@@ -406,6 +417,7 @@ class Statements:
             declared = self.terms.types.of(let.type, scope.module)
             value = self.terms.checked(let, self.terms.fit(value, declared, call.span), declared)
         # The result is computed from the same state as the updates, so it stands above them.
+        # `made` has the guards of the call, and last the statement with its updates.
         bind = stmt.Bind(let.name.name, value, span=call.span)
         return [*made[:-1], bind, *made[-1:]], self.terms.declare(let.name, value.type, scope)
 
@@ -614,4 +626,5 @@ def _of_several_types(value: core.Term) -> Span | None:
 
 
 def _site(scope: Scope, word: str, ghosts: bool = False) -> ExpressionSite:
+    """Return the scope's site, called `word` in messages. `ghosts` allows it to read ghosts."""
     return evolve(scope.site, word=word, ghosts=ghosts or scope.site.ghosts)

@@ -153,6 +153,19 @@ class Expansion(LocalTypes):
     """The expansion of one process. Its methods are called in the order in which they appear.
 
     initial_equation  the `init` line that computes the initial state, if that is not a constant
+
+    The base class infers the locals: `at_node` and `on_edge` have those on entering a node and on
+    an edge of the graph. Their `scope.names` maps each to its type and its `alias`, which is its
+    name in the model if that differs. `conditions` and `values` have the elaborated tests and
+    `let`s.
+
+    The jumps that end the paths through an action are numbered. For jump n, `exits[n]` is (jump,
+    edge), `step.after[n]` has the locals there, and `step.body` has a placeholder.
+
+    `terms.instantiated` is false while the file is type-checked, and true for the model of a check
+    or proof. `module.observed.locals` maps (process, control point number, local) to the positions
+    at which it is read from outside, as in `h.k`. A control point `is_skipped` if the check removes
+    its action, a named rule; the process then follows the edge `skip` without waiting.
     """
 
     initial_equation: core.Term | None = None
@@ -207,6 +220,7 @@ class Expansion(LocalTypes):
         entity = self.entity
         span = entity.declaration.name.span
         self._type = Union(entity.name, tuple(map(self._variant, self.graph.points)))
+        # No local is bound yet, so this is the member if the initial state depends on it, or empty.
         parameters = self._parameters(self.graph.start.target, self._live[self.graph.start.target])
         first = self._follow(self.graph.start)
         entity.start = core.Function(entity.name, parameters, self._type, first, span=span)
@@ -324,6 +338,8 @@ class Expansion(LocalTypes):
                 then = wrap(condition.lets, self._follow(node.then))
                 span = node.condition.span
                 if isinstance(node, ForEntry) and node.must_enter:
+                    # If this `for` were empty, an outer loop would spin without a step. That is
+                    # made a runtime error, by taking the first element of an empty sequence.
                     no_values = core.SeqOf((), type=Seq(self._type, 0))
                     otherwise: core.Term = core.End("first", no_values, type=self._type, span=span)
                 else:
@@ -480,6 +496,8 @@ class Expansion(LocalTypes):
             stmt.Guard(is_here, is_control=True, span=span),
             *guards,
             *(stmt.Bind(name, value, span=span) for name, value in stored),
+            # The placeholders are dropped. `chosen` repeats the tests that lead to them, as an
+            # expression whose value is `after(n)` on the path to jump n.
             *replaced(step.body, lambda number: ()),
             stmt.Assign(place, chosen(step.body[-1], after, self._type), span=span),
         )

@@ -360,6 +360,7 @@ class _Builder:
         assert loop.condition is not None
         head = _head_of(loop)
         own = [loop.binder.name.name]
+        # `remaining` is the local with the values still to come. A loop over a range has none.
         if loop.remaining is not None:
             nothing = tree.SetLiteral((), span=loop.span)
             start = tree.LocalLet(loop.remaining, nothing, span=loop.binder.span)
@@ -376,6 +377,12 @@ class _Builder:
         return self._pass(Rename(dict.fromkeys(own)), exits)
 
     def _call(self, call: Inlined, edges: list[FlowEdge]) -> list[FlowEdge]:
+        """Add an inlined call: its arguments, its body, and the `let` of its result, if any.
+
+        `on_entry` renames the arguments to the parameters and moves clashing locals of the caller
+        aside. `on_exit` restores these, and discards the procedure's own. `result` names the local
+        that a `return` binds; it is None for a procedure without a result.
+        """
         for argument in call.values:
             edges = self._pass(Define(argument), edges)
         edges = self._pass(Rename(call.on_entry), edges)
@@ -398,6 +405,10 @@ class _Builder:
         return edges
 
     def _jump(self, jump: tree.Jump, edges: list[FlowEdge]) -> list[FlowEdge]:
+        """Send the edges to the target of a jump. Only `Proceed` leaves them to the next statement.
+
+        The jumps have been validated, so the loop or action that one names exists.
+        """
         frame = self.frame
         match jump:
             case Proceed():

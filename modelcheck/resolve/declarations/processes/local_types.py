@@ -3,6 +3,11 @@
 One forward pass suffices. Where paths meet, a local gets the least type that contains its types on
 all of them. At the top of a loop that binds it again, it gets its declared type, or else its type
 without any bounds, which the search then infers as it does for a variable of type `int`.
+
+In a `Scope`, `names` maps each visible local to a `Bound`: its type, and its `alias` in the model
+if that differs from its name. `unavailable` says why each other local cannot be read, for error
+messages. `facts` maps expressions to the variants that they may have, as known from tests. A *named
+rule* is an action or line that a check can remove with `without`.
 """
 
 from __future__ import annotations
@@ -137,6 +142,7 @@ class LocalTypes:
         unbound = {name: Unavailable(at, "some paths") for name, at in self.entity.locals.items()}
         self.on_edge[self.graph.start] = Locals(evolve(outer, unavailable=unbound))
         for node in self.graph.nodes:  # a `for` loop adds nodes after the current one
+            # The edges that repeat a loop have no locals yet. `_widened` makes up for them.
             forward = [self.on_edge[e] for e in self.graph.entries[node] if e in self.on_edge]
             here = self._merged(forward)
             if isinstance(node, LoopHead):
@@ -155,6 +161,7 @@ class LocalTypes:
                     after = self.step(action, here, updates=False).after
                     self.on_edge.update(zip((edge for _, edge in exits), after, strict=True))
                 if node.skip is not None:
+                    # `skip` bypasses a named rule, which is then the only (action, exits) here.
                     self._hide_new_locals(here, node.steps[0][1], node.skip)
             case Test():
                 with self.terms.watch(aside=True) as reads:
@@ -252,7 +259,9 @@ class LocalTypes:
             bound = evolve(inner.names[let.name.name], alias=let.name.name)
             return made, self._rebound(scope, line.name, bound)
 
+        # `statements` offers each line to `own` first, also in inner blocks. That fills `after`.
         written.own = own
+        # Lowering has put all jumps into the last line, so that one is always needed.
         *above, last = action.body
         binding = (each for each in above if isinstance(each, tree.When | tree.LocalLet))
         lines = action.body if updates else (*binding, last)
@@ -335,6 +344,7 @@ class LocalTypes:
         process = self.entity.name
         names = {}
         for name, bound in here.scope.names.items():
+            # In an instance of a proof, these are the locals that are an `int` for any size.
             is_unbounded = (process, name) in types.unbounded_locals
             type_ = _without_bounds(bound.type) if is_unbounded else bound.type
             names[name] = evolve(bound, type=types.sized(type_, process, name))

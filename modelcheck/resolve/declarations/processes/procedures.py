@@ -77,7 +77,11 @@ class Inliner:
         return evolve(self.process, body=self._body(self.process.body, path, ()))
 
     def of_procedure(self, procedure: tree.Procedure) -> tree.Process:
-        """Return a process that consists of a procedure whose parameters are already bound."""
+        """Return a process that consists of a procedure whose parameters are already bound.
+
+        It serves to type-check the procedure alone, so nothing is passed or renamed. The empty name
+        in the path takes the place of the calling process.
+        """
         name = procedure.name
         parameters = tuple(each.name for each in procedure.parameters)
         path = CallPath((), ()).then("").then(name.name)
@@ -108,6 +112,7 @@ class Inliner:
         seen = Counter[str]()
 
         def edit(old: tree.Node, new: Any) -> tree.Node:
+            """Return the replacement of a node; `new` is `old` with its children rewritten."""
             if isinstance(new, tree.Action):
                 own = path.then(new.name.name)
                 name = ".".join(own.numbered)
@@ -125,7 +130,18 @@ class Inliner:
         return rewritten(block, edit)
 
     def _inlined(self, call: LoweredCall, path: CallPath, callers: Collection[str]) -> Inlined:
-        """Copy the procedure that is last on a path; `callers` are the locals of the others."""
+        """Copy the procedure that is last on a path; `callers` are the locals of the others.
+
+        The result is executed in this order:
+
+        values    `let`s that evaluate the arguments in the caller, under temporary names
+        on_entry  a simultaneous renaming, from old name to new: it moves the caller's clashing
+                  locals aside, and turns the temporaries into the parameters
+        body      the steps, in which `return t` has become a `let` of the local `result`
+        on_exit   a renaming that discards the procedure's locals (their new name is None), and
+                  gives the caller's their names back
+        let       the `let x = ...` of the call, which reads `result`; None if there is none
+        """
         self._reject_captures(self.procedures[call.procedure.name], callers)
         procedure, passed = self._with_member(self.procedures[call.procedure.name], call)
         values = tuple(
@@ -138,8 +154,11 @@ class Inliner:
             for parameter, argument in passed
         )
         parameters = tuple(parameter.name for parameter, _ in passed)
+        # `bound_in` yields (name, position) for the locals, which outlast a step. `names_bound_in`
+        # also has the other bindings, such as those of quantifiers, which can clash too.
         own = {*(each.name for each in parameters), *dict(bound_in(procedure.body))}
         needed = sorted((own | tree.names_bound_in(procedure.body)).intersection(callers))
+        # The last name but one on the path is that of the direct caller.
         hidden = {name: self.fresh(path.plain[-2], name) for name in needed}
         arguments = {let.name.name: each.name for let, each in zip(values, parameters, strict=True)}
         result = result_name(procedure.name.name) if procedure.result else None
@@ -205,6 +224,7 @@ class Inliner:
         """Raise SpecError if a call is recursive, or if there would be too many copies."""
         name = call.procedure.name
         self._calls += 1
+        # The path has the process, and then the procedures whose calls are in progress.
         if name in path.plain[1:]:
             self.collector.error(
                 "invalid-procedure-call",
