@@ -194,6 +194,7 @@ class Formulas:
                 _add_errors(self.in_state, frame)
 
     def _encode_step_errors(self, instance: Transition) -> None:
+        """Add a step's errors to `in_step`, or to `at_rest` if they keep it from being enabled."""
         for kind, condition in instance.errors.items():
             _add(self.at_rest, kind, both(condition, negated(instance.enabled)))
             _add(self.in_step, kind, both(condition, instance.enabled))
@@ -298,7 +299,10 @@ class _Unrolling:
         self._solver.add(term_of(self._names.at(condition, position)))
 
     def _ask(self, conditions: dict[str, Expr], steps: int, last: int) -> None:
-        """Record which of the conditions some run satisfies in its state number `last`."""
+        """Record which of the conditions some run satisfies in its state number `last`.
+
+        steps  the length to report: `last`, or one more for a finding in a step from that state
+        """
         here = {
             name: term_of(self._names.at(condition, last))
             for name, condition in conditions.items()

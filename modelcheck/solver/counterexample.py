@@ -149,6 +149,8 @@ def _sized(
         if each in seen:
             continue
         sizes = each
+        # Axioms about open sets and maps (`fixed`) are not evaluated when an instance is built, so
+        # they may rule out sizes that `instances` accepts.
         if instances(each) is None or (proof.fixed and proof.axioms):
             sizes = sizes_for_axioms(proof, each)
         if sizes not in seen and (instance := instances(sizes)) is not None:
@@ -244,6 +246,11 @@ class Examples:
     def _in_instance(
         self, sizes: Mapping[str, int], instance: Proof, query: Query, options: ProofOptions
     ) -> Example | None:
+        """Ask a query again in one finite instance, and decode a small counterexample.
+
+        None proves nothing: it is also the result if the pair was tried before, if the instance
+        cannot be encoded, or if the time runs out.
+        """
         if id(instance) not in self._finite:
             self._finite[id(instance)] = _finite_induction(self.induction, instance, self.slots)
         if (query, id(instance)) in self._tried:
@@ -289,6 +296,10 @@ def _finite_induction(general: Induction, instance: Proof, slots: int | None) ->
 def _decoded(
     sizes: Mapping[str, int], instance: Proof, situation: Situation, decoder: Decoder
 ) -> Example:
+    """Read the states from the solver's model, and the violating step if the query has one.
+
+    `situation.ends` lists the possible last steps, each with the condition that it is a violation.
+    """
     query = situation.query
     model = instance.model
     states = tuple(decoder.state(model, state) for state in situation.states)

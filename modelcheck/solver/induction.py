@@ -9,6 +9,11 @@ one conjunct of a goal or lemma. Each query asks for a violation, so "unsat" pro
 
 Plain induction has k = 1. A query about a line of an invariant assumes the lines above it, also
 after the step. A `run` is an `Encoder` that holds the states and assertions of a query so far.
+
+`run.add` asserts formulas and `run.assume` asserts lines in the last state; both change the run, so
+a shared one is copied first. An action has a symbolic step for each case of its arguments, whose
+`transition.taken` says that it is enabled and has no runtime error. A formula that simplifies to a
+constant is a Python bool, so `is False` means "impossible, even without asking the solver".
 """
 
 from __future__ import annotations
@@ -184,6 +189,8 @@ class Induction:
         is_about_errors = NO_RUNTIME_ERRORS in self.argument.claims
         if steps == 0 and is_about_errors and (found := self._failing_init()):
             yield found.query
+        # The inductive step covers only steps that follow k states. So step properties and runtime
+        # errors need base cases for the first k - 1 steps.
         if steps + 1 < self.argument.k:
             for goal, line in _lines(self.argument.goals):
                 if not isinstance(goal, Invariant):

@@ -10,6 +10,12 @@ over a sort of any size, there are two, and the formula is
 
 The order of the cases matters for runtime errors, since a quantifier stops at the value that
 decides it. `frame.reach` is the path condition, and collects the conditions of those errors.
+
+A set (`Members`) or bag (`Counts`) is given by `items`, a list of (is present, value) that may
+repeat a value; by a `table` from value to membership or count, if its element type `is_small`; or
+only by a function, `has` or `weight`. `is_listed` says that `items` is used even for a small type.
+A sequence is `Slots` if its capacity is known, and otherwise `Indexed`, a function of the position.
+Constant formulas are Python bools, so `is False` means "certainly false".
 """
 
 from __future__ import annotations
@@ -246,6 +252,10 @@ def _is_first(option: Alternative, sequence: Indexed) -> Any:
 
 
 def _of_interval(first: Any, last: Any, low: Type, high: Type) -> list[Alternative]:
+    """List the cases of `first..last`, whose ends have the types `low` and `high`.
+
+    There is one for each number if both ends are bounded, and otherwise one with a variable.
+    """
     # An end that is not a constant is bounded by its type, if that is a range.
     lowest = low.low if isinstance(low, Range) else None
     if isinstance(first, int):
@@ -372,6 +382,8 @@ def _quantify(binders: Sequence[Binder], body: Term, frame: Frame, universal: bo
     reach = frame.reach
     options = possible(binders[0], frame)
     lacks_order = any(each.variables or not each.ordered for each in options)
+    # The members of a sort have no order. And where the encoding does not know the order, a line
+    # that is `assumed` must allow that a deciding value comes before an undefined one.
     if is_unordered(binders[0]) or (reach.assumed and lacks_order):
         return _quantify_members(options, binders, body, frame, universal)
     with reach.going_on():
@@ -380,6 +392,7 @@ def _quantify(binders: Sequence[Binder], body: Term, frame: Frame, universal: bo
             parts.append(part)
             if not option.ordered:
                 continue  # a later one may come first
+            # This case certainly decides: it is False under `forall`, or True under `exists`.
             if part is (not universal):
                 break
             reach.settle(part if universal else negated(part))
@@ -394,6 +407,7 @@ def _quantify_members(
     failures = []
     deciding: list[Callable[[], Expr]] = []
     for option in options:
+        # `failed` receives the case's errors, as a condition by kind, and they are not recorded.
         with frame.reach.held_back() as failed:
             parts.append(_for_option(option, binders, body, frame, universal, deciding))
         failures.append(failed)
@@ -435,7 +449,10 @@ def _for_option(
 
 
 class _Choice(NamedTuple):
-    """The combination of one alternative for each of several binders."""
+    """The combination of one alternative for each of several binders.
+
+    `whole` is the sort or range of the variables; None unless exactly one binder has variables.
+    """
 
     condition: Expr = True
     weight: Expr = 1
@@ -462,6 +479,7 @@ def _summands(binders: Sequence[Binder], body: Term, frame: Frame, so_far: _Choi
     over = first.domain.term.type if isinstance(first.domain, Values) else None
     for option in possible(first, frame, once=isinstance(over, Set)):
         if option.variables:
+            # Called only to raise Unsupported in a finite instance, where a count must be exact.
             frame.space.open_sets(over or first.type, "counting")
         with filtered(first, option, frame) as fits:
             if fits is not False:
@@ -551,6 +569,7 @@ def _times(left: Any, right: Any) -> Any:
 
 
 def _collect(term: Collect, frame: Frame) -> Members:
+    """Encode a comprehension as a list of its elements if possible, or else as a predicate."""
     element = term.type.element if isinstance(term.type, Set) else NOTHING
     try:
         heads = _heads(term, frame)

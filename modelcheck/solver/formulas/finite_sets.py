@@ -144,7 +144,15 @@ class _SetUse:
 
 @define(eq=False)
 class FiniteSets:
-    """Creates Z3 terms for sizes and majorities of unbounded sets, and collects their axioms."""
+    """Creates Z3 terms for sizes and majorities of unbounded sets, and collects their axioms.
+
+    facts  the axioms so far, which every public method adds to. The keys keep a group of axioms
+           from being stated twice; `facts_of` also looks for `("size", sort name)`
+    uses   the occurrences of sets under quantifiers, by the id of their Z3 term
+
+    `applied(name, sort, arguments)` applies the uninterpreted function of that name and result
+    sort, so equal names give the same function in all formulas.
+    """
 
     facts: dict[Hashable, Sequence[Any]] = Factory(dict)
     uses: dict[int, _SetUse] = Factory(dict)

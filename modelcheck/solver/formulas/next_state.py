@@ -13,6 +13,15 @@ A write in a `for` over an unbounded domain stands for all iterations, and has t
 `variables`. If one of them is itself a key, as in `for n in Node: n.x := f(n)`, the entry at `k` is
 simply `f(k)`; `renaming` collects such substitutions. The variables that remain at the end of the
 path are eliminated by an `exists`, a choice or a sum.
+
+`write.path` has the evaluated steps, and `write.place.path` the same steps as the model has them.
+`write.condition` says when the write happens, and `write.source` is the type of `write.value`. For
+`+=` and `-=` on a set or bag that value is a collection too; on a sequence it is one element.
+
+The symbolic values are `Tagged` (a union, with None for the fields of a variant that it cannot be),
+`Members` (a set), `Counts` (a bag), `Entries` (a map, or a variable of an `each` group, whose
+members have the type `owner.key`), and `Slots` or `Indexed` (a sequence with a known capacity, or
+with any). A *listed* set or bag is a list `items` of (is present, value).
 """
 
 from __future__ import annotations
@@ -125,6 +134,7 @@ def _forget(model: Model, state: list[Sym], lost: Lost, frame: Frame) -> None:
 
 
 def _reset(variable: Variable, old: Sym, lost: Lost, initial: Sym) -> Sym:
+    """Return a variable's value after a `lose`. If `lost.member` is None, all members lose it."""
     key = variable.owner.key
     member = lost.member
 
@@ -315,6 +325,7 @@ def _into(
         assert isinstance(type_, Union) and isinstance(old, Tagged)
         variants: list[tuple[Sym, ...] | None] = []
         for variant, fields in zip(type_.variants, old.variants, strict=True):
+            # `path` is a suffix of the whole path, so this is the model's form of `step`.
             position = _position(variant, write.place.path[-len(path)])
             if position is None or fields is None:
                 variants.append(fields)
@@ -409,6 +420,7 @@ def _leaf(old: Sym, write: Write, renaming: Renaming, hit: Expr, space: Space) -
             # Iterations that assign different values are a runtime error, so any one will do.
             one = list(zip(remaining, sets.choice(remaining, condition), strict=True))
             return merge(renamed_expr(condition, one), renamed(value, one), old)
+        # In a loop over a sequence, only the first iteration with each value adds or subtracts.
         counts = both(condition, renamed_expr(write.is_first, renaming))
         return _sum_of_many(
             old, write.operator, value, lambda n: sets.sum(remaining, choose(counts, n, 0))
@@ -477,6 +489,7 @@ def _set_of_many(
 
 
 def _changed_set(old: Members, operator: str, value: Members, condition: Expr) -> Members:
+    """Return the set with `value` added (`+=`) or removed (`-=`) if the condition holds."""
     if operator == "-=" and old.is_listed and old.items is not None:
         left = [
             (both(is_present, negated(both(condition, value.has(e)))), e)
@@ -501,6 +514,8 @@ def _changed_set(old: Members, operator: str, value: Members, condition: Expr) -
 
 
 def _changed_bag(old: Counts, operator: str, value: Counts, condition: Expr) -> Counts:
+    """Return the bag with `value` added or removed if the condition holds; counts stop at 0."""
+
     def changed(before: Expr, by: Expr) -> Expr:
         if operator == "+=":
             return plus(before, choose(condition, by, 0))

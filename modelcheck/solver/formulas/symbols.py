@@ -201,6 +201,7 @@ def universe(type_: Type) -> Sequence[Value]:
 def field_types(type_: Type, variant: int) -> list[Type]:
     """Return the types of the fields of one variant of a union or an option."""
     if isinstance(type_, Option):
+        # Variant 0 is `none`, without a field, and variant 1 has the item.
         return [type_.item] * variant
     assert isinstance(type_, Union)
     return [each.type for each in type_.variants[variant].fields]
@@ -210,7 +211,11 @@ def field_types(type_: Type, variant: int) -> list[Type]:
 
 
 def lift(type_: Type, value: Any) -> Sym:
-    """Convert a concrete value to a constant symbolic value."""
+    """Convert a concrete value to a constant symbolic value.
+
+    Concrete values are tuples: `(variant, *fields)` for a union, `()` or `(item,)` for an option,
+    the elements for a collection, and the entries in the order of the keys for a map.
+    """
     match type_:
         case Bool():
             return bool(value)
@@ -285,6 +290,7 @@ def as_lists(left: Unordered, right: Unordered) -> tuple[Items, Items] | None:
 
 
 def _items(collection: Unordered) -> Items | None:
+    """List a collection as (is present, value); None for a function, or a bag's nonempty table."""
     if collection.items is not None:
         return collection.items
     if collection.known is None:
@@ -389,6 +395,7 @@ def _constant(type_: Type, sym: Sym) -> Any:
 def is_value(type_: Type, sym: Sym, value: Any) -> Expr:
     """Build the formula that a symbolic value equals a concrete value."""
     if isinstance(sym, Tagged):
+        # A concrete option is `()` or `(item,)`, so its length is its variant.
         variant, values = (value[0], value[1:]) if isinstance(type_, Union) else (len(value), value)
         if (fields := sym.variants[variant]) is None:
             return False

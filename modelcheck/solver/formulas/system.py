@@ -177,6 +177,7 @@ class System:
         return both(combination, holds), frame.reach.failed
 
     def _first(self, variable: Variable, first: Initial, value: Sym, frame: Frame) -> Expr:
+        """Build the formula that a variable has an initial value; in a group, for every member."""
         if variable.owner.key is None:
             return _begins(variable, first, value, frame)
         assert isinstance(value, Entries)
@@ -223,6 +224,7 @@ class System:
         the property reads it.
         """
         returns = False if step.result is None else step.result[0]
+        # A property without a list of events applies to every step, and names no arguments.
         for event in (None,) if each.events is None else each.events:
             if event is None or event.action == step.action.name:
                 pairs = () if event is None else zip(event.names, step.arguments, strict=True)
@@ -246,6 +248,7 @@ class System:
         frame = self.frame(state)
         if action.at_most is not None:
             assert action.counter is not None
+            # A fault with a budget: `counter` is the position in the state of its count so far.
             frame.reach.settle(state[action.counter] < action.at_most)  # type: ignore[operator]
             if frame.reach.path[0] is False:
                 return
@@ -303,6 +306,8 @@ class System:
                 case _:
                     raise ValueError("a guard stands before every update")
         enabled = reach.here()
+        # `execute` only collects the writes in `written`, and `state_after` applies them. Both add
+        # their runtime errors to `reach.failed`.
         written = Written(len(reach.path))
         execute(action.updates, frame, written)
         after = state_after(self.model, frame, written)

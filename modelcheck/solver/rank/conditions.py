@@ -90,6 +90,11 @@ class Conditions:
 
     state     the symbolic state from which all queries start
     lowering  the actions of which every step is proved to reach the goal or lower the rank
+
+    `start` has the assertions that all queries share, and `pending` says that the goal is pending
+    in `state`. A step's `taken` says that it is enabled and has no error. An action's `fair_with`
+    names the actions that share its fairness, itself included, and `fairness.per` has the indices
+    of its arguments after `per`.
     """
 
     def __init__(self, proof: Proof, ranking: Ranking, assumed: Sequence[Invariant]) -> None:
@@ -106,6 +111,7 @@ class Conditions:
         self.helping = cache(self._helping)
         self.steps = cache(self._steps)
         self.start = [*self._allowed(self.state), *self._chosen()]
+        # The axioms and the ranges of the parameters. Entry 0, the state's types, is there already.
         self.start += allowed_state(self.system, proof, self.state)[1:]
         self.pending = self._holds(ranking.pending, self.state)
 
@@ -127,6 +133,7 @@ class Conditions:
         state = self.state
         match condition.kind:
             case "undefined" | "negative" | "uncovered":
+                # A demand says that `given` implies `wanted`: in all states, or the initial ones.
                 demand = ranking.demands[condition.demand]
                 initial = self.system.initial(state)[0] if demand.initial else True
                 wanted = self._holds(demand.wanted, state)
@@ -190,6 +197,7 @@ class Conditions:
         return self.certain.lines((term,), frame)
 
     def _change(self, state: State, after: State, bound: Sequence[Expr] = ()) -> _Change:
+        """Compare the rank in two states. Level 0 has no parts, so it is kept and never lowered."""
         kept: list[Expr] = [True]
         lowered: list[Expr] = [False]
         raised: list[Expr] = []
@@ -246,6 +254,10 @@ class Conditions:
     # --- fair steps ---
 
     def _fair_steps(self, system: System, fair: str, state: State) -> Iterator[_Fair]:
+        """Yield the steps of a fair action, and of those that share its fairness.
+
+        Here `helps` is about the single step, and does not say that it is taken.
+        """
         for action in map(self.actions.__getitem__, self.actions[fair].fair_with):
             assert action.fairness is not None
             for step in system.steps_of(action, state):
@@ -290,6 +302,10 @@ class Conditions:
         return stutters(self.proof.model, step.after, state)
 
     def _surely_stutters(self, step: Transition, state: State) -> Expr:
+        """Like `_stutters`, but false if the step may record a call or return of an operation.
+
+        The states of a proof lack that history, so they cannot show that it is unchanged.
+        """
         return False if may_change_history(step.action) else self._stutters(step, state)
 
     def _all_help(self, one: _Fair, steps: Sequence[_Fair], level: int, state: State) -> Expr:
