@@ -67,6 +67,9 @@ def stored_state(model: Model, layout: StateLayout, least_words: int) -> Compres
     """Build the compression tree for a model's states; return None to store them uncompressed.
 
     States of fewer than `least_words` words are not compressed, nor are very wide ones.
+
+    `layout` describes the uncompressed (packed) state. Group number n gets the 32 bits from
+    `n * NUMBER_BITS` on in the stored state.
     """
     if not max(STORED_WORDS, least_words) <= layout.words <= _MOST_WORDS:
         return None
@@ -77,6 +80,7 @@ def stored_state(model: Model, layout: StateLayout, least_words: int) -> Compres
     numbers = count()
 
     def numbered(items: Sequence[Bits | CompressionNode]) -> Sequence[Bits | CompressionNode]:
+        """Replace items by one node with a new dictionary, unless its number would save nothing."""
         return items if _width(items) <= NUMBER_BITS else [_part(next(numbers), items)]
 
     items = list[tuple[int, Bits | CompressionNode]]()
@@ -94,12 +98,26 @@ def stored_state(model: Model, layout: StateLayout, least_words: int) -> Compres
 
 
 def _clusters(model: Model, layout: StateLayout) -> list[list[list[Bits]]]:
-    """Group the bits that tend to change together: a member's variables and its rows of maps."""
+    """Group the bits that tend to change together: a member's variables and its rows of maps.
+
+    Returns the clusters. A cluster is a list of parts, and a part is a list of bit ranges. Every
+    used bit of the state is in exactly one range.
+
+    A *row* is one member's copy of a variable of an `each` group or, for a map outside such groups,
+    the value at one key. Rows with the same key type and position form a cluster. In it, all rows
+    of at most a word share one part, and a wider row has parts of its own. A variable without rows,
+    or with only one or too many, is cut into pieces that are clusters by themselves.
+    """
     clusters = defaultdict[object, dict[str, list[Bits]]](lambda: defaultdict(list))
+    # `owner.key` is the type of the members of the variable's `each` group, or None. The layout has
+    # an entry for each variable, in the same order, and then those of the fault counters and the
+    # history number, whose key is None too.
     keys = [each.owner.key for each in model.variables]
     for entry, key in zip_longest(layout.entries, keys):
         type_ = entry.type
         name = entry.name
+        # `rows` gets each row's bit offset within the entry, and `bits` the width of a row. The
+        # entry's `type` and `stride` are the type and width of one member's copy.
         if key is not None:
             rows = [i * entry.stride for i in range(cardinality(key))]
             bits = entry.stride
@@ -115,6 +133,7 @@ def _clusters(model: Model, layout: StateLayout) -> list[list[list[Bits]]]:
                     part = f"{name} {inner}" if bits > WORD else ""
                     clusters[key, row][part] += _by_words(entry.offset + at + inner, size)
             continue
+        # A piece has at most one group's share of the state. `entry.bits` counts all copies.
         most = -(-layout.bits // GROUPS)
         for at in range(0, entry.bits, most):
             clusters[name, at][""] += _by_words(entry.offset + at, min(most, entry.bits - at))
@@ -129,6 +148,7 @@ def _part_width(type_: Type) -> int:
 
 
 def _by_words(offset: int, bits: int) -> Iterator[Bits]:
+    """Cut the `bits` bits from `offset` on at the boundaries of words."""
     while bits:
         in_word = min(bits, WORD - offset % WORD)
         yield Bits(offset, in_word)
@@ -137,6 +157,7 @@ def _by_words(offset: int, bits: int) -> Iterator[Bits]:
 
 
 def _width(items: Sequence[Bits | CompressionNode]) -> int:
+    """Return the bits that items take in their parent's value, where a node is only its number."""
     return sum(each.width if isinstance(each, Bits) else NUMBER_BITS for each in items)
 
 
@@ -155,7 +176,19 @@ def _part(dictionary: int, items: Sequence[Bits | CompressionNode]) -> Compressi
 
 
 def add_compression(module: Module, stored: CompressionNode, words: int) -> None:
-    """Generate `@compress` and `@decompress` for the kernel's `Store`, for `words`-word states."""
+    """Generate `@compress` and `@decompress` for the kernel's `Store`, for `words`-word states.
+
+    Both take `%all`, the array of dictionaries.
+
+    `@compress` reads the packed state at `%s`, and overwrites its first `STORED_WORDS` words with
+    the stored form. `%source` is a similar packed state, usually the predecessor, and `%stored` is
+    the stored form of that. It returns 1, or else 0 if a dictionary is full, and then has not
+    written to `%s`. If `%queue` is not null, the lookups of changed groups are only queued: their
+    numbers in `%s` are 0 until the kernel flushes the queue.
+
+    `@decompress` reads the stored form at `%stored`, and writes `words + 1` words to `%out`.
+    """
+    # This links `kernel/dictionary.c`, which defines the two functions that are declared here.
     module.parts.append("dictionary")
     module.declare("number_of_value", "declare i64 @number_of_value(ptr, i64, ptr, i64, ptr, ptr)")
     module.declare("value_of_number", "declare ptr @value_of_number(ptr, i64, i64, i64)")
@@ -169,6 +202,7 @@ def add_compression(module: Module, stored: CompressionNode, words: int) -> None
     f = FunctionBuilder(module, "void @decompress(ptr %all, ptr %stored, ptr noalias %out)")
     state: list[Operand] = [0] * words
     _decompress(f, stored, "%stored", state)
+    # The model's code may read a few bytes past the end of a state, so a spare word follows it.
     for index, word in enumerate([*state, 0]):
         f.store(word, f.word("%out", index))
     f.ret()
@@ -209,6 +243,7 @@ def _number(f: FunctionBuilder, part: CompressionNode, old: Operand, later: str)
         for index, word in enumerate(_compressed(f, part, _value(f, part, old))):
             f.store(word, f.word(value, index))
         operands = f"ptr %all, i64 {part.dictionary}, ptr {value}, i64 {part.words}"
+        # The kernel adds a value that is new, or returns -1 if the dictionary has no space for it.
         number = f.value(f"call i64 @number_of_value({operands}, {later})")
         f.when(f.icmp("slt", number, 0), lambda: f.ret("i64 0"))
         return number
@@ -219,6 +254,10 @@ def _number(f: FunctionBuilder, part: CompressionNode, old: Operand, later: str)
 def _decompress(
     f: FunctionBuilder, part: CompressionNode, value: str, state: list[Operand]
 ) -> None:
+    """Emit reads of the part's value at the pointer `value`, and merge its bits into `state`.
+
+    `state` has an operand for each word of the packed state, and is changed in place.
+    """
     for at, item in part.items:
         code = _get(f, value, at, _width([item]))
         if isinstance(item, Bits):
@@ -228,13 +267,16 @@ def _decompress(
 
 
 def _value(f: FunctionBuilder, part: CompressionNode, number: Operand) -> str:
+    """Emit a pointer to the value that has this number in the part's dictionary."""
     operands = f"ptr %all, i64 {part.dictionary}, i64 {number}, i64 {part.words}"
     return f.value(f"call ptr @value_of_number({operands})")
 
 
 def _get(f: FunctionBuilder, base: str, offset: int, bits: int) -> Operand:
+    """Emit a read of `bits` bits at a bit offset from `base`. They must lie within one word."""
     return f.mask(f.lshr(f.fetch(base, offset // WORD), offset % WORD), bits)
 
 
 def _put(f: FunctionBuilder, words: list[Operand], offset: int, code: Operand) -> None:
+    """Merge `code` into `words` at a bit offset. The bits there must be 0, and within one word."""
     words[offset // WORD] = f.or_(words[offset // WORD], f.shl(code, offset % WORD))

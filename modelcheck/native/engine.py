@@ -155,6 +155,8 @@ class NativeRun:
         self.model = check.model
         self._numbers = {each.name: i for i, each in enumerate(self.model.properties)}
         symmetry = symmetry_of(self.model) if self.options.symmetry else NO_SYMMETRY
+        # It decides from the check's expectations when the search has found enough. `met` gives it
+        # the violations that random runs beside the search have found.
         self.watch = Watch(
             check,
             progress,
@@ -186,12 +188,14 @@ class NativeRun:
             if self.watch.is_decided_by_runs and self.explored.limits == (INTERRUPTION,):
                 self.explored = evolve(self.explored, limits=())  # nothing has been cut short
                 self.why_open = UndecidedReason.DECIDED_BY_RUNS
+            # The limit on states was reached among the initial states.
             if symmetry and self.explored.initial and self.explored.initial.c.limited:
                 raise OrderMatters
             errors = self._errors_in(self.explored.first_hit)
             self.exceeded = self._exceeded(errors)
             if not self.exceeded:
                 self.check_order(errors)
+            # Traces will need the file or the cluster, so these stay open until `close`.
             if not self.explored.is_in_memory:
                 self._opened = self._opened.pop_all()
 
@@ -227,6 +231,7 @@ class NativeRun:
         return found if shared is None else shared.narrowed(found, lowered.layout, self.model)
 
     def _explore(self) -> Explored:
+        """Run the search in memory, on disk or on a cluster. `_opened` closes what it opens."""
         prepared = self.prepared
         options = self.options
         checkpoint = None
@@ -256,6 +261,7 @@ class NativeRun:
         elif options.disk is False:
             search = BreadthFirstSearch(prepared.program, *arguments)
         else:
+            # The option is a folder, or True to let the search choose one.
             disk = None if options.disk is True else options.disk
             search = DiskSearch(disk, self._undecidable_on_disk(), prepared.program, *arguments)
         self._opened.callback(search.close)
@@ -288,6 +294,11 @@ class NativeRun:
         self._opened.close()
 
     def _exceeded(self, errors: Collection[ErrorKind]) -> tuple[Inferred, ...]:
+        """Return the inferred bounds that a value has exceeded, given the kinds of error seen.
+
+        An inferred bound is a range or capacity that the file leaves open, and its `kind` is the
+        error that exceeding it raises. Those in `events.bounds` have an event each.
+        """
         if INTERRUPTION in self.explored.limits:  # no other search will follow
             return ()
         # An event alone is not enough: a quantifier may skip the member that has the error.
@@ -327,6 +338,7 @@ class NativeRun:
         """The statistics of the search. The counts are lower bounds if it ended within a level."""
         counts = self.explored.counts
         names = [action.name for action in self.model.actions]
+        # `counts.enabled` has a count for each action, and then those of states at a `limit`.
         enabled = tuple(zip(names, counts.enabled, strict=False))
         return Stats(
             distinct=counts.distinct,
@@ -375,7 +387,12 @@ class NativeRun:
         return self._steps(name, self.explored.first_hit) is not None
 
     def _steps(self, name: str, first_hit: Sequence[int]) -> int | None:
-        """Return the steps to the nearest violation or witness of `name`; None if none was seen."""
+        """Return the steps to the nearest violation or witness of `name`; None if none was seen.
+
+        A property's event is its position in the model. Each kind of runtime error has three here:
+        in `checking` a new state, in `expanding` a state (a guard or `stops when`), and in
+        `stepping` (an update or a step property). Errors in `init` are left out.
+        """
         events = self.events
         if name == "deadlock":
             return _steps_to_event(first_hit[events.deadlock], 0)
@@ -426,6 +443,8 @@ class NativeRun:
         """Return the property's first false line; None if it has one line or none is known."""
         if len(parts) < 2:
             return None
+        # `end` is the record of the last step, or None if a state is the violation. Either way the
+        # code reports the line counted from 1, and `stepper.check` leaves it in `hits`.
         if path.end is None:
             if self.in_time(lambda: self.stepper.check(path.last)) is None:
                 return None
@@ -459,6 +478,10 @@ class NativeRun:
         return self.is_foreseen(name, steps, verdict)
 
     def _why_undecided(self, number: int) -> Reason | None:
+        """Return why a property whose event was never seen has no verdict; None if it has one.
+
+        Its event `unclear + number` says that it was undefined somewhere.
+        """
         return (
             UndecidedReason.NO_VALUE
             if self._was_hit(self.events.unclear + number)
@@ -578,6 +601,8 @@ class NativeRun:
 
     def path_to(self, goal: Goal) -> ShortestPath:
         """Build a shortest trace to a goal. Raises StatesLost, OutOfTime."""
+        # A search that was stopped in the middle of a state may lack the states that show the
+        # events of its unfinished level.
         if self.explored.cancelled and goal.steps >= len(self.explored.levels):
             raise OutOfTime
         backtracker = Backtracker(self.stepper, self.explored, trace_order=self.options.trace_order)
@@ -617,7 +642,11 @@ class NativeRun:
         raise AssertionError("the end of the path has the failure that was seen there")
 
     def _errors_at_end(self, path: ShortestPath, *, expanded: bool) -> Iterator[StepRecord]:
-        """Yield the records that may have a runtime error of a path's last step or state."""
+        """Yield the records that may have a runtime error of a path's last step or state.
+
+        If `path.end`, the record of the last step, is None, the error is in the last state. If that
+        record has no failure, the step was taken, and the error is in a step property.
+        """
         stepper = self.stepper
         end = path.end
         if end is None:

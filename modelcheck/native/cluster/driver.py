@@ -77,6 +77,14 @@ class ClusterSearch(BreadthFirstSearch):
     The `Explored` that it returns may need the cluster to build traces, so close the search only
     after that. Raises NoCluster.
 
+    Partitions work in *turns*. In each, they insert the states that the others have sent, work for
+    a moment, and return a report. Its `counts`, `inserted` (stored states) and `hits` (events, such
+    as violations) cover all that the partition has done since it was started.
+
+    From the base class, `exact` has the counts of the finished levels, `cut` the limits that were
+    reached, and `first_hit` the depth whose expansion first saw each event. `between_levels` is
+    false while there is an unfinished level whose states count.
+
     cluster    an exchange, or the address of a Ray cluster
     hand_over  the level size, in states, at which the cluster takes over; it also takes over if
                local memory runs out
@@ -127,6 +135,7 @@ class ClusterSearch(BreadthFirstSearch):
         self.small.large = min(self.small.large, self.hand_over)
 
     def _advance(self) -> bool:
+        """Find the next level, here or on the cluster; return false if a limit was reached."""
         if not self.first:
             if self.levels.size(len(self.levels) - 1) < self.hand_over:
                 if super()._advance():
@@ -207,6 +216,8 @@ class ClusterSearch(BreadthFirstSearch):
             _log.info(f"the cluster takes over at depth {self.first - 1}, with {machines}")
         self._set_up_at = time.monotonic()
         last = self.first - 1
+        # `owners` assigns a state to a partition by a hash of its bits under `mask`. `learned`
+        # looks for bits that steps rarely change, and falls back to all bits.
         if self._learns:
             polls = self.code.prepared.lowered.module.polls
             owners = learned(self._store, self.levels.ranges(last), self._shares, polls)
@@ -217,6 +228,8 @@ class ClusterSearch(BreadthFirstSearch):
             self._call("own", owners)
         except OutOfMemory:
             self._end_full(min(range(len(self._sizes)), key=self._shares.__getitem__))
+        # These become the partitions' levels 0 and 1. Any partition can take any packet, because it
+        # forwards the states that it does not own.
         for first, end in ((0, last), (last, last + 1)):
             packets = iter(self._packed(first, end))
             partitions = len(self._names)
@@ -239,7 +252,10 @@ class ClusterSearch(BreadthFirstSearch):
         return [each / sum(memories) for each in memories]
 
     def _level(self, depth: int, before: Counts) -> LevelRecord:
-        """Have the partitions search the level at `depth`, or read it from the checkpoint."""
+        """Have the partitions search the level at `depth`, or read it from the checkpoint.
+
+        `before` has the counts of the whole search without this level. The record has them with it.
+        """
         if self._is_uneven(UNEVEN):
             raise _Uneven
         if (record := self._read(depth)) is not None:
@@ -247,13 +263,16 @@ class ClusterSearch(BreadthFirstSearch):
         checkpoint = self.checkpoint
         partitions = len(self._names)
         saves = checkpoint is not None and checkpoint.lacks(depth)
+        # A level that `_set_up` repeats is already in `exact`, and must not count as unfinished.
         self.between_levels = not self._ready
         counted = _sum(self._before)
         self._work("expand", [()] * partitions)
         size = self._end_level_of_partitions(depth if saves else None)
         new = _sum(self._reports) - counted
         counts = before + evolve(new, depth=int(new.stored > 0))
+        # The events that are new in this level. If it is repeated, they have been noted already.
         hits = [each for each in self._seen() if self.first_hit[each] in (NEVER, depth - 1)]
+        # Each partition reports where it has written its states, or a message if that has failed.
         saved = [each.saved for each in self._reports]
         extents = [each for each in saved if isinstance(each, Extent)]
         record = LevelRecord(depth, [size], new.stored, counts, hits, extents)
@@ -273,6 +292,8 @@ class ClusterSearch(BreadthFirstSearch):
         if checkpoint is None or not (record := checkpoint.at(depth)) or len(record.sizes) > 1:
             return None
         shares = [(depth, record.extents[partition::partitions]) for partition in range(partitions)]
+        # Each partition says what is wrong with its share of the files, or None. If this machine
+        # finds the share intact, the fault is not in the checkpoint, which is then kept.
         found = self.exchange.call("damage", shares, self._waiting)
         for name, share, why in zip(self._names, shares, found, strict=True):
             if why and damage(checkpoint.folder, *share):
@@ -297,13 +318,21 @@ class ClusterSearch(BreadthFirstSearch):
             arguments = [()] * len(arguments)
 
     def _end_level_of_partitions(self, save: int | None = None) -> int:
-        """End the current level on all partitions, and return its number of states."""
+        """End the current level on all partitions, and return its number of states.
+
+        They first insert the states that are still under way. If `save` is not None, they write the
+        level to the checkpoint under that depth.
+        """
         self._turn("end_level", [(save,)] * len(self._names))
         before = self._before
         self._before = self._reports
         return sum(each.inserted for each in self._before) - sum(each.inserted for each in before)
 
     def _turn(self, method: str, arguments: Sequence[tuple[Any, ...]]) -> None:
+        """Run one turn, with a tuple of arguments for each partition, and replace `_reports`.
+
+        Raises _Uneven or Ended if memory has run out, and Lost.
+        """
         self._reports = self.exchange.turn(method, arguments, self._waiting)
         for partition, report in enumerate(self._reports):
             if not report.full:
@@ -329,11 +358,13 @@ class ClusterSearch(BreadthFirstSearch):
 
     @property
     def _uneven(self) -> float:
+        """The largest ratio of a partition's states to its share; 1 is a perfect balance."""
         total = max(1, sum(each.inserted for each in self._reports))
         shares = zip(self._reports, self._shares, strict=True)
         return max(report.inserted / (share * total) for report, share in shares)
 
     def _call(self, method: str, *arguments: Any) -> list[Any]:
+        """Call a method with the same arguments on all partitions, without exchanging states."""
         return self.exchange.call(method, [arguments] * len(self._names), self._waiting)
 
     def _waiting(self) -> None:
@@ -423,6 +454,7 @@ class ClusterSearch(BreadthFirstSearch):
     # --- the result ---
 
     def _explored(self) -> Explored:
+        """Return the result. If states remain on the cluster, this object is its `elsewhere`."""
         if not self.first:
             return super()._explored()
         machines = self._machines()
@@ -492,6 +524,7 @@ class ClusterSearch(BreadthFirstSearch):
 
         Raises StatesLost, OutOfTime.
         """
+        # A test is machine code and cannot be sent, so partitions rebuild it from this name.
         tests = ["" if each is None else each.refinement for each in (goal.state, goal.step)]
         own = evolve(goal, steps=self._level_of_partitions(goal.steps), state=None, step=None)
         is_over = current_condition()
@@ -516,6 +549,7 @@ class ClusterSearch(BreadthFirstSearch):
             seen = self._afterwards(
                 is_over, "refine", name, self._level_of_partitions(depth), steps, piece
             )
+            # A partition answers None once `piece` is past its last piece of the level.
             found += filter(None, seen)
             if self._set_up_at != partitions:  # restarted partitions divide the level differently
                 piece = 0
@@ -526,6 +560,7 @@ class ClusterSearch(BreadthFirstSearch):
         raise OutOfTime
 
     def _level_of_partitions(self, depth: int) -> int:
+        """Convert a depth to the partitions' numbering, in which depth `first - 1` is level 1."""
         return depth - self.first + 2
 
     def _afterwards(self, is_over: Callable[[], bool], method: str, *arguments: Any) -> list[Any]:

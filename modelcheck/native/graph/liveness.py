@@ -66,7 +66,11 @@ _STACK_WORDS = 1 << 15
 
 @frozen(eq=False)
 class FairRuns:
-    """A finished search, together with the compiled code for checking liveness on its states."""
+    """A finished search, together with the compiled code for checking liveness on its states.
+
+    `code` evaluates the predicates (the goals and premises) and finds components. `backwards`
+    returns the code that finds the states from which a goal can be reached, compiled on first use.
+    """
 
     run: NativeRun
     code: PassCode
@@ -136,6 +140,14 @@ class Obligations:
     Every method raises OutOfTime, OutOfMemory, Stopped.
 
     A violated claim also costs backward passes, and a search for its trace.
+
+    A claim's `goal` and `premise` are positions in `truths.maps`, which has the states in which
+    each predicate is true. Only `leads to` has a premise. `truths.unclear` has the positions of the
+    predicates that are undefined in some state.
+
+    A set of states has a bit for each index of the store. It is an int (a bitset), or a `Bitmap`
+    that the kernel can use, whose `bits` are that int and which is false if it is empty. `_used`
+    has the indices that hold a state.
     """
 
     def __init__(self, runs: FairRuns, truths: Truths, claims: Sequence[BoundObligation]) -> None:
@@ -193,6 +205,7 @@ class Obligations:
         return Coverage(bool(own), triggered, any(map(self._open, own)))
 
     def _bitmap(self, bits: int, owner: ExitStack | None = None) -> Bitmap:
+        """Copy a bitset to native memory, which `owner` frees, or by default `close`."""
         made = Bitmap(self.run.store, self.run.store.c.next)
         made.bits = bits
         return (owner or self._memory).enter_context(closing(made))
@@ -220,6 +233,7 @@ class Obligations:
         obligations = [self._obligation(claim, nowhere) for claim in self.claims]
         dirty = self._bitmap(self._pending_any(self.claims))
         edges = self._finder.edges
+        # A place has the kernel's struct `c` for one thread.
         places = [stepping_place(runs.code.program, edges) for _ in runs.code.places]
         for c in (place.c for place in places):
             c.allocate("obligations", len(obligations))[:] = [each.address for each in obligations]
@@ -228,6 +242,7 @@ class Obligations:
             c.dirty = dirty.address
             c.roots = roots.address
         counts = self.run.explored.counts
+        # The first argument is the average number of steps from a state, rounded up.
         edges.open(-(-counts.generated // max(1, counts.distinct)), self.run.history_bytes())
         with closing(Passes(self.run.store, places, runs.monitor, runs.code.code)) as passes:
             # A worklist computes the least fixed point of this rule: a claim that is pending in a
@@ -248,13 +263,19 @@ class Obligations:
         return roots
 
     def _obligation(self, claim: BoundObligation, nowhere: Bitmap) -> Struct:
-        """Build the kernel's `Obligation`, marking the states where the claim becomes pending."""
+        """Build the kernel's `Obligation`, marking the states where the claim becomes pending.
+
+        The marks go into a new `_pending[claim]`. `nowhere` is an empty bitmap. `family.members`
+        has the members of sorts that each claim mentions. With `family.table` the kernel finds the
+        claim that a renaming makes of this one; it is None if it would be too large.
+        """
         family = self._families[claim]
         kind = claim.obligation.kind
         maps = self.truths.maps
         made = struct("Obligation", goal=maps[claim.goal].address)
         begins = self._open(claim)
         if kind == "eventually always" or family.table is None:
+            # The claim counts as pending in every state, and no goal ends that.
             made.goal = nowhere.address
             begins = self._used
         else:
@@ -278,6 +299,7 @@ class Obligations:
         """A superset of the states in which a fair run can stay while a claim is pending."""
         roots = self._roots
         pending = self._pending_any(self.claims)
+        # With one family, `broken` walks these same states, so a walk here would save nothing.
         if len(set(self._families.values())) == 1:
             return pending
         fair = self._finder.components(self._bitmap(pending), roots, None, self.runs.monitor)
@@ -293,6 +315,11 @@ class Obligations:
 
         It may also be None if neither this claim nor another of its family can replace `best`.
         `name` is the `expected_as` of `answer`, and says whether a trace is needed.
+
+        `best` is the property's least violation so far by `order`: one that blocks comes before a
+        livelock, then the shorter stem, then the shorter trace. The *stem* is the path before the
+        loop. `run.is_unseen` is true if no trace will be shown, and `matters` if the result can
+        fail the check.
         """
         # A step between representatives renames members, so a run on which this claim stays pending
         # appears in the store as one on which some claim of its family is pending in each state.
@@ -309,6 +336,7 @@ class Obligations:
         with ExitStack() as memory:
             within = self._bitmap(allowed, memory)
             must = self._bitmap(open_, memory)
+            # The states of those fair components of `within` that contain a state of `must`.
             fair = self._finder.components(within, self._roots, must, self.runs.monitor)
             if not memory.enter_context(closing(fair)):
                 return None
@@ -359,6 +387,8 @@ class Obligations:
         self, claim: BoundObligation, open_: Bitmap, targets: Bitmap, memory: ExitStack
     ) -> Stem:
         """Return the shortest path to a target in which the claim is pending."""
+        # For these kinds, being pending depends on the path, which takes a new search. For the
+        # others, any shortest path to a target will do.
         if claim.obligation.kind in ("leads to", "eventually"):
             premise = None if claim.premise is None else self.truths.maps[claim.premise]
             return shortest_pending(self.run, premise, open_, targets, self.runs.monitor, memory)

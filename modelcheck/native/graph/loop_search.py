@@ -108,6 +108,8 @@ class UnreducedGraph:
         self.labels = Labels(run.model)
         self.instances = self.labels.instances
         program = stepper.program
+        # A `Numbering` gives consecutive numbers to keys of `words` words. A label's key is a word
+        # for the action and for whether the step stutters, followed by the arguments.
         self._states = struct("Numbering", words=program.layout.words)
         self._labels = struct("Numbering", words=1 + program.argument_words)
         self._context = stepper.new_struct()
@@ -124,6 +126,7 @@ class UnreducedGraph:
             sum(record.words_of(binder.type) for binder in action.binders)
             for action in run.model.actions
         ]
+        # Triples of masks, by which the kernel recognises a step that changes only ghosts.
         ghosts = ghost_bits(run.model, program.layout).masks()
         size = _WORD_BYTES * program.layout.words
         masks = b"".join(mask.to_bytes(size, "little") for entry in ghosts for mask in entry)
@@ -140,7 +143,8 @@ class UnreducedGraph:
     def enter(self, run: NativeRun, fair: Bitmap, marks: Region, must: Bitmap, code: int) -> int:
         """Confine the searches to the component of a packed state, and return that state's number.
 
-        The other arguments are those of `LoopBuilder.loop`.
+        `marks` has a 32-bit number for each index of the run's store. The component consists of the
+        states in `fair` that have the same mark as `code`. A loop must visit a state in `must`.
         """
         self._store = run.store
         self._must = must
@@ -164,6 +168,7 @@ class UnreducedGraph:
         """Return the numbers of the fairness instances that are enabled in a state."""
         if state not in self._enabled:
             hops = self._hops("list_edges", state)
+            # `instance_of` is -1 for a label that takes no fairness instance.
             instances = frozenset(self.labels.instance_of[hop.label] for hop in hops)
             self._enabled[state] = instances - {-1}
         return self._enabled[state]
@@ -173,7 +178,12 @@ class UnreducedGraph:
         return self._must[self._store.index_of(self._code(state))]
 
     def nearest(self, start: int, demands: Demands) -> list[tuple[Hop, int | None]]:
-        """Return the first shortest path that meets one of the demands. Raises TooFar."""
+        """Return the first shortest path that meets one of the demands. Raises TooFar.
+
+        Each edge comes with the fairness instance that it takes, or None. The path may end by
+        taking one of `demands.instances`, in a state that disables one of the `weak` ones among
+        them, in a required state if `visit` is true, or in `demands.state` if that is not None.
+        """
         c = self.c
         labels = self.labels
         for instance in demands.instances:
@@ -206,7 +216,12 @@ class UnreducedGraph:
         return self._native.function(name, arguments)
 
     def _hops(self, name: str, *arguments: int) -> list[Hop]:
-        """Call a kernel function until it is done, and return the edges that are its result."""
+        """Call a kernel function until it is done, and return the edges that are its result.
+
+        The kernel returns early when it has expanded `fuel` states, when it needs space for
+        `wanted` steps, or when it has met labels beyond the first `described`. For those, `labels`
+        supplies the fairness instance and the sort key. The next call resumes the work.
+        """
         c = self.c
         polls = self._stepper.program.module.polls
         function = stoppable(self._kernel(name, 1 + len(arguments)), polls=polls)
@@ -230,13 +245,17 @@ class UnreducedGraph:
         return list(map(Hop, numbers[::2], numbers[1::2]))
 
     def _key(self, numbering: Struct, number: int) -> list[int]:
+        """Return the words of the state or label that has this number."""
         keys = self._arrays[numbering.address, "keys"]
         return keys[number * numbering.words : (number + 1) * numbering.words]
 
     # --- growth ---
 
     def _ensure_capacity(self, steps: int) -> None:
-        """Enlarge the arrays so that a state with this many steps can be expanded."""
+        """Enlarge the arrays so that a state with this many steps can be expanded.
+
+        Lengths are in words: an edge takes one, and an entry of the queue takes half.
+        """
         c = self.c
         if steps > c.list_capacity:
             c.list_capacity = _capacity_for(steps)

@@ -73,6 +73,10 @@ class GraphChecker:
 
     The constructor does the work, and leaves the results in `results`.
 
+    Properties that are checked together share one entry of `_unseen`, under the name of the first.
+    It begins with all kinds of error, is narrowed to those that the compiled code can raise
+    (`may_meet`), and is deleted by `_met`. So what remains is what a check may have missed.
+
     choices  enumerates the values of an obligation's bound variables
     seconds  the time that the checks took
 
@@ -101,6 +105,7 @@ class GraphChecker:
         self.seconds = time.monotonic() - began
 
     def _check_all(self) -> None:
+        # There is no store if the search lacked the memory even to begin.
         if self.run.explored.store is None:
             assert self.run.why_open is not None
             self._undecided(self.run.why_open, *self._properties)
@@ -110,6 +115,7 @@ class GraphChecker:
             self._within_limits(possible, partial(self._possible, possible))
         liveness = [each for each in self._properties if isinstance(each, Liveness)]
         if liveness and not self._lacks_runs(*liveness):
+            # Those in `until` come first, because their violations may make the rest unnecessary.
             liveness.sort(key=lambda each: each.name not in self.run.options.until)
             self._within_limits(liveness, partial(self._liveness, liveness))
         for each in self._properties:
@@ -140,6 +146,7 @@ class GraphChecker:
 
     def _lacks_runs(self, *properties: Refinement | Liveness) -> bool:
         """Do as `_lacks_graph`, but also if the constraint has cut off runs."""
+        # `outside` counts the states that violate the constraint, and so were not expanded.
         if not self.run.explored.counts.outside:
             return self._lacks_graph(*properties)
         self._undecided(UndecidedReason.CONSTRAINED, *properties)
@@ -183,7 +190,11 @@ class GraphChecker:
         self._undecided(self.cut, *(each for each in properties if each.name not in self.results))
 
     def _met(self, name: str, errors: dict[ErrorKind, int]) -> None:
-        """Record that a property was evaluated in every state, and the runtime errors it raised."""
+        """Record that a property was evaluated in every state, and the runtime errors it raised.
+
+        `errors` has the least depth of each kind. Raises OrderMatters if symmetry reduction may
+        have hidden other errors behind these.
+        """
         self.run.check_order(errors)
         del self._unseen[name]
         for kind, steps in errors.items():
@@ -192,6 +203,7 @@ class GraphChecker:
     # --- always possible ---
 
     def _possible(self, properties: list[AlwaysPossible]) -> None:
+        """Decide all `always possible` properties, and put their results into `results`."""
         run = self.run
         name = properties[0].name
         shape = run.shape
@@ -205,6 +217,9 @@ class GraphChecker:
         )
         self._unseen[name] = code.program.may_meet
         with code.passes(run.store, self._monitor) as passes:
+            # By position in `properties`: `maps` has the states in which the condition is true, and
+            # `unclear` the conditions that are undefined somewhere. A dead end is a state from
+            # which the condition cannot be made true, and `goal.steps` is the depth of the nearest.
             truths = code.truths(run.explored, passes)
             self._met(name, truths.errors)
             for number, each in enumerate(properties):
@@ -223,6 +238,7 @@ class GraphChecker:
     # --- refines ---
 
     def _check_refinement(self, each: Refinement) -> None:
+        """Check a refinement's steps and then, if it claims that, the abstract model's liveness."""
         if self._is_enough():
             self._undecided(UndecidedReason.ENDED_EARLY, each)
             self._unseen[each.name] = frozenset(ERROR_KINDS)
@@ -233,10 +249,17 @@ class GraphChecker:
         if has_valid_steps and each.liveness and not self._lacks_runs(each):
             claimed = (e for e in each.abstract.properties if isinstance(e, Liveness))
             if liveness := [evolve(e, name=f"{each.name}.{e.name}") for e in claimed]:
+                # Otherwise HOLDS would remain if a limit ended the liveness check.
                 del self.results[each.name]
                 self._within_limits([each], partial(self._abstract_liveness, each, liveness))
 
     def _mapped_steps(self, each: Refinement) -> None:
+        """Check that the initial states and steps map to those of the abstract model.
+
+        `refined.initial` is the store's index of an initial state that does not, and `refined.goal`
+        describes the nearest other violation, for its trace. Each is None if there is none.
+        `run.is_foreseen` is true if no trace is wanted.
+        """
         run = self.run
         shape = run.shape
         threads = run.options.threads
@@ -305,6 +328,8 @@ class GraphChecker:
         claims = dict[str, tuple[BoundObligation, ...]]()
         for each in properties:
             first = len(predicates)
+            # A claim is one line with values for its bound variables. `claims_of` appends the goal
+            # and premise of each to `predicates`.
             claims[each.name] = claims_of(each, self.model, self._choices, predicates, through)
             where = in_property(each.name)
             self._evaluated[(through or each).name] += [(p, where) for p in predicates[first:]]
@@ -338,6 +363,9 @@ class GraphChecker:
     def _traced_error(self, kind: ErrorKind, late: int, *, met_early: bool) -> PropertyResult:
         """Return the result, with a trace, for an error that these checks met at depth `late`.
 
+        `met_early` says that the search met this kind of error at the same depth. Only then may the
+        trace end with an error in a guard or a step.
+
         Raises OutOfTime.
         """
         stepper = self._stepper
@@ -354,6 +382,7 @@ class GraphChecker:
             path = backtracker.path_to(goal)
         except StatesLost:
             return PropertyResult(kind, kind, Verdict.FAILS, late, reason=TraceLost())
+        # The stepper numbers the predicates of `_evaluated` after the model's own properties.
         own = len(self.model.properties)
         places = [where for _, where in chain(*self._evaluated.values())]
         later = [

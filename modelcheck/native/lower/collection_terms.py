@@ -1,4 +1,16 @@
-"""Lowers expressions over sets, bags, sequences and maps, using the operations of `collections`."""
+"""Lowers expressions over sets, bags, sequences and maps, using the operations of `collections`.
+
+`c.evaluate` emits the code of a subexpression into the function `c.f`, and returns a lowered value:
+a `Word` in a register, or a wider value in memory. Its type decides its bit layout, and may differ
+from the type of the term. `join_all` finds a type that holds several, and `retype` converts to it.
+
+A value's *rank* is its position among the values of its type. A set is a *bit set*, with a bit for
+each rank, or else a sorted list. A *weight* is an estimate of the size of code, which decides
+whether a loop is unrolled, and whether it polls for cancellation.
+
+`undefined_if`, `slot_of` and `position_in` emit a branch to the scope's error handler, so the code
+after them runs only if the check has passed. The order of evaluation decides which error is seen.
+"""
 
 from __future__ import annotations
 
@@ -136,6 +148,10 @@ def _literal(c: Context, term: SetOf | BagOf | SeqOf, items: Sequence[Term], sco
 
 
 def _map_of(c: Context, term: MapOf, scope: Scope) -> Value:
+    """Emit `each k in K: body`: a loop for more than `WRITTEN_OUT` keys, else code for each key.
+
+    `map_of` calls back with the rank of a key, which is a Python int unless it emits a loop.
+    """
     assert isinstance(term.type, Map)
     key = term.type.key
     if cardinality(key) > WRITTEN_OUT:
@@ -145,6 +161,8 @@ def _map_of(c: Context, term: MapOf, scope: Scope) -> Value:
                 write_poll(c, c.weights.of(term.body))
             return c.evaluate(c, term.body, scope.bind(term.name, unrank(c, key, index)))
 
+        # The map's layout depends on the type of the body, which is known only from lowering it.
+        # The code of this first attempt is discarded.
         with dry_run(c, scope) as dry:
             type_ = entry(c.f.name("key"), dry).type
         return map_of(c, Map(key, type_), entry)
@@ -156,10 +174,13 @@ def _map_of(c: Context, term: MapOf, scope: Scope) -> Value:
 
 
 def _collect(c: Context, term: Collect, scope: Scope) -> Value:
+    """Emit the set comprehension `{head | binders}`."""
     assert isinstance(term.type, Set)
     element = term.type.element
+    # The type has space for as many elements as there can be, so no insertion needs a check.
     to = set_type(element, c.sizes.most_elements(term, scope.most_of))
     bits = is_bit_set(to)
+    # `base` points to a zeroed buffer. Only a list needs `count`, the stack cell with its length.
     base, count = (new_buffer(c, to), "") if bits else empty_list(c, to)
 
     def one(inner: Scope) -> None:
@@ -176,12 +197,14 @@ def _collect(c: Context, term: Collect, scope: Scope) -> Value:
 def is_member(c: Context, element: Term, collection: Term, scope: Scope) -> Flag:
     """Emit code that evaluates the expression `element in collection`."""
     value = c.evaluate(c, element, scope)
+    # The set of all values of a type need not be built.
     if isinstance(collection, Universe):
         return _fits(c, value, collection.of)
     return contains(c, c.evaluate(c, collection, scope), value)
 
 
 def _fits(c: Context, value: Value, type_: Type) -> Flag:
+    """Emit a test that a value is within the ranges and capacities of a type."""
     return c.f.truth(if_fits(c, value, type_, lambda _: 1))
 
 
@@ -191,6 +214,7 @@ def is_majority(c: Context, term: Majority, scope: Scope) -> Flag:
     members = c.evaluate(c, term.members, scope)
     total = cardinality(term.of)
     assert isinstance(members.type, Set | Bag | Seq)
+    # A set without a bound is a bit set, and here all its elements are of the right type.
     if members.type == Set(term.of):
         return f.icmp("sgt", f.shl(bit_count(c, members), 1), total)
     count = f.cell(0, "members")
@@ -198,11 +222,13 @@ def is_majority(c: Context, term: Majority, scope: Scope) -> Flag:
     def one(element: Value) -> None:
         f.store(f.add(if_fits(c, element, term.of, lambda _: 1), f.load(count)), count)
 
+    # A repeated element counts once, and one outside the type not at all. 8 is the weight of `one`.
     each_member(c, members, one, 8, occurrences=False)
     return f.icmp("sgt", f.shl(f.load(count), 1), total)
 
 
 def _lookup(c: Context, term: Lookup, scope: Scope) -> Value:
+    """Emit `map[key]`, which is undefined for a key outside the map's key type."""
     map_ = c.evaluate(c, term.map, scope)
     key = c.evaluate(c, term.key, scope)
     assert isinstance(map_.type, Map)
@@ -210,6 +236,11 @@ def _lookup(c: Context, term: Lookup, scope: Scope) -> Value:
 
 
 def _sequence(c: Context, term: At | Slice | End | Rest | Concat, scope: Scope) -> Value:
+    """Emit an operation on sequences.
+
+    The language counts from 1, and a slice includes both ends. `element_at` and `slice_of` count
+    from 0, and `slice_of` excludes its end. It gives an empty sequence if the start is beyond that.
+    """
     f = c.f
     match term:
         case At():
@@ -244,12 +275,14 @@ def _at(c: Context, sequence: Value, index: Operand, scope: Scope, span: Span | 
     """Emit `sequence[index]`, counted from 1, which is undefined outside the sequence."""
     position = position_in(c, sequence, index, scope, span)
     assert isinstance(sequence.type, Seq)
+    # The index is already known to be outside, so the value will never be used.
     if not c.f.reachable:
         return placeholder(c, sequence.type.element)
     return element_at(c, sequence, position)
 
 
 def _not_empty(c: Context, sequence: Value, word: str, scope: Scope, span: Span | None) -> None:
+    """Emit an `undefined` error for an empty sequence; `word` names the operation."""
     empty = c.f.icmp("eq", length_of(c, sequence), 0)
     undefined_if(c, empty, scope, lambda _: empty_message(word, "sequence"), span)
 

@@ -16,6 +16,11 @@ them changes none of that data. `@links` adds a hash of the links, in which each
 by its *colour*: a number for the class of members that the kernel cannot yet tell apart.
 
 `@own_of_main` is like `@own`, for a sort that has no links once the other sorts have been renamed.
+
+Each function reads the packed state `%s`. `%keys` has a word for each member, and `%colours` a
+byte. Both hold the members of all sorts, those of one sort at `c.symmetry.numbers(sort)`. A
+`Symmetry` is a list of sorts to rename, and is false if empty. Its `changes(type)` is true if the
+type contains one of them. Offsets and strides are in bits.
 """
 
 from __future__ import annotations
@@ -70,7 +75,10 @@ _MOST_ELEMENTS = 1024
 
 
 class _Column(NamedTuple):
-    """A bit field per member of a sort: that of member m starts at `offset + m * stride`."""
+    """A bit field per member of a sort: that of member m starts at `offset + m * stride`.
+
+    The stride is negative in a map that fits into a word, whose first entry has the highest bits.
+    """
 
     sort: Sort
     offset: int
@@ -102,7 +110,11 @@ class _Coverage(NamedTuple):
 
 
 def symmetry_functions(c: Context) -> None:
-    """Generate all model-specific functions that `kernel/symmetry.c` calls."""
+    """Generate all model-specific functions that `kernel/symmetry.c` calls.
+
+    A *history* is the record of calls and returns for a consistency claim. A state has only its
+    number, and `in_history` lists the sorts whose members can occur in it.
+    """
     coverage = _coverage(c, c.symmetry)
     _own_function(c, "own", c.symmetry, coverage)
     _links_function(c, coverage.linked)
@@ -139,9 +151,16 @@ def _main_sort(c: Context) -> Symmetry:
 
 
 def _coverage(c: Context, symmetry: Symmetry) -> _Coverage:
-    """Find the exact keys for the sorts of `symmetry`, given that no other sort is renamed."""
+    """Find the exact keys for the sorts of `symmetry`, given that no other sort is renamed.
+
+    Each variable goes as a whole into the columns, the singles or the links. Columns get the bits
+    of the key first.
+    """
     found = _Coverage([], [], [])
     others = list[tuple[Entry, Type | None]]()
+    # `entry` locates a variable in the state. If it belongs to an `each` group, `key` is the type
+    # of the members, and its copies, `entry.stride` bits apart, are treated as a map. Otherwise
+    # `key` is None, and BOOL stands in as a key that no renaming changes.
     for entry, key in changed_entries(c):
         if not symmetry.changes(Map(key or BOOL, entry.type)):
             continue
@@ -173,6 +192,10 @@ def _singles(symmetry: Symmetry, type_: Type, offset: int) -> list[_Single] | No
 
 
 def _entry_singles(symmetry: Symmetry, map_: Map, offset: int, stride: int) -> list[_Single] | None:
+    """Split a map, whose entry i is at `offset + i * stride`, into singles; None if impossible.
+
+    It is impossible if a renaming moves the entries, or if they need more bits than a key has.
+    """
     keys = cardinality(map_.key)
     if keys > WORD or symmetry.changes(map_.key):
         return None
@@ -183,7 +206,12 @@ def _entry_singles(symmetry: Symmetry, map_: Map, offset: int, stride: int) -> l
 
 
 def _columns(symmetry: Symmetry, type_: Type, offset: int) -> list[_Column] | None:
-    """Split the bits that a renaming changes into columns; None unless each has one member."""
+    """Split the bits that a renaming changes into columns; None unless each has one member.
+
+    A bit set has a bit at the *rank* of each element: its position among the values of its type.
+    Elements that differ only in their member form a one-bit column. A member is a pair of its sort
+    and its number.
+    """
     if isinstance(type_, Map):
         return _entry_columns(symmetry, type_, offset + entry_offset(type_, 0), stride_of(type_))
     if not (isinstance(type_, Set) and is_bit_set(type_) and width(type_) <= _MOST_ELEMENTS):
@@ -201,6 +229,11 @@ def _columns(symmetry: Symmetry, type_: Type, offset: int) -> list[_Column] | No
 
 
 def _entry_columns(symmetry: Symmetry, map_: Map, offset: int, stride: int) -> list[_Column] | None:
+    """Split a map, whose entry i is at `offset + i * stride`, into columns; None if impossible.
+
+    A renaming must affect the map. If it only moves the entries, they are one column. If it leaves
+    them in place, each has its own columns.
+    """
     if isinstance(map_.key, Sort) and not symmetry.changes(map_.value):
         return [_Column(map_.key, offset, stride, abs(stride))]
     keys = cardinality(map_.key)
@@ -230,6 +263,7 @@ def _own_function(c: Context, name: str, symmetry: Symmetry, coverage: _Coverage
     f = c.f = FunctionBuilder(c.module, f"void @{name}(ptr noalias readonly %s, ptr noalias %keys)")
 
     def gather(sort: Sort, member: Operand) -> None:
+        """Emit a store of the member's key: its fields of all columns, side by side."""
         key: Operand = 0
         for _, offset, stride, bits in (each for each in coverage.columns if each.sort == sort):
             code = read_bits(c, "%s", offset_of(c, offset, stride, member), bits)
@@ -237,6 +271,10 @@ def _own_function(c: Context, name: str, symmetry: Symmetry, coverage: _Coverage
         f.store(key, _key_of(c, sort, member))
 
     def mark(bit: int, role: Operand, value: Value) -> None:
+        """Emit code that sets `bit` in the key of the member in a single, if there is one.
+
+        `role` is only there because `_each_part` passes it.
+        """
         if isinstance(value.type, Sort) and symmetry.changes(value.type):
             _add_to(c, _key_of(c, value.type, code_of(c, value)), signed(1 << bit))
         elif symmetry.changes(value.type):
@@ -251,6 +289,7 @@ def _own_function(c: Context, name: str, symmetry: Symmetry, coverage: _Coverage
 
 
 def _key_of(c: Context, sort: Sort, member: Operand) -> str:
+    """Emit the address of a member's key, given its number within its sort."""
     return c.f.word("%keys", c.f.add(member, c.symmetry.numbers(sort).start))
 
 
@@ -262,6 +301,11 @@ def _add_to(c: Context, cell: str, number: Operand) -> None:
 
 
 def _links_function(c: Context, linked: list[tuple[Entry, Type | None]]) -> None:
+    """Generate `@links`, which adds a hash to a member's key for each place where it occurs.
+
+    A sum does not depend on the order of elements and entries, which a renaming changes. A
+    variable's offset is the seed of its hashes, to tell it from the other variables.
+    """
     operands = "ptr noalias readonly %s, ptr noalias readonly %colours, ptr noalias %keys"
     f = c.f = FunctionBuilder(c.module, f"void @links({operands})")
 
@@ -278,13 +322,18 @@ def _links_function(c: Context, linked: list[tuple[Entry, Type | None]]) -> None
 
 
 def _credit(c: Context, around: Operand, role: Operand, *values: Value) -> None:
-    """Add a hash of an element or map entry, and of its context, to each of its members' keys."""
+    """Add a hash of an element or map entry, and of its context, to each of its members' keys.
+
+    `values` is the element, or the key and the value of the entry. `around` is the hash of the
+    context: the variable, and the way from it to this collection.
+    """
     whole = _mix(c, around, role, *(_hash(c, each) for each in values))
     for number, each in enumerate(values):
         _credit_members(c, c.f.add(whole, number), each)
 
 
 def _credit_members(c: Context, around: Operand, value: Value) -> None:
+    """Add to the key of each member in a value a hash of `around` and of its place in the value."""
     if not c.symmetry.changes(value.type):
         return
     if isinstance(value.type, Sort):

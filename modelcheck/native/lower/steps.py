@@ -13,6 +13,11 @@ and every runtime error there, and calls `@note` instead.
 
 If a search *lends* its steps to the passes that follow it, they go into a function with run-time
 switches (tested by `lending.is_on`), and `@step` only calls that.
+
+A *cell* is a word on the stack of the generated code, and a *ghost* is a variable or local whose
+changes do not count as progress. A *weight* is an estimate of the size of code, which decides
+whether a loop is unrolled. A scope's `fail` emits the handling of a runtime error, and must end
+with a jump. `f.begin` starts a block, into which the code before it falls through.
 """
 
 from __future__ import annotations
@@ -91,6 +96,7 @@ def step_function(c: Context) -> None:
 
 
 def _steps(c: Context, heading: str) -> None:
+    """Generate the function with this heading that has all actions and the deadlock check."""
     f = c.f = FunctionBuilder(c.module, heading)
     f.line("%at = alloca ptr, align 8")
     f.store_pointer("%cur", "%at")
@@ -99,6 +105,7 @@ def _steps(c: Context, heading: str) -> None:
     c.at_limits = tuple(f.cell(0, "limit") for _ in range(c.model.limit_counts))
     for number, action in enumerate(c.model.actions):
         counter = None if action.counter is None else c.layout.entries[action.counter]
+        # This emits what `_action` does, but may reuse code that was cached for the same inputs.
         paste(c, _action, number, action, counter, rests)
     for number, cell in enumerate(c.at_limits, len(c.model.actions)):
         f.store(f.add(f.fetch("%counts", number), f.load(cell)), f.word("%counts", number))
@@ -129,6 +136,10 @@ def _rest(c: Context, rests: str) -> None:
 
 
 def _action(c: Context, number: int, action: Action, counter: Entry | None, rests: str) -> None:
+    """Emit the steps of one action, and add the number of its enabled instances to `%counts`.
+
+    A fault with `at most` is skipped once its `counter` in the state has reached that number.
+    """
     f = c.f
     end = f.label(f"after.{number}")
     enabled = f.cell(0, "enabled")
@@ -167,7 +178,11 @@ def copy_state(c: Context, out: str) -> None:
 
 
 def _ghost_local_masks(c: Context, ghosts: GhostBits) -> dict[int, Operand]:
-    """Emit, for each word that may hold ghost locals, the mask of those that it holds now."""
+    """Emit, for each word that may hold ghost locals, the mask of those that it holds now.
+
+    The locals of a process share their bits across its control points. So a `mask`, which spans the
+    whole state, applies only while the tag of the process has the value `point`.
+    """
     f = c.f
     masks: dict[int, Operand] = {}
     for each in ghosts.locals:
@@ -183,6 +198,7 @@ def _is_stuttering(c: Context, out: str) -> Flag:
     """Emit a test that the successor at `out` equals the state, ignoring ghosts."""
     f = c.f
     ghosts = ghost_bits(c.model, c.layout)
+    # For each word, the bits to compare. `ghosts.variables` is a mask over the whole state.
     masks = [signed(~ghosts.variables >> (i * WORD)) for i in range(c.layout.words)]
     differing: Operand = 0
     for i, ignored in _ghost_local_masks(c, ghosts).items():
@@ -204,6 +220,8 @@ def _is_stuttering(c: Context, out: str) -> Flag:
 
 def _report_fairness(c: Context, action: Action, arguments: Sequence[Value], same: Operand) -> None:
     """Emit a call that tells the kernel which fairness instance a step takes, if any.
+
+    An instance is a fair action with its arguments at the positions `fairness.per`.
 
     same  1 for a stuttering step, and otherwise 0
     """
@@ -272,6 +290,7 @@ class _Writer:
         self.enabled = enabled
         # Only the guards before the first `limit` may move out of the parameter loops.
         whens = tuple(takewhile(lambda g: not (isinstance(g, Guard) and g.limit), action.guards))
+        # `before[n]` has the conditions to test ahead of loop n, and `rest` what stays inside.
         self.early = hoist_guards(action, whens)
         self.guards = (*self.early.rest, *action.guards[len(whens) :])
         self.updates = action.updates
@@ -284,6 +303,7 @@ class _Writer:
 
     def write(self) -> None:
         """Emit the loops over the action's parameters, with its guards and updates inside."""
+        # This handler is replaced before anything is evaluated, so its label need not exist.
         scope = Scope("%s", {}, self._guard_fails([], "unused"))
         self._choose(0, scope, [])
 
@@ -310,6 +330,8 @@ class _Writer:
         def one(value: Value) -> None:
             skip = f.label("skip")
             chosen = [*arguments, value]
+            # An earlier argument that names a member could tell twins apart, so then none is
+            # skipped.
             if c.reduces and not any(c.symmetry.changes(each.type) for each in binders[:depth]):
                 self._skip_twins(value, skip)
             inner = evolve(scope.bind(binder.name, value), fail=self._guard_fails(chosen, skip))
@@ -367,6 +389,7 @@ class _Writer:
             at = put_words(c, "%rec", at, retype(c, value, binder.type), binder.type)
 
     def _guarded(self, scope: Scope, arguments: list[Value]) -> None:
+        """Emit the guards that stay inside all loops, and the step for when they hold."""
         c = self.c
         f = self.c.f
         skip = f.label("disabled")
@@ -396,7 +419,12 @@ class _Writer:
     # --- updates ---
 
     def _enabled(self, scope: Scope, arguments: list[Value]) -> None:
-        """Emit one step whose guards hold: copy the state, update the copy, and report it."""
+        """Emit one step whose guards hold: copy the state, update the copy, and report it.
+
+        A failed evaluation jumps to `failed` at once. A missing target, a conflict or a value that
+        does not fit is only recorded, in the cells `step.noted` and `step.noted_kind`, and fails
+        the step after the last update.
+        """
         c = self.c
         f = self.c.f
         f.store(f.add(f.load(self.enabled), self.times), self.enabled)
@@ -422,6 +450,8 @@ class _Writer:
             lose_all(c, self.updates, (), quiet, step)
             f.begin(stop)
             step.loses_done = True
+        # Updates that may conflict wait in tables or cells until `apply_deferred`. Lowering them
+        # fills `step.cleared` with the resets of those cells, which belong before all updates.
         prepare_tables(c, partial(lower_block, c, self.updates, ()), scope, step)
         lower_block(c, self.updates, (), inner, step)
         apply_deferred(c, step)
@@ -440,6 +470,7 @@ class _Writer:
         f.begin(done)
 
     def _step(self, out: str) -> StepWrites:
+        """Allocate the cells that the updates of one step share; `out` points to the successor."""
         c = self.c
         f = self.c.f
         noted = f.cell(NOTHING_NOTED, "noted")
@@ -466,6 +497,7 @@ class _Writer:
         return step
 
     def _not_taken(self, kind: Operand, arguments: Sequence[Value], step: StepWrites) -> None:
+        """Emit the report of a step whose updates failed; `kind` is a position in ERROR_KINDS."""
         c = self.c
         f = self.c.f
         report_event(c, f.add(kind, c.events.stepping))
@@ -476,7 +508,13 @@ class _Writer:
         emit_record(c, record.NOT_TAKEN, self.number, kind)
 
     def _put_process(self, arguments: Sequence[Value], step: StepWrites | None) -> None:
-        """Record the acting process: an argument that indexes a group, else the first written."""
+        """Record the acting process: an argument that indexes a group, else the first written.
+
+        Processes are numbered owner by owner, each group followed by its members. The *lane* is the
+        name of the action's group, or else of the first owner. The cells `step.process` and
+        `step.channel` have the first process and channel written, or -1. `step` is None after an
+        error in a guard, and then some arguments may be missing.
+        """
         c = self.c
         f = self.c.f
         position = self.action.process
@@ -503,6 +541,7 @@ class _Writer:
         return 0 if key is None else if_fits(c, value, key, lambda x: f.add(rank_of(c, x), 1))
 
     def _taken(self, arguments: list[Value], out: str, step: StepWrites) -> None:
+        """Emit the end of a successful step: count a fault, check step properties, pass it on."""
         c = self.c
         f = self.c.f
         if (entry := self.counter) is not None:
@@ -602,6 +641,7 @@ class _Writer:
                 operands.append(f"i64 {to_operand(c, value)}")
         if c.detailed:
             operands.append("ptr %rec")
+        # The function reports its own events, and returns the kind of a runtime error, or -1.
         failed = f.value(f"call i64 {function}({', '.join(operands)})", "kind")
         if c.detailed:
             f.leave_unless(f.icmp("sge", failed, 0), end)

@@ -74,7 +74,11 @@ from modelcheck.native.record import first_processes
 def lower_block(
     c: Context, statements: Sequence[Statement], chain: Chain, scope: Scope, step: StepWrites
 ) -> Scope:
-    """Emit a block of statements in order, and return the scope with the names that they bind."""
+    """Emit a block of statements in order, and return the scope with the names that they bind.
+
+    Expressions read the state before the step, from `scope`, and updates write to `step.out`.
+    Deferred updates are added to `step`, so `apply_deferred` must follow the outermost block.
+    """
     for index, statement in enumerate(statements):
         with placed(statement.span):
             scope = _statement(c, statement, (*chain, index), scope, step)
@@ -117,6 +121,10 @@ def _choice(
     step: StepWrites,
     block: Callable[..., Scope],
 ) -> None:
+    """Emit an `if`, whose branches `block` lowers.
+
+    A chain gets 1 for `then` and 0 for `else`, which must agree with the chains in `step.plan`.
+    """
     f = c.f
     yes = f.label("if")
     no = f.label("else")
@@ -131,6 +139,11 @@ def _choice(
 
 
 def _repeat(c: Context, statement: Repeat, chain: Chain, scope: Scope, step: StepWrites) -> None:
+    """Emit a loop of updates.
+
+    Meanwhile `step.passes` is the most times that the body runs in a step, which sizes the tables.
+    The outermost loop starts the clock of `_next_order`.
+    """
     passes = step.passes
     looping = step.looping
     step.passes *= c.sizes.most_choices(statement.binders, scope.most_of)
@@ -186,6 +199,7 @@ def lose_all(
 
 
 def _lost_slot(c: Context, statement: Lose, scope: Scope) -> Operand | None:
+    """Emit the slot of the member that a `lose` names; None if it names the whole owner."""
     if statement.index is None:
         return None
     assert statement.owner.key is not None
@@ -223,7 +237,11 @@ def write_initial(
 
 
 def _touch(c: Context, owner: Owner, slot: Operand | None, step: StepWrites) -> None:
-    """Record the first owner written, which is the process of a step that names none."""
+    """Record the first owner written, which is the process of a step that names none.
+
+    An owner is a single process, an `each` group or a channel, and a group's members are numbered
+    right after it. The two cells are -1 until then, and exist only in the code for traces.
+    """
     f = c.f
     if step.process is None or step.channel is None:
         return
@@ -240,6 +258,11 @@ def _touch(c: Context, owner: Owner, slot: Operand | None, step: StepWrites) -> 
 def _write(
     c: Context, statement: Assign | Change, chain: Chain, scope: Scope, step: StepWrites
 ) -> None:
+    """Emit the evaluation of an update's target and value, and then apply or defer the update.
+
+    In the target `n.log[i].term`, `place.index` is `n`, `owner.key` is the type of the group's
+    members, and `place.path` has `[i]` and `.term`.
+    """
     operator: Operator = statement.operator if isinstance(statement, Change) else ":="
     place = statement.place
     span = statement.span
@@ -259,6 +282,7 @@ def _write(
         return
     _touch(c, owner, slot, step)
     order = _next_order(c, step)
+    # A field may have another type in each variant. At run time at most one path finds its target.
     for number, path in enumerate(_paths(place.variable.type, place.path, keys)):
         write = Update(
             order,
@@ -277,6 +301,7 @@ def _write(
             enter_in_table(c, write, (*chain, number), step)
         else:
             waiting = Deferred.put(c, write)
+            # The cell must read as "not executed" in a step that does not come this way.
             step.cleared.append(clearing(c, waiting.executed, 1))
             step.waiting.append(waiting)
 
@@ -304,6 +329,7 @@ def apply_deferred(c: Context, step: StepWrites) -> None:
     f = c.f
     if not step.tables and not step.waiting:
         return
+    # Read the updates back from their cells. `executed` says whether the step has reached each.
     writes = [waiting.taken_up(c) for waiting in step.waiting]
     targets: list[WriteTarget | None] = []
     for index, write in enumerate(writes):
@@ -312,6 +338,7 @@ def apply_deferred(c: Context, step: StepWrites) -> None:
         for earlier, other in zip(writes[:index], targets[:index], strict=True):
             check_conflict(c, earlier, other, writes[index], target, step)
     end = f.label("done")
+    # `noted` ranks the step's first error. Only missing targets and conflicts are below `MISFITS`.
     f.leave_if(f.icmp("slt", f.load(step.noted), MISFITS), end)
     write_tables(c, step)
     # Write outer places first, so that an inner place is located in the value's new variant.
@@ -324,7 +351,11 @@ def apply_deferred(c: Context, step: StepWrites) -> None:
 
 
 def _placed(c: Context, write: Update, step: StepWrites) -> tuple[Update, WriteTarget | None]:
-    """Resolve an update's target; return the update (disabled if it is missing) and the target."""
+    """Resolve an update's target; return the update (disabled if it is missing) and the target.
+
+    The target is None if it is already known that it is never found. Otherwise its operands are
+    valid only at those times when the returned update is `executed`.
+    """
     f = c.f
     skipped = f.label("skipped")
     missing = f.label("missing")
@@ -379,6 +410,8 @@ def _do_together(
             continue
         if other.place.variable.position != write.place.variable.position:
             continue
+        # `same` is true if the targets overlap. Like `earlier`, it is a Python bool if it is known
+        # now, and else the name of a run-time flag. The other two say which contains which.
         same, covers, covered = overlap(c, write, target, other, at)
         # If one target lies strictly inside the other, `check_conflict` has rejected the step.
         if same is False or not (covers and covered):

@@ -231,6 +231,7 @@ def _option_before(c: Context, a: Value, b: Value) -> Flag:
 
 
 def _union_before(c: Context, a: Value, b: Value) -> Flag:
+    """Emit a less-than of two unions: by variant, and within one variant by its fields."""
     assert isinstance(a.type, Union)
     f = c.f
     tag = tag_of(c, a)
@@ -252,6 +253,7 @@ def _union_before(c: Context, a: Value, b: Value) -> Flag:
 
 
 def _lexicographic(c: Context, parts: list[tuple[Value, Value]]) -> Operand:
+    """Emit 1 if the first pair that differs is ascending, else 0. There must be a pair."""
     f = c.f
     (x, y) = parts[0]
     rest = parts[1:]
@@ -273,6 +275,7 @@ def _bit_set_before(c: Context, a: Value, b: Value) -> Flag:
         index = f.sub(words - 1, index)
         return f.select(f.icmp("ne", word_of(c, a, index), word_of(c, b, index)), index, found)
 
+    # The lowest word that differs: `over_words` folds over the indices, which `first` reverses.
     at = over_words(c, words, 0, first)
     left, right = word_of(c, a, at), word_of(c, b, at)
     different = f.xor(left, right)
@@ -284,6 +287,7 @@ def _bit_set_before(c: Context, a: Value, b: Value) -> Flag:
         word = f.select(has, word_of(c, b, index), word_of(c, a, index))
         return f.or_(found, f.select(f.icmp("sgt", index, at), word, 0))
 
+    # `has` is true if `a` has that element, and `goes_on` if the set without it has a greater one.
     above = f.and_(f.select(has, right, left), f.sub(0, f.shl(least, 1)))
     goes_on = f.icmp("ne", over_words(c, words, above, greater), 0)
     before = f.icmp("eq", f.widen(has), f.widen(goes_on))
@@ -326,7 +330,11 @@ def retype(c: Context, value: Value, to: Type) -> Value:
 
 
 def coerce(c: Context, value: Value, to: Type, misfit: Misfit) -> Value:
-    """Emit the conversion of a value to a compatible type; `misfit` handles exceeded bounds."""
+    """Emit the conversion of a value to a compatible type; `misfit` handles exceeded bounds.
+
+    `misfit` gets the kind of error, the number to record, and what was exceeded. The code after the
+    conversion runs only if the value fits. A value of type Nothing occurs only in dead code.
+    """
     if value.type == to or isinstance(to, Int):
         return value
     if isinstance(value.type, Nothing):
@@ -375,6 +383,7 @@ def _to_range(c: Context, value: Value, to: Range, misfit: Misfit) -> Value:
     source = value.type
     if isinstance(source, Range) and low <= source.low and source.high <= high:
         return Word(to, number)
+    # A `Word` holds the number itself. The comparison is unsigned, so it tests both ends at once.
     outside = f.icmp("ugt", f.sub(number, low), high - low) if low <= high else True
     bail_out_if(c, outside, lambda: misfit("range", number, Exceeded(to)))
     return Word(to, number)
@@ -475,6 +484,11 @@ def _to_list(c: Context, value: Value, to: Bag | Seq, misfit: Misfit) -> Value:
 
 
 def _to_set(c: Context, value: Value, to: Set, misfit: Misfit) -> Value:
+    """Emit the conversion of a set, where each side is a bit set or a list.
+
+    Conversion keeps elements distinct and in order, so a list is built by appending. Elements
+    beyond its capacity are still checked and counted, but not stored.
+    """
     source = value.type
     assert isinstance(source, Set)
     if is_bit_set(source) and is_bit_set(to):
@@ -542,11 +556,13 @@ def _shift_bits(c: Context, value: Word, source: Set, to: Set, fails: Misfit) ->
     """Convert a bit set with one shift if all ranks differ by a constant; else return None."""
     f = c.f
     members = values_of(source.element)
+    # By rank: None if the element fits, else the kind of error, the exceeded type and the value.
     misfits = {i: misfit(to.element, member) for i, member in enumerate(members)}
     wrong = {i: found for i, found in misfits.items() if found is not None}
     # By identity, because equal ranges may stand for different inferred bounds.
     exceeded = {id(type_): type_ for _, type_, _ in wrong.values()}
     moves = {rank(to.element, m) - i for i, m in enumerate(members) if i not in wrong}
+    # The code has one place of failure, which can report only one exceeded range.
     if len(moves) != 1 or len(exceeded) > 1 or any(e[0] != "range" for e in wrong.values()):
         return None
 
@@ -589,6 +605,9 @@ def each_element(c: Context, value: Value, body: Callable[[Value], None]) -> Non
 
 def merge_arms(c: Context, labels: Sequence[str], of: Callable[[int], Value], none: Type) -> Value:
     """Emit one block per label that computes `of(i)`, and merge the results into one value.
+
+    The common type is known only once all blocks are emitted. So each jumps to a second block,
+    which is emitted later and converts its value.
 
     none  the type of the placeholder that is returned if no block produces a value
     """

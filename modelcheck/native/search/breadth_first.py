@@ -167,6 +167,14 @@ def memory_allowed(limits: Limits) -> int:
 class BreadthFirstSearch(Searcher):
     """A native breadth-first search that runs until it is complete, decided or at a limit.
 
+    `exact` has the counts of the finished levels, and `level_inside` the number of inside states in
+    the last of them. `between_levels` is false while a level is only partly discovered. Of the
+    counts, `distinct` is the inside states before symmetry reduction, and `stored` after it.
+
+    The inherited `_run` makes kernel calls in threads, growing the store as needed, and returns
+    false if a limit has ended them. `_begin_level` and `_place_level` go around it, and tell
+    `levels` where in the arena the new states lie.
+
     decided     called after the initial states, and after every level that saw a new event
     beside      returns the bytes used outside the store, which count against the budget
     deadline    replaces `limits.seconds`, if the time began to run before this search
@@ -221,7 +229,9 @@ class BreadthFirstSearch(Searcher):
     ) -> Explored:
         """Search level by level until everything is decided or a limit is reached.
 
-        has_failed  as `Watch.has_failed`
+        `initial` has the candidates for initial states, and `pinned` the members that symmetry
+        reduction must not rename. `has_failed` returns true once an unexpected violation limits the
+        search to about `STATES_OF_A_FAILED_CHECK` states.
 
         Raises NoCheckpoint.
         """
@@ -255,6 +265,11 @@ class BreadthFirstSearch(Searcher):
         return len(self.levels)
 
     def _prepare(self) -> None:
+        """Fill in `small`, the struct with which the kernel expands many levels in one call.
+
+        The kernel returns after a level with an event that is not marked in `known`, and before one
+        of at least `large` states. `log` gets the total of stored states after each level.
+        """
         small = self.small
         shape = self.program.shape
         self.known = as_bytes(small.allocate("known", shape.hit_words))
@@ -277,6 +292,7 @@ class BreadthFirstSearch(Searcher):
         self._note_hits(self._hits(), INITIAL)
         if tables.c.transpositions:
             self._count_skipped(tables)
+        # `limited` says that there are more initial states than the limit on states allows.
         if finished and tables.c.limited:
             self.cut += (Stop(StopReason.STATES, self.most_inside),)
         elif finished:
@@ -305,6 +321,7 @@ class BreadthFirstSearch(Searcher):
         return self._search_levels() if record is None else self._read_levels(record)
 
     def _search_levels(self) -> bool:
+        """Expand one or more levels, note their events and save them; return false at a limit."""
         first = len(self.levels)
         self.between_levels = False
         finished = self._expand()
@@ -326,6 +343,7 @@ class BreadthFirstSearch(Searcher):
         return self._expand_alone()
 
     def _expand_together(self) -> bool:
+        """Expand the last level in all threads; return false if a limit was reached."""
         self._begin_level()
         finished = self._run(self._expanding())
         self._place_level()
@@ -385,6 +403,7 @@ class BreadthFirstSearch(Searcher):
 
     def _count_level(self, counts: Counts, inside: int, levels: int = 1) -> None:
         """Update the counts after levels ended; the last has `inside` states in the constraint."""
+        # The depth counts levels with inside states, and only the last level can have none.
         self.exact = evolve(counts, depth=self.exact.depth + levels - (not inside))
         self.level_inside = inside
         self.between_levels = True
@@ -417,7 +436,11 @@ class BreadthFirstSearch(Searcher):
         super()._grow()
 
     def _readable(self, depth: int) -> LevelRecord | None:
-        """Return the checkpoint's record at `depth`, unless it is damaged or spans a limit."""
+        """Return the checkpoint's record at `depth`, unless it is damaged or spans a limit.
+
+        A record has the levels in `range(first, end)`, with their `sizes`, and the counts and new
+        events at the end of the last. So a search cannot stop in the middle of a record.
+        """
         checkpoint = self.checkpoint
         limits = self.limits
         if checkpoint is None or (record := checkpoint.at(depth)) is None:
@@ -444,6 +467,7 @@ class BreadthFirstSearch(Searcher):
         In that case none of the levels counts.
         """
         self.job = job_of([], 1)
+        # Several levels are told apart only by their sizes, so their states must keep their order.
         if not self._absorb(packets, in_order=len(record.sizes) > 1):
             return False
         _, *ends = accumulate(record.sizes, initial=self.levels.states)
@@ -454,15 +478,18 @@ class BreadthFirstSearch(Searcher):
         return True
 
     def _absorb(self, packets: Iterable[bytes], *, in_order: bool) -> bool:
+        """Insert the states of packets, in one thread if `in_order`; return false at a limit."""
         self._begin_level()
         if finished := self._run(self._absorbing(packets, in_order=in_order)):
             self._place_level()
         return finished
 
     def _take(self, record: LevelRecord) -> None:
+        """Adopt the counts and events of levels that this store's threads have not searched."""
         self.exact = record.counts
         self.level_inside = record.inside
         self.between_levels = True
+        # The last level has the depth `end - 1`, and was found by expanding the one before.
         self._note_hits(record.hits, record.end - 2)
 
     # --- progress ---
@@ -499,6 +526,7 @@ class BreadthFirstSearch(Searcher):
         (later, now) = self._growth()
 
         def within(count: int) -> int:
+            """Return the number of stored states in the first `count` levels."""
             entry = count - len(levels) - 1
             return levels.within(count) if entry < 0 else later[entry]
 

@@ -68,6 +68,10 @@ class Test:
 class Goal:
     """The target of a trace: the events or tests to look for at exactly `steps` steps.
 
+    An event is the number of a finding, such as a violation. Any one of the fields that are not
+    None is enough. For `Marker`, `steps` is the depth of the states to mark: for a goal that is a
+    step, the depth of its source.
+
     checking   an event raised when a new state is checked
     expanding  an event raised when a state is expanded, if states at that depth were expanded
     stepping   an event raised by a step, which is then the last step of the trace
@@ -87,10 +91,9 @@ class Goal:
 class Marked:
     """The states of one level that lie on a shortest path to a goal, each with a row of costs.
 
-    See `Marks` in `native/kernel/stepper.c`.
-
-    indices  their arena indices, ascending; empty if the states come from other stores or a file
-    states   in that case, the words of the states themselves
+    `rows` has the `count` rows one after another, and row n belongs to state n. The states are
+    given by `indices`, their ascending arena indices. If they come from other stores or a file,
+    that is empty, and `states` has their uncompressed words instead.
     """
 
     count: int = 0
@@ -143,6 +146,8 @@ class Elsewhere(Protocol):
     ) -> Iterable[Any]:
         """Check a refinement on a remote level; return a `Seen` for each piece.
 
+        `is_over` returns true when the work must end.
+
         Raises OutOfTime.
         """
 
@@ -151,6 +156,9 @@ class Marker:
     """Marks the stored states that lie on a shortest path to a goal, one level at a time.
 
     Large levels use as many threads as the search did.
+
+    `stepper` is the model compiled to describe each of its steps, and `levels` says which arena
+    indices of `store` have which depth.
 
     trace_order  if "file": give every step the same cost, ignoring context switches and faults
     """
@@ -163,16 +171,22 @@ class Marker:
         self.levels = levels
         self.columns = len(stepper.processes) + 2
         in_file_order = trace_order == "file"
+        # By action: what a step costs apart from a context switch, and whether it counts for the
+        # extra process. If all do, no step is a context switch.
         self.faults = [int(action.fault and not in_file_order) for action in stepper.model.actions]
         self.collective = [in_file_order or is_collective(each) for each in stepper.model.actions]
         self._chunk = _CHUNK_WORDS // (self.columns + 1) + 1
+        # The kernel's struct with the goal and the marked states of the next level.
         self._next = struct("Marks", store=store.c.address)
         self._next.allocate("collective", len(self.faults))[:] = self.collective
         self._next.allocate("faults", len(self.faults))[:] = self.faults
         self._local = threading.local()
 
     def mark(self, goal: Goal, after: Marked) -> Marked:
-        """Mark the states at depth `goal.steps` that meet the goal or have a step into `after`."""
+        """Mark the states at depth `goal.steps` that meet the goal or have a step into `after`.
+
+        `after` has the marked states at the next depth, and is empty for the last level.
+        """
         self._aim_at(goal, after)
         # Of a level that was cut short, only the expanded states have steps.
         whole = goal.checking is not None or goal.state is not None
@@ -203,6 +217,7 @@ class Marker:
         return joined(found)
 
     def _aim_at(self, goal: Goal, after: Marked) -> None:
+        """Write the goal and the next level into `_next`, where -1 is no event and 0 no test."""
         self.look_among(after)
         c = self._next
         events = goal.checking, goal.expanding, goal.stepping
@@ -211,8 +226,10 @@ class Marker:
         c.step_test, c.step_data = (goal.step.address, goal.step.data) if goal.step else (0, 0)
 
     def _mark_ranges(self, goal: Goal, ranges: Sequence[Range]) -> Marked:
+        """Mark the states in half-open ranges of arena indices. `_aim_at` must have been called."""
         pieces = list(chunks(ranges, self._chunk))
         threads = len(self.store.workers)
+        # Its `tick` has the machine code optimised once the work has taken long enough.
         tier_up = self.store.tier_up(self.stepper.tiers)
 
         def in_turn() -> Iterator[Range]:
@@ -230,6 +247,10 @@ class Marker:
             return joined(pool.map(self._mark_chunk, in_turn()))
 
     def _mark_chunk(self, chunk: Range, *, polls: bool = False) -> Marked:
+        """Mark a range of at most `_chunk` states. Several threads may call this at once.
+
+        `polls` says that the machine code may run for long, and checks for cancellation.
+        """
         own = self._local
         if not hasattr(own, "rows"):
             own.stepper = self.stepper.new_struct()
@@ -242,6 +263,7 @@ class Marker:
         ctypes.memmove(c.address, self._next.address, ctypes.sizeof(c))
         indices = c.point("indices", own.indices)
         rows = c.point("rows", own.rows)
+        # This function of three arguments fills `indices` and `rows`, and sets `c.count`.
         mark = self.stepper.tiers.native.function("mark", 3)
         stoppable(mark, polls=polls)(own.stepper.address, *chunk)
         marked = Marked(c.count)
@@ -253,7 +275,9 @@ class Marker:
         """Index the marked states for lookups by `find`. The caller must keep `marked` alive."""
         c = self._next
         c.next_count = marked.count
+        # The hash table has `mask + 1` slots: a power of two, with more than half of them empty.
         c.mask = (1 << (2 * marked.count).bit_length()) - 1
+        # With a null pointer here, the kernel reads `next_states` instead.
         c.next_indices = marked.indices.buffer_info()[0] if marked.indices else 0
         c.next_states = marked.states.buffer_info()[0]
         c.next_rows = marked.rows.buffer_info()[0]
@@ -264,6 +288,9 @@ class Marker:
         """Look up a packed state among the marked states; return its row, or -1.
 
         The second result is the number of `process` after renaming to the state's representative.
+
+        The marked states are those of the last `look_among`. A representative is the state that
+        symmetry reduction stores in place of this one; without reduction nothing is renamed.
         """
         buffer = state_words(code, self.store.shape.words)
         c = self._next

@@ -80,6 +80,11 @@ class DiskSearch(BreadthFirstSearch):
     The `Explored` that it returns may need the file to build traces, so close the search only
     after that.
 
+    As in the base class, a method that finds levels returns false if a limit has stopped it, and
+    adds the limit to `cut`. If that is only `_full`, this class clears it, makes space and goes on.
+    `levels.within(d)` is the position in the file of the first state at depth d, and
+    `levels.states` the end of the finished levels.
+
     folder       where the file goes; None for `default_folder`
     undecidable  the search does not use the disk for the sake of these properties alone
     how          the arguments of `BreadthFirstSearch`
@@ -131,10 +136,12 @@ class DiskSearch(BreadthFirstSearch):
             return True
         if not self._may_move():
             return False
+        # `_move` finds the states through `levels`, which does not yet know those read so far.
         self._place_level()
         return self._attempt(self._move) and super()._read_levels(record)
 
     def _may_move(self) -> bool:
+        """Return true if only memory has stopped the search, and moving to disk could help."""
         if self.file is not None or self.cut != (self._full,):
             return False
         if self._is_futile():
@@ -156,6 +163,9 @@ class DiskSearch(BreadthFirstSearch):
         """Write all states to a new file, and prepare to begin the unfinished level again.
 
         Until the file is complete the arena is left alone, so a failure loses nothing.
+
+        `exact` has the counts of the finished levels, and `_not_stepped` is a correction that is
+        added to the threads' counters. Raises OutOfMemory, StatesLost, Ended.
         """
         store = self._store
         self.cut = ()
@@ -205,6 +215,11 @@ class DiskSearch(BreadthFirstSearch):
         return finished
 
     def _expand_from(self, file: StateFile) -> None:
+        """Expand the last finished level, and append the next one to the file.
+
+        `file.batches` loads one piece after another into the *window*, a buffer with arena indices
+        of its own. Raises OutOfMemory, StatesLost, Ended.
+        """
         self._expanded = 0
         # The range is fixed here, so the states that `_settle` appends wait for the next level. But
         # each `_settle` compares with them too, so a successor that is collected again after the
@@ -274,6 +289,7 @@ class DiskSearch(BreadthFirstSearch):
                 )
                 raise OutOfMemory("the disk does not help")
             self._most_load = max(self._most_load, length(used) / store.slots)
+            # This is the *sieve*: it reads the file, and returns arena ranges of the new states.
             new = new_states(store, file, since, self._in_parallel)
             self._append(file, new)
             self._in_parallel(self._check, new)  # (2)
@@ -289,12 +305,17 @@ class DiskSearch(BreadthFirstSearch):
         self._in_parallel(append, short_ranges(self._store, ranges), threads=1)
 
     def _check(self, thread: int, chunk: Range) -> None:
+        """Check the properties of the states in an arena range, and count them for this thread."""
         self._kernel("check_states", self._store.workers[thread].c.address, *chunk)
 
     def _in_parallel(
         self, work: Callable[[int, T], object], items: Iterable[T], threads: int | None = None
     ) -> None:
-        """Do as `InParallel`, and report progress meanwhile. Raises Ended."""
+        """Call `work(thread, item)` once for each item, and report progress meanwhile.
+
+        Threads are numbered from 0, and by default all take part. They return between items when
+        `store.c.stop` is set, and go on with the rest unless a limit was reached. Raises Ended.
+        """
         store = self._store
         left = iter(items)
         lock = threading.Lock()

@@ -67,7 +67,11 @@ class Stopped(Exception):
 
 
 class Worker:
-    """One search thread's kernel `Thread` struct, with its buffers and counters."""
+    """One search thread's kernel `Thread` struct, with its buffers and counters.
+
+    The thread's block is free from index `c.next` to `c.block_end`. `hits` has a byte for each
+    event, such as a violation, and `recent` is a cache of states that need no lookup.
+    """
 
     def __init__(self, store: Struct, shape: KernelShape) -> None:
         self.c = c = struct("Thread", store=store.address)
@@ -76,9 +80,12 @@ class Worker:
         c.allocate("saved_counts", shape.counts_length)
         c.allocate("own_counts", shape.actions + shape.symmetry.members)
         c.allocate("orbit_size", shape.symmetry.count_words)
+        # A batch has `shape.buffer` stored states. Each is built uncompressed in its place, so the
+        # last needs the full width, and a spare word.
         c.allocate("batch", (shape.buffer - 1) * shape.stored_words + shape.words + 1)
         c.batch_end = c.batch + shape.buffer * shape.stride
         self.recent = c.allocate("recent", shape.recent * shape.recent_stride // 8)
+        # Each state of a batch may queue one dictionary lookup for each of its `GROUPS` numbers.
         largest = sorted(shape.dictionaries or ())[-GROUPS:]
         c.allocate("queue", 1 + shape.buffer * sum(C.REQUEST_WORDS + words for words in largest))
         c.allocate("hashes", shape.buffer)
@@ -99,6 +106,10 @@ def job_of(ranges: Sequence[Range], chunk: int) -> Struct:
 
 class Store:
     """The set of visited states of a search: an arena of packed states and a hash table.
+
+    `c.next` is the first index that no thread has reserved. In `shape`, `block` and `segment` are
+    numbers of states, and `stride` is the bytes of a stored state. If `shape.direct`, states are so
+    short that the table holds them in place of their indices, until `index` is called.
 
     budget  the limit in bytes for all of the store's memory
     pinned  members that symmetry reduction must not rename
@@ -131,6 +142,7 @@ class Store:
         self._elsewhere = threads * self.workers[0].c.bytes
         self._add_segment()
         self._set_table(self.shape.tuning.lines)
+        # Each has the length of its values in words. Number 0 is taken by the all-zero value.
         self._dictionaries = [
             (struct("Dictionary", count=1), n) for n in self.shape.dictionaries or ()
         ]
@@ -161,6 +173,8 @@ class Store:
 
         A pass calls the search's code for steps, symmetry reduction and compression. That is most
         of its time, so the search's code is optimised first.
+
+        A tier-up replaces quickly compiled code by optimised code once it has run long enough.
         """
         self.use_latest_code()
         is_called = self.program.lent_step.value or self.shape.symmetry or self.shape.compressed
@@ -271,10 +285,15 @@ class Store:
         return sum(8 * (words + 1) * c.capacity for c, words in self._dictionaries)
 
     def _grow_dictionaries(self, load: float = 1) -> None:
+        """Enlarge each dictionary of which at least the fraction `load` is in use.
+
+        Values keep their numbers, but move in memory. Raises OutOfMemory.
+        """
         for c, words in self._dictionaries:
             if c.count < load * c.capacity:
                 continue
             capacity = int(c.capacity * _GROWTH) + self.shape.block
+            # The bytes for one value, and for its two 32-bit slots in the dictionary's hash table.
             each = 8 * (words + 1)
             if capacity >> NUMBER_BITS:
                 raise OutOfMemory("the values of a part of a state have 32-bit numbers")
@@ -307,6 +326,7 @@ class Store:
         return max(1, self.budget - self.bytes)
 
     def _check(self, more: int) -> None:
+        """Raise OutOfMemory unless `more` bytes fit into the budget, after `evict` if need be."""
         if self.bytes + more > self.budget:
             self.evict()
         if self.bytes + more > self.budget:
@@ -337,6 +357,7 @@ class Store:
         self._set_limit()
 
     def _set_lines(self, lines: int) -> None:
+        """Set the table's size, and how many bits of a slot hold an index and not the hash."""
         self.c.lines = self.lines = lines
         short = self.slots < self.shape.tuning.short
         self.c.index_bits = C.SHORT_INDEX_BITS if short else C.INDEX_BITS
@@ -350,6 +371,7 @@ class Store:
         return int(min(self.budget, 1 << 46) * share) + _LINE_BYTES
 
     def _grow_table(self, pool: ThreadPool, wanted: int) -> None:
+        """Enlarge the hash table for at least `wanted` states. Raises OutOfMemory, Stopped."""
         assert self._table is not None
         factor = 2.0 if self.lines < _SMALL_LINES else _GROWTH
         least = -(-int(wanted / self._most_load + 1) // _LINE_SLOTS)
@@ -387,6 +409,7 @@ class Store:
             # Here a slot alone determines its line, so rehashing need not read the arena.
             spread = self.program.native.function("spread", 2)
             (status,) = pool.run([partial(spread, self.workers[0].c.address, old)])
+            # Too many slots could not be moved in place, and the table's contents are lost.
             if status is KernelStatus.CROWDED:
                 self._refill(pool, clear=lines)
             elif status is not KernelStatus.DONE:
@@ -475,6 +498,7 @@ class Store:
         most = min(shape.tuning.capacity, _MOST_CANDIDATES)
 
         def capacity(segments: int) -> int:
+            """Return how many states fit with this many segments, if the table gets the rest."""
             rest = free - segments * shape.segment_bytes
             return min(segments * shape.segment, int(rest / in_table), most)
 

@@ -60,6 +60,10 @@ class ShortestPath:
 class Backtracker:
     """Reconstructs shortest traces from the states that a search has stored.
 
+    The stepper lists a record for each step from a state. Its `what` is TAKEN, NOT_TAKEN for a
+    runtime error in the updates, or else says where another error has occurred. `number` is the
+    action's position, and `code` and `after` are the packed and unpacked successor, or None.
+
     trace_order  if "file": take the lexicographically least shortest path, ignoring context
                  switches and faults
     mappings     the refinements whose mappings the stepper also evaluates
@@ -93,13 +97,19 @@ class Backtracker:
     # --- backwards ---
 
     def _mark(self, goal: Goal) -> list[Marked]:
-        """Return the states on a shortest path to the goal, for each level from level 0 on."""
+        """Return the states on a shortest path to the goal, for each level from level 0 on.
+
+        A level is on the machines of a cluster from depth `elsewhere.first` on, in `explored.file`
+        if the search went to disk (except level 0), and otherwise in the store.
+        """
         # A goal that is a state lies in the last level, one that is a step leaves the one before.
         states = evolve(goal, stepping=None, step=None)
         steps = Goal(goal.steps - 1, stepping=goal.stepping, step=goal.step)
         found = [Marked()]
         elsewhere = self.explored.elsewhere
         memory = max(self.marker.store.budget - self.marker.store.bytes, _LEAST_BYTES)
+        # One goal for each level, from the last to level 0. `Goal(depth)` has nothing to look for,
+        # so it marks only the states with a step into `found[-1]`.
         for each in [states, steps, *map(Goal, range(goal.steps - 2, -1, -1))][: goal.steps + 1]:
             # No goal lies in this level, and the next has no marked state to step to.
             if each == Goal(each.steps) and not found[-1].count:
@@ -157,6 +167,9 @@ class Backtracker:
 
         Returns the step and the row of its target among the marked states, or -1 if the step is the
         goal.
+
+        `state` is at `depth`. `wanted` is the least cost of the rest of the path, including this
+        step. `last_actor` is the `_actor` of the step before, or None in the initial state.
         """
         after = marked[depth + 1] if depth + 1 < len(marked) else None
         if after is not None and after.count:
@@ -173,6 +186,7 @@ class Backtracker:
                     candidates.append((seen, -1))
             if seen.code is None or after is None or not after.count:
                 continue
+            # `who` is the actor's number in the representative, whose row has the costs.
             row, who = self.marker.find(seen.code, self._actor(seen))
             if row < 0:
                 continue
@@ -186,6 +200,8 @@ class Backtracker:
         if event is None:
             return False
         seen = events[number]
+        # The first events are the violations of the properties, by position, and `seen.lines` has
+        # those of this step as keys. Runtime errors in steps are numbered from `events.stepping`.
         if event < len(self.stepper.model.properties):
             return event in seen.lines
         kind = ERROR_KINDS[event - self.stepper.program.events.stepping]
@@ -223,6 +239,7 @@ class Backtracker:
         if last_actor is None:
             return min(costs)
         own = costs[1 + last_actor]
+        # The same process goes on, or the path ends here, or there is a switch to the cheapest.
         return min(own, costs[self.columns], costs[0] + CHANGE)
 
     def _step_cost(self, seen: StepRecord, last_actor: int | None) -> int:

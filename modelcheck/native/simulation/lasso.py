@@ -107,6 +107,8 @@ class RunGraph:
             return None
         if not action.fairness.counts_stuttering and self._ghosts.is_stuttering(before, after):
             return None
+        # Argument p begins at word `at[p]` of the label. `per` has the positions of the arguments
+        # for which fairness holds separately.
         at = list(accumulate((record.words_of(each.type) for each in action.binders), initial=1))
         key = tuple(word for p in action.fairness.per for word in label[at[p] : at[p + 1]])
         instance = FairInstance(fair_number(actions, action), key, action.fairness.strong)
@@ -131,6 +133,10 @@ class RunGraph:
 def lasso_of(graph: RunGraph, claim: BoundObligation, path: PackedPath) -> Lasso | None:
     """Find the shortest fair loop at the end of a path that violates the claim; None if none does.
 
+    `len(path)` is the number of steps, and `labels[i]` leads from `states[i]` to the next state.
+    The first candidate has no steps: it stutters in the last state. `claim.goal` is a position in
+    `graph.truths`.
+
     Cost: the predicates in every state, and the steps from the states of the candidate loops.
     """
     graph.replayer.charge(_WORK_PER_STATE * len(path.states))
@@ -147,6 +153,8 @@ def lasso_of(graph: RunGraph, claim: BoundObligation, path: PackedPath) -> Lasso
     for position in range(len(path), path.states.index(last, since) - 1, -1):
         poll()
         state = path.states[position]
+        # If too small an inferred bound hides a step, it is not known what is enabled here. Every
+        # longer loop contains this state too.
         if not graph.replayer.stepper.inside(state) or graph.bounds.hide_steps(state):
             return None
         enabled = graph.enabled_in(_number(state))
@@ -166,6 +174,10 @@ def _pending_since(graph: RunGraph, claim: BoundObligation, states: Sequence[byt
     """Return the position from which the claim is pending to the end of a path.
 
     None if it is not pending at the end, or is undefined in some state.
+
+    `eventually` is pending until its goal first holds, `always eventually` wherever its goal is
+    false, and `leads to` from its premise until its goal. `eventually always` is pending
+    throughout, and the caller tests that its goal is false somewhere in the loop.
     """
     kind = claim.obligation.kind
     since = 0 if kind in ("eventually", "eventually always") else None
@@ -213,6 +225,11 @@ class LassoShortener(Shortener):
         return lasso is not None
 
     def _without(self, first: int, end: int) -> bool:
+        """Try the path without the steps in `range(first, end)`; return true if it is accepted.
+
+        Later steps that are no longer enabled are dropped too. The inherited `leave_out` calls
+        this.
+        """
         path = self.path
         rest = path.labels[end:]
         taken = self.replayer.follow(path.states[first], rest)
@@ -234,6 +251,7 @@ class LassoShortener(Shortener):
             (path.states[entry], *(graph.packed(edge.target) for edge in edges)),
             tuple((edge.action, *edge.arguments) for edge in edges),  # type: ignore[arg-type]
         )
+        # Detours are removed on each side of `since`, so that the path keeps that state.
         before = path.up_to(since).without_loops()
         tighter = before + path.up_to(entry).starting_at(since).without_loops() + loop
         if len(tighter) <= len(path):

@@ -46,6 +46,10 @@ NO_EVENT = -1
 class Replayer:
     """Replays and identifies individual steps on packed states, for simulation traces.
 
+    `stepper.call` runs a kernel function on a state. That leaves the selected records in
+    `stepper.entries`, `entry_words` words apart, and sets the byte of each event in `stepper.hits`.
+    `stepper.c.count` includes the records that did not fit into `stepper.c.capacity`.
+
     Raises Unsupported.
 
     work  grows with what is asked, the same on every machine
@@ -77,6 +81,8 @@ class Replayer:
         """Expand a state; return true if that raises the event `goal`, and the successors.
 
         The number of successors listed is capped. A state outside the constraint has none.
+
+        If `goal` is NO_EVENT, no successor's flag is set.
         """
         self._select()
         stepper = self.stepper
@@ -114,7 +120,11 @@ class Replayer:
         return [each for each in failures if each is not None]
 
     def records_of(self, event: int) -> tuple[tuple[int, ...], int]:
-        """Return the kinds of record that explain a runtime error's event, and the error's kind."""
+        """Return the kinds of record that explain a runtime error's event, and the error's kind.
+
+        Each place of evaluation has a block of events, one for each of ERROR_KINDS. The keys of
+        `groups` are the first events of these blocks, and the kind is the position in the block.
+        """
         events = self.program.events
         groups = {
             events.checking: (record.STATE_PROPERTY, record.CONSTRAINT),
@@ -162,6 +172,7 @@ class Replayer:
         return self._replay(state, labels, self.program.events.count)
 
     def _replay(self, state: bytes, labels: Sequence[Label], goal: int) -> list[tuple[int, bytes]]:
+        """Take steps until `goal` occurs; return the index in `labels` and successor of each."""
         labels = [*labels, (_NO_ACTION,)]  # so that the last state is stepped too
         coded = array("q", [word for label in labels for word in (len(label), *label)])
         words = self.program.layout.words + 1
@@ -204,6 +215,7 @@ class Replayer:
         return listed
 
     def _first(self, function: str, state: bytes) -> list[int]:
+        """Run a kernel function, and return the words of the first selected entry."""
         self._filter.work += 1
         self.stepper.call(function, state)
         assert self.stepper.c.count, "the record is there"

@@ -118,6 +118,13 @@ def nothing(walks: Walks) -> Tally:
 class Walker:
     """Executes a series of random runs in one thread, and counts their steps and events.
 
+    `walks` has the compiled model and the liveness *claims* by their event. A claim is one line of
+    a property with values for its bound variables. `walks.total` is the number of candidates.
+
+    In the kernel's struct `c`, `source` is the current state. `step` counts from an initial state,
+    also across restarts. `stage` says how far the work on that state has got, and is `BEFORE` until
+    a run has begun. `starts_count` is -1 until `use_starts` is called.
+
     weights  the weights of actions by name; the others have 1
     """
 
@@ -146,6 +153,7 @@ class Walker:
         c.allocate("is_fault", len(actions))[:] = [each.fault for each in actions]
         c.allocate("weights", len(actions))
         self._taken = c.allocate("taken", len(actions))
+        # `goal` and `premise` are positions among the predicates. The status has a byte per claim.
         self._claims = [
             struct(
                 "RunClaim",
@@ -169,6 +177,11 @@ class Walker:
         self._polls = walks.program.module.polls
 
     def _new_loops(self) -> Struct:
+        """Allocate and attach the tables with which the kernel finds fair loops in a run.
+
+        They are a chained hash table of the fingerprints of the run's states, and a hash table of
+        the fair actions with their arguments, which is at most half full. Lengths are in words.
+        """
         loops = struct("Loops", claim_count=len(self._claims))
         loops.allocate("claims", len(self._claims))[:] = [each.address for each in self._claims]
         loops.status = self.c.status
@@ -183,6 +196,11 @@ class Walker:
         return loops
 
     def _new_pool(self) -> Struct:
+        """Allocate and attach the pool of rare states.
+
+        An entry has a header, the state, and the status of the claims there. Only the bits of a
+        state under the mask `relevant` count towards its rarity.
+        """
         c = self.c
         program = self.walks.program
         pool = struct("Pool", entry_words=C.RARE_HEADER_WORDS + self.shape.words + c.status_words)
@@ -347,6 +365,7 @@ class Walker:
         step = 0
         for number, leg in enumerate(legs):
             self.begin(leg.run, leg.run + 1)
+            # A later leg starts in the state where the one before ended, and not from the pool.
             c.continues = int(number > 0)
             c.step = step
             c.most_steps = leg.steps

@@ -5,6 +5,11 @@ variable itself, its map entries, their fields, and so on. A table has one row f
 the first update that wrote it and the value written. When an update is executed, it is compared
 with the rows that its place contains, and with the row that contains it. At the end of the step,
 the rows are written to the successor.
+
+An update's *chain* identifies its statement, and its `order` is a positive number that grows as the
+step runs. For a variable of an `each` group, `owner.key` is the type of the members, and the
+update's `slot` is the position of its member; otherwise both are None. A row's number has the slot
+and the positions of the keys as its digits, the outermost first. A *clash* is a conflict.
 """
 
 from __future__ import annotations
@@ -98,6 +103,9 @@ def prepare_tables(
 
     The type of a written value is only known once its code is generated. So the updates are lowered
     twice, and the first result is discarded.
+
+    The tables go into `step.tables`, by the position of the variable. `step.plan.repeated` has the
+    variables that need any. While `step.seen` is not None, `enter_in_table` only fills that in.
     """
     if not step.plan.repeated:
         return
@@ -109,6 +117,7 @@ def prepare_tables(
 
 
 def _note_in_dry_run(c: Context, write: Update, chain: Chain, step: StepWrites) -> None:
+    """Add an update to `step.seen`. An unrolled loop brings the same chain several times."""
     assert step.seen is not None
     place = write.place
     type_ = write.value.type
@@ -116,16 +125,22 @@ def _note_in_dry_run(c: Context, write: Update, chain: Chain, step: StepWrites) 
     seen = updates.setdefault(chain, _Seen(write))
     seen.type = join(seen.type, type_)
     if isinstance(type_, Set | Bag):
+        # `passes` is the most times that the enclosing loops run the update.
         seen.most = max(seen.most, step.passes * most_in(write.value))
 
 
 def _table(c: Context, path: Path, updates: dict[Chain, _Seen]) -> Table:
+    """Allocate the table for the updates of one variable at one path. Raises Unsupported.
+
+    Only `order` is cleared. The rest of a row is undefined until its first write.
+    """
     f = c.f
     chains = sorted(updates, key=lambda chain: updates[chain].write.operator != ":=")
     writes = [updates[chain].write for chain in chains]
     place = writes[0].place
     key = place.variable.owner.key
     rows = prod(map(_parts, path)) * (1 if key is None else cardinality(key))
+    # The size of a row, beginning with its `order` and `who`.
     words = 2
     written: dict[Operator, Cells | Sums] = {}
     for operator in {write.operator: None for write in writes}:
@@ -156,6 +171,7 @@ def enter_in_table(c: Context, write: Update, chain: Chain, step: StepWrites) ->
         _note_in_dry_run(c, write, chain, step)
         return
     end = f.label("entered")
+    # If the target does not exist, this code jumps to `end`.
     target = resolve_place(c, write, step, end)
     if target is None or not f.reachable:
         f.begin(end)
@@ -199,7 +215,11 @@ def _store_value(c: Context, write: Update, table: Table, row: Operand) -> None:
 
 
 def _again(c: Context, write: Update, table: Table, row: Operand, step: StepWrites) -> None:
-    """Emit the handling of an update whose target was already written in this step."""
+    """Emit the handling of an update whose target was already written in this step.
+
+    Two assignments must have equal values, and changes to a number, set or bag accumulate. Anything
+    else is a clash: an assignment with a change, or two appends to a sequence.
+    """
     f = c.f
     same, fine, clash, end = (f.label(hint) for hint in ("same", "fine", "clash", "end"))
     assigned = _is_assigned(c, table, row)
@@ -233,7 +253,11 @@ def _is_assigned(c: Context, table: Table, row: Operand) -> Flag:
 def _meet_rows(
     c: Context, write: Update, own: Table, row: Operand, other: Table, step: StepWrites
 ) -> None:
-    """Emit conflict checks against the rows of another depth that overlap the update's target."""
+    """Emit conflict checks against the rows of another depth that overlap the update's target.
+
+    The target is `row` of `own`. Places overlap only if one path is a prefix of the other. Such
+    writes clash, unless both are assignments that agree on the inner place.
+    """
     f = c.f
     depth = min(len(own.path), len(other.path))
     if own.path[:depth] != other.path[:depth] or len(own.path) == len(other.path):
@@ -254,6 +278,7 @@ def _meet_rows(
         _note_clash(c, write, other, at, step)
         f.begin(end)
 
+    # Each row of the outer table contains this many consecutive rows of the inner one.
     inside = prod(map(_parts, (*own.path[depth:], *other.path[depth:])))
     if depth == len(own.path):
         first = f.mul(row, inside)
@@ -272,7 +297,10 @@ def _note_clash(c: Context, write: Update, table: Table, row: Operand, step: Ste
 
 
 def _recalled(c: Context, table: Table, row: Operand, operator: Operator | None) -> Update:
-    """Rebuild a row's first write as an update, with the value accumulated for `operator`."""
+    """Rebuild a row's first write as an update, with the value accumulated for `operator`.
+
+    With None for `operator` it has a dummy value, and serves only to name the write in an error.
+    """
     f = c.f
     order = f.fetch(table.order, row)
     who = f.fetch(table.who, row)
