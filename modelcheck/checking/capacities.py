@@ -79,6 +79,9 @@ def with_enough_capacity(
 ) -> Outcome:
     """Run `search`, repeating it with larger inferred bounds until none is exceeded.
 
+    `check.model.inferred` lists the bounds, and `check.resized` builds the model for given sizes.
+    It raises a size in the dictionary that it is given, if a constant needs more.
+
     probe     None for an engine that claims neither that something holds nor that a trace is
               shortest
     start     returns the sizes to start with; None for the smallest
@@ -128,13 +131,21 @@ class _Sizing:
             raise
 
     def _drop_guess_if(self, may_matter: bool) -> None:
+        """Raise _BadGuess if that may matter, and some size may be larger than necessary."""
         if may_matter and self.raised.is_guess:
             raise _BadGuess
 
     def _repeat(self) -> Outcome:
+        """Search until an outcome is final. Each further round raises a bound or adds to `real`.
+
+        An `error` is the result for `range` or `capacity`. Its `failure` says what was exceeded,
+        and is None if no trace was built. `so_far` is what can be claimed if no other search
+        follows.
+        """
         model = self.resized(self.sizes)
         while True:
             self._drop_guess_if(too_many(model) is not None)  # the warning counts values of types
+            # A search ends at the first error of a kind that occurs in its model's `inferred`.
             guessed = tuple(each for each in model.inferred if each.kind not in self.real)
             outcome = self.search(evolve(self.check, model=evolve(model, inferred=guessed)))
             if outcome.exceeded:  # the engine itself has named the bounds that are too small
@@ -212,7 +223,11 @@ class _Sizing:
         return None
 
     def _first_possible_overflow(self, outcome: Outcome) -> float:
-        """A number of steps such that no shorter run exceeds an inferred bound."""
+        """A number of steps such that no shorter run exceeds an inferred bound.
+
+        It is the length of the nearest error, even of a real one, or that at which a solver gave
+        up. It is infinite if there is neither.
+        """
         first = inf
         for error in self._errors(outcome):
             if isinstance(error.reason, SolverGaveUp):
@@ -222,7 +237,10 @@ class _Sizing:
         return first
 
     def _probed(self, model: Model, outcome: Outcome) -> Outcome | PropertyResult:
-        """Probe for a hidden overflow; return it, or else the outcome that can be claimed."""
+        """Probe for a hidden overflow; return it, or else the outcome that can be claimed.
+
+        `as_expected` is None while an expectation is undecided, and false only if the check fails.
+        """
         first = self._first_possible_overflow(outcome)
         if first == inf:
             return outcome
@@ -235,6 +253,8 @@ class _Sizing:
             return doubted
         if depth is not None and doubted.results == self._doubted(outcome, depth + 1).results:
             return doubted  # the probe could not confirm anything more
+        # With `probed`, an error that can only come from a written bound is reported as
+        # `undefined`, so it no longer hides the others.
         probing = evolve(model, probed=tuple(self.sizes.items()))
         errors = self._errors(
             self.probe(evolve(self.check, model=probing, expectations=(ExpectHolds(),)), depth)
@@ -247,7 +267,10 @@ class _Sizing:
         return outcome if depth is None else self._doubted(outcome, depth + 1)
 
     def _doubted(self, outcome: Outcome, first: float) -> Outcome:
-        """Make undecided each verdict that an overflow after `first` or more steps could change."""
+        """Make undecided each verdict that an overflow after `first` or more steps could change.
+
+        A trace of more than `first` steps keeps its verdict, but no longer counts as shortest.
+        """
         reason: Reason = UndecidedReason.CAPACITY_UNKNOWN
         if not self.real:
             reason = (
@@ -256,6 +279,7 @@ class _Sizing:
         for error in self._errors(outcome):
             if isinstance(error.reason, SolverGaveUp):
                 reason = error.reason
+        # An error of these kinds may be due to an inferred bound, and so is no violation yet.
         unconfirmed = {each.kind for each in self.sizes} - self.real
         results = []
         warnings = list(outcome.warnings)
@@ -300,6 +324,8 @@ def _too_small(error: PropertyResult, sizes: Mapping[Inferred, int]) -> list[Inf
         return [each for each in raisable if each.kind == error.kind]
     assert error.failure.overflow is not None
     exceeded = error.failure.overflow.type
+    # `too_small` gives the bound that the type names, or else those of equal kind and size. A named
+    # bound is kept even if it cannot grow, so that it is reported as `keeps-growing`.
     named = exceeded.inferred if isinstance(exceeded, Range | Set | Bag | Seq) else None
     return [each for each in too_small(exceeded, sizes) if each == named or each in raisable]
 
@@ -331,7 +357,10 @@ def _is_absent(error: PropertyResult, depth: int | None) -> bool:
 
 
 def _stands(result: PropertyResult, first: float) -> bool:
-    """Return true if a verdict is valid even when runs of `first` or more steps are missing."""
+    """Return true if a verdict is valid even when runs of `first` or more steps are missing.
+
+    `NotWithinSteps` is the claim of a bounded search that no run of up to `steps` steps shows it.
+    """
     if isinstance(result.reason, NotWithinSteps):
         return result.reason.steps < first
     if result.verdict is Verdict.UNDECIDED:
@@ -358,7 +387,7 @@ def _growing(small: Inferred, action: str | None) -> Diagnostic:
 
 
 def _last_action(error: PropertyResult) -> str | None:
-    """Return the action that ends an error's trace, as in `Raised.action`."""
+    """Return the action that ends an error's trace; "" if it has no step, None if no trace."""
     if error.failure is None:
         return None
     return error.trace.steps[-1].action.name if error.trace and error.trace.steps else ""

@@ -68,6 +68,9 @@ def guess(check: Check, depth: int | None = None) -> Raised | None:
 
     The runs are seeded, so the result is the same each time unless `_MOST_SECONDS` ends them.
 
+    They have no use if the protocol exceeds a bound that its file writes, because the search then
+    starts again from the smallest sizes.
+
     depth  the most steps of a run
     """
     runs = _Runs(check, _LONGEST_RUN if depth is None else min(depth, _LONGEST_RUN))
@@ -111,6 +114,7 @@ def _copies(model: Model, bound: Inferred) -> set[Inferred]:
     updates = (
         each for each in walk(model.actions, terms=False) if isinstance(each, Assign | Change)
     )
+    # For each update: the positions of the variables that it reads, and the bounds of its target.
     flows = [
         (read_in(each.value), bounds_by_variable[each.place.variable.position]) for each in updates
     ]
@@ -124,15 +128,17 @@ def _copies(model: Model, bound: Inferred) -> set[Inferred]:
 
 
 def _bounds_in(type_: Type, kind: str | None = None) -> set[Inferred]:
+    """Return the inferred bounds in a type: of the kind "range" or "capacity", or all for None."""
     bounded = (each for each in types_in(type_) if isinstance(each, Range | Set | Bag | Seq))
     return {e.inferred for e in bounded if e.inferred and kind in (None, e.inferred.kind)}
 
 
 class _Runs:
-    """The random runs of one check.
+    """The random runs of one check, each of at most `longest` steps.
 
-    sizes         the smallest sizes that hold all values so far
-    last, action  as in `Raised`
+    `sizes` are the smallest sizes that hold all values so far. `last` is the bound that was raised
+    last, or None, and `action` names the action that needed it; "" for an initial state. The runs
+    themselves use the sizes `_generous`, and take at most `_end` steps in all.
     """
 
     def __init__(self, check: Check, longest: int, seed: int = 0) -> None:
@@ -193,6 +199,7 @@ class _Runs:
         return self._steps >= min(self._end, _STEPS_OF_A_COMPILATION)
 
     def _interpret(self, model: Model) -> None:
+        """Use this model from now on, and list its variables that have inferred bounds."""
         # The numbers that the search gives to histories must not depend on these runs.
         self._semantics = Semantics(with_new_history(model))
         self._measured = [
@@ -200,6 +207,7 @@ class _Runs:
         ]
 
     def _initial_state(self) -> State | None:
+        """Draw a state that satisfies `init`, or else take the first; None if there is none."""
         semantics = self._semantics
         counts = [len(values) for _, _, values in semantics.choices()]
         for _ in range(_INITIAL_TRIES):
@@ -209,6 +217,7 @@ class _Runs:
         return next((state for state, error in semantics.initial_states() if error is None), None)
 
     def _run(self, state: State) -> None:
+        """Make one run. After a failed step that widens a range, it goes on from the same state."""
         odds = {each.name: _MOST_ODDS ** self._dice.random() for each in self._check.model.actions}
         self._steps += 1
         self._measure(state, None, "")
@@ -233,7 +242,11 @@ class _Runs:
         return None
 
     def _widened_for(self, failed: ActionInstance) -> bool:
-        """Widen the range that a step has exceeded; return true if the run can go on."""
+        """Widen the range that a step has exceeded; return true if the run can go on.
+
+        A failure has an `overflow` only if it is a `range` or `capacity` error. Raises
+        _WrittenBoundExceeded if the bound of that is not an inferred one.
+        """
         overflow: Overflow | None = failed.failure.overflow if failed.failure else None
         if overflow is None:
             return False
@@ -255,6 +268,7 @@ class _Runs:
         return True
 
     def _measure(self, state: State, before: State | None, action: str) -> None:
+        """Raise `sizes` for the variables that differ from `before`; for all if that is None."""
         for position, type_ in self._measured:
             if before is None or state[position] != before[position]:
                 for bound, number in _numbers(type_, state[position]):
@@ -270,7 +284,11 @@ class _Runs:
 
 
 def _numbers(type_: Type, value: Any) -> Iterator[tuple[Inferred, int]]:
-    """Yield each number and each length in a value that an inferred bound must hold."""
+    """Yield each number and each length in a value that an inferred bound must hold.
+
+    A union's value is the number of its variant, followed by the fields. Options, collections and
+    maps are tuples of their items, for a map without the keys.
+    """
     match type_:
         case Range() if type_.inferred is not None:
             yield type_.inferred, value

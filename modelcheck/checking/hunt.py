@@ -67,6 +67,12 @@ _log = logging.getLogger("modelcheck")
 class Hunt:
     """The random runs beside one search: see `beside`.
 
+    `_so_far` is the search's latest progress report. Its `seen` names all that the search has found
+    violated. A property `matters` if its result can fail the check, and `should_hold` if any
+    violation does. The check `foresees` a violation that it expects, or that does not matter.
+
+    `hunting.runs` is None except in tests, where the search waits for that many runs.
+
     progress  the caller's own callback. Its reports list the hunt's violations as `sampled`
     found     the violations so far, all confirmed by the reference engine
     """
@@ -81,6 +87,7 @@ class Hunt:
         self._progress = progress
         self._so_far = NOTHING
         self._began = time.process_time()
+        # Each `is_over` of this deadline calls `_wait_for_turn`, which is how the hunt sleeps.
         self._deadline = Deadline(options.limits.seconds).interrupted_by(self._wait_for_turn)
         self._grace: Deadline | None = None  # begins when a run makes the check fail
         self._closed = Event()
@@ -106,6 +113,7 @@ class Hunt:
                 raise
             return outcome
         sampled = _with_sampled(outcome, self.found)
+        # `as_expected` is None if some expectation of the check is undecided.
         is_open = outcome.as_expected is None and not outcome.complete
         endings = (UndecidedReason.DECIDED_BY_RUNS, UndecidedReason.CHECK_FAILED)
         was_ended = any(each.reason in endings for each in outcome.results)
@@ -121,6 +129,8 @@ class Hunt:
         # A run says nothing about the length of the shortest trace.
         names = [each.name for each in found if foresees(self._check, each.name, None)]
         is_large = self._so_far.distinct >= STATES_OF_A_FAILED_CHECK
+        # An unexpected violation ends only a large search, and only after that has had the grace
+        # period to find a shortest trace.
         if is_large and self._options.stop_at_failure and self._grace and self._grace.has_expired:
             names += [each.name for each in found if should_hold(self._check, each.name)]
         return names
@@ -231,7 +241,10 @@ class Hunt:
                 self._collect(sampler)
 
     def _optimise_if_due(self, sampler: Sampler, memory: int) -> None:
-        """Apply the rule of `native/tier_up.py` to the time of the runs, within the budget."""
+        """Have the runs' machine code optimised once they have run long enough to pay for that.
+
+        `code.cost` is the estimated time of the optimiser, which is charged to the hunt's budget.
+        """
         code = sampler.simulation.walks.code
         code.spent = sampler.simulation.processor_seconds
         if code.is_due():
@@ -258,12 +271,17 @@ class Hunt:
 
 
 def is_useful(so_far: Snapshot) -> bool:
-    """Return true if a search has not failed yet, and its end does not seem near."""
+    """Return true if a search has not failed yet, and its end does not seem near.
+
+    `violated` has its unexpected violations. `checking` is not None once all that is left are the
+    passes after the search, such as for liveness.
+    """
     return not (_is_near_its_end(so_far) or so_far.violated or so_far.checking is not None)
 
 
 def _is_near_its_end(so_far: Snapshot) -> bool:
     guess = so_far.estimate
+    # `factor` is the estimated size of the whole search, divided by its size so far.
     return guess is not None and not guess.early and guess.factor < _NEAR_FACTOR
 
 
