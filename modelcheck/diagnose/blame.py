@@ -97,6 +97,9 @@ class Blame:
 def blame(term: Term, frame: Frame, *, private: bool = True) -> Blame:
     """Find the subexpression and the values that make a predicate false, or true, in the frame.
 
+    A frame has the `state`, the values of local `names` and, for a step, the state `after` it and
+    its `result`. Names may be bound in it on the way. Raises Failed if the predicate is undefined.
+
     private  if false, stop at a call of a module that depends on its private variables
     """
     search = _BlameSearch(private=private)
@@ -134,6 +137,11 @@ def _word(value: bool) -> str:
 
 @define
 class _BlameSearch:
+    """One descent into a predicate, which collects the `Blame` fields of the same names.
+
+    `evaluators.of(term)` is a function from a frame to the term's value, which may raise Failed.
+    """
+
     evaluators: Evaluators = Factory(Evaluators)
     witnesses: list[tuple[str, str]] = Factory(list)
     calls: list[Subexpression] = Factory(list)
@@ -183,12 +191,15 @@ class _BlameSearch:
         return next(each for each in operands if bool(self.evaluators.of(each)(frame)) is value)
 
     def _choose(self, term: Forall | Exists, body: Term, frame: Frame, value: bool) -> Blame:
+        """Descend into a quantifier's body, for the first choice with which it has `value`."""
+        # The decider leaves that choice bound in the frame.
         decided = decider(term.binders, self.evaluators.of(body), value, self.evaluators.of)(frame)
         assert decided, "a quantifier's value comes from one of its choices"
         self.witnesses += _chosen(term.binders, frame)
         return self.explain(body, frame, value)
 
     def _leaf(self, term: Term, frame: Frame, value: bool) -> Blame:
+        """End the descent: blame `term` as a whole, with the values of its operands."""
         parts = tuple(dict.fromkeys(self._parts(term, frame)))
         if not parts and term.span is not None:
             parts = (Subexpression(term.span, _word(value)),)
@@ -205,6 +216,8 @@ class _BlameSearch:
         listed = 0
         if settled:
             decider(term.binders, of(term.body), value, of)(frame)
+        # Each pass binds a choice in `frame`. Without binders there is a single pass, which keeps
+        # the choice that the decider has bound.
         for _ in choices(() if settled else term.binders, of)(frame):
             if listed == _MOST_CHOICES:
                 yield "likewise for the other choices"
@@ -221,7 +234,10 @@ class _BlameSearch:
             yield f"there is no {' and '.join(f'`{b.name}`' for b in term.binders)} to choose"
 
     def _parts(self, term: Term, frame: Frame) -> Iterator[Subexpression]:
-        """Yield the operands of the comparisons in `term` with their values, except constants."""
+        """Yield the operands of the comparisons in `term` with their values, except constants.
+
+        The explanations of quantifiers among them are appended to `self.choices`.
+        """
         match term:
             case Equal(left, right) | Subset(left, right) | In(left, right):
                 yield from self._values((left, right), frame)

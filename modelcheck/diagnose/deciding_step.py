@@ -108,6 +108,7 @@ def deciding_step(check: Check, result: PropertyResult) -> DecidingStep | None:
 def _first_explanation(check: Check, result: PropertyResult) -> DecidingStep | None:
     """Try the baselines in order. One that is merely too small is used only as a last resort."""
     bounds: list[DecidingStep] = []
+    # The likeliest cause comes first. `build` returns the check with that setting undone.
     for setting, build in check.baselines(result.name):
         with contextlib.suppress(SpecError):  # the other settings may need this one
             found = _compared(check, result, setting, build())
@@ -135,7 +136,11 @@ class _TooSmall(Exception):
 def _compared(
     check: Check, result: PropertyResult, setting: Undone, baseline: Check
 ) -> DecidingStep | None:
-    """Replay a trace in one baseline, raising its inferred bounds as needed. Raises SpecError."""
+    """Replay a trace in one baseline, raising its inferred bounds as needed. Raises SpecError.
+
+    An inferred bound is a range or capacity that the file leaves open. The result is also None if
+    the two models have different variables, or if a bound cannot be raised far enough.
+    """
     model = baseline.model
     sizes = {each: AMPLE[each.kind] for each in model.inferred}
     while have_same_variables(check.model, model):
@@ -152,7 +157,15 @@ def _compared(
 
 
 class _Comparison:
-    """The replay of one trace in one baseline. Its methods raise _TooSmall."""
+    """The replay of one trace in one baseline. Its methods raise _TooSmall.
+
+    `_ours` is the model of the trace. Its types may differ from the baseline's, so states are
+    compared with `_agrees`. Step n, counted from 1, leads to `states[n]`.
+
+    A `Watcher` evaluates the baseline's code, and notes where it passes `_places`, the lines of the
+    restored rule. Afterwards its `condition` is the last condition of the rule that made a
+    difference, and `passed` is that line, or else the last one evaluated. Both may be None.
+    """
 
     def __init__(self, check: Check, result: PropertyResult, setting: Undone, model: Model) -> None:
         assert result.trace is not None
@@ -194,7 +207,11 @@ class _Comparison:
     # --- replaying ---
 
     def _initial_choices(self) -> Iterator[int]:
-        """Yield the index of the trace's initial value for each choice; -1 if it is not offered."""
+        """Yield the index of the trace's initial value for each choice; -1 if it is not offered.
+
+        A choice is a variable with several initial values; `member` is a position in its `each`
+        group, or None. With a -1 among the indices, `candidate` returns None.
+        """
         for variable, member, values in self._baseline.choices():
             type_ = self._ours.model.variables[variable.position].type
             own = self._trace.states[0][variable.position]
@@ -207,6 +224,10 @@ class _Comparison:
             yield next(agreeing, -1)
 
     def _taken(self, state: State, step: Step) -> ActionInstance | None:
+        """Take a step in the baseline; return None if it is not enabled there.
+
+        If its updates raise a runtime error, the result has a `failure`, and its `after` is None.
+        """
         taken = instance_of(self._baseline, state, step)
         failure = None if taken is None else taken.failure
         if failure is not None and failure.overflow and failure.exceeds_inferred_bound:
@@ -230,6 +251,7 @@ class _Comparison:
     # --- explaining ---
 
     def _rejected_start(self, start: State) -> DecidingStep | None:
+        """Explain the baseline's first `init` line that is false in `start`; None if none is."""
         watcher = self._watcher()
         for line in self._baseline.model.init:
             with contextlib.suppress(Failed):
@@ -240,10 +262,12 @@ class _Comparison:
     def _other_step(
         self, number: int, state: State, taken: ActionInstance | None
     ) -> DecidingStep | None:
+        """Explain a step that differs in the baseline, where `_taken` gave `taken` for `state`."""
         step = self._trace.steps[number - 1]
         watcher = self._watcher()
         if (action := self._actions.get(step.action.name)) is None:  # the baseline lacks its module
             return self._found(number, Impossible(None), watcher)
+        # This is needed for an enabled step too, because it fills in the watcher.
         obstacle = watcher.obstacle(action, step.arguments, state)
         if taken is not None and taken.after is not None:
             return self._other_result(number, taken.after, watcher, action)
@@ -253,7 +277,10 @@ class _Comparison:
     def _other_result(
         self, number: int, state: State, watcher: Watcher, action: Action | None = None
     ) -> DecidingStep | None:
-        """Explain a step that leads to `state` in the baseline, and take the later ones there."""
+        """Explain a step that leads to `state` in the baseline, and take the later ones there.
+
+        Returns None if they can all be taken, and violate the same invariant at the end.
+        """
         after = self._trace.states[number : number + 1]
         found = self._differences(after[0], state) if after else ()
         impossible = None
@@ -274,6 +301,9 @@ class _Comparison:
 
         The states behind the last one are searched breadth-first, because a trace that blocks may
         end before the missing step is due.
+
+        `states` are the baseline's states along the trace. `progress_steps` leaves out the steps
+        that fail or stutter. Faults are no exits, and fair actions are tried first.
         """
         trace = self._trace
         ours = self._ours

@@ -2,6 +2,12 @@
 
 If the run leaves the model, the answer is the step and what has changed. If it can be followed to
 its end, the answer is whether it still shows what it was recorded for.
+
+A run has the `name` of a property or runtime error, its `verdict` as text, and a `trace` of
+*entries*, which may be empty. The first entry is the initial state. Each other has an action's
+name, its arguments by name, and the variables after it by name, or None for these if the step
+raised a runtime error. Recorded values are JSON, so the model's values are encoded before they are
+compared. A *witness* is a run with the verdict `holds`, which shows that something is reachable.
 """
 
 from __future__ import annotations
@@ -105,7 +111,11 @@ class Opened:
 
 
 def follow(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -> None:
-    """Replay a recorded run, and check that it still shows its verdict. Raises Departure."""
+    """Replay a recorded run, and check that it still shows its verdict. Raises Departure.
+
+    `search` is called only if the run alone cannot show that: it has no trace, or its property is
+    of a kind in `_SEARCHED`.
+    """
     semantics = Semantics(check.model)
     replayed = _replayed(semantics, run) if run.trace else None
     if replayed is not None and replayed.kind not in _SEARCHED:
@@ -127,6 +137,9 @@ def open_run(check: Check, run: RecordedRun) -> Opened:
 
     If the result `misses_a_goal`, its verdict is the record's: neither the run nor the states just
     behind it contradict it, but only `follow` can confirm it.
+
+    An *inferred bound* is a range or capacity that the file leaves open. `check.resized` builds the
+    model with other sizes for these, which are assumed to start at the generous `AMPLE`.
 
     Cost: each step once, and all steps from the last state or the loop, or from a few hundred
     states behind a blocked goal; again whenever an inferred bound has to be raised.
@@ -151,7 +164,11 @@ def open_run(check: Check, run: RecordedRun) -> Opened:
 def _larger_bounds(
     model: Model, trace: Trace | None, sizes: dict[Inferred, int]
 ) -> dict[Inferred, int]:
-    """New sizes for the inferred bounds that prevent a step at the end of a trace."""
+    """New sizes for the inferred bounds that prevent a step at the end of a trace.
+
+    The end is the last state, or all states of the loop. An `overflow` has the type whose bound is
+    exceeded, and the number or length that did not fit. The result is empty if nothing can grow.
+    """
     if trace is None or not sizes:
         return {}
     semantics = Semantics(model)
@@ -177,6 +194,8 @@ def _retraced(model: Model, run: RecordedRun) -> PropertyResult:
         result = _with_violated_line(semantics, result)
         if not result.part:
             raise Departure(0, f"this run no longer violates `{run.name}`", trace=result.trace)
+    # The record may say that a goal cannot be reached from the last state. A small search tries to
+    # refute that. `is_goal` is a test on states, or None if the goal is not known.
     is_goal = blocked_goal(model, result) if result.is_blocked else None
     if is_goal and result.trace and is_within_reach(semantics, result.trace.states[-1:], is_goal):
         why = f"the goal of `{run.name}` can be reached from the last state now"
@@ -198,6 +217,8 @@ def _replayed(semantics: Semantics, run: RecordedRun) -> PropertyResult:
         for number, entry in enumerate(run.trace[1:], start=1):
             last = _step(semantics, states[-1], number, entry)
             steps.append(last.step)
+            # A step with a runtime error has no successor, so its trace has as many steps as
+            # states.
             if last.after is not None:
                 states.append(last.after)
         trace = Trace(tuple(states), tuple(steps), run.loop)
@@ -212,7 +233,12 @@ def _replayed(semantics: Semantics, run: RecordedRun) -> PropertyResult:
 def _result_at_end(
     semantics: Semantics, trace: Trace, last: ActionInstance | None, run: RecordedRun
 ) -> PropertyResult:
-    """Return what the end of a run shows about the recorded property. Raises Departure."""
+    """Return what the end of a run shows about the recorded property. Raises Departure.
+
+    `last` is the last step, or None if there is none. A violation of a kind in `_SEARCHED` gets the
+    recorded verdict without any test.
+    """
+    # These blank results only serve to find the kind of the property by its name.
     results = all_undecided(semantics.model, None)
     result = next((each for each in results if each.name == run.name), None)
     if result is None:
@@ -221,6 +247,8 @@ def _result_at_end(
     if result.kind in _SEARCHED and not run.is_witness:
         return result
     safety = checked_at_end(semantics, trace.states, last)
+    # `is_found` means reached for a `reachable` property, and violated for any other. So it
+    # confirms the record only if the property has not changed from one to the other.
     if run.is_witness != (result.kind == "reachable") or not safety.is_found(run.name):
         verb = "reaches" if run.is_witness else "violates"
         raise Departure(0, f"its last step no longer {verb} `{run.name}`")
@@ -237,11 +265,13 @@ def _with_violated_line(semantics: Semantics, result: PropertyResult) -> Propert
     liveness = semantics.model.property(result.name)
     trace = result.trace
     assert isinstance(liveness, Liveness) and trace is not None
+    # A run without a loop is taken to stay in its last state for ever.
     lasso = evolve(trace, loop=len(trace.states) - 1) if trace.loop is None else trace
     if (violated := lasso_violates(semantics, lasso, liveness)) is None:
         return result
     obligation, binding = violated
     result = evolve(result, part=obligation, binding=binding)
+    # This depends only on the verdict: `blocks` does not claim that the loop is fair.
     if not result.has_fair_loop:
         return result
     try:
@@ -273,6 +303,7 @@ def _begin(semantics: Semantics, run: RecordedRun) -> tuple[State, Failure | Non
     """
     model = semantics.model
     entry = run.trace[0]
+    # `candidate` builds a state without testing `init`. A wrong choice fails the comparison.
     state = semantics.candidate(_recorded_choices(semantics, entry))
     if state is not None and encode_state(model, state) == entry.state:
         try:
@@ -289,7 +320,11 @@ def _begin(semantics: Semantics, run: RecordedRun) -> tuple[State, Failure | Non
 
 
 def _recorded_choices(semantics: Semantics, entry: Entry) -> list[int]:
-    """Return the index of the recorded value for each of `semantics.choices`; 0 if it has none."""
+    """Return the index of the recorded value for each of `semantics.choices`; 0 if it has none.
+
+    A choice is a variable with several initial values. In an `each` group there is one for each
+    member, given by its position, and the record has `{"#map": [[member, value], ...]}`.
+    """
     chosen = []
     for variable, member, values in semantics.choices():
         wanted: Any = (entry.state or {}).get(variable.full_name)
@@ -304,7 +339,11 @@ def _recorded_choices(semantics: Semantics, entry: Entry) -> list[int]:
 
 
 def _step(semantics: Semantics, state: State, number: int, entry: Entry) -> ActionInstance:
-    """Take a recorded step from a state, and compare the result. Raises Departure."""
+    """Take a recorded step from a state, and compare the result. Raises Departure.
+
+    `number` counts from 1. A step that was recorded with a runtime error must have one again, and
+    is returned with None as its `after`.
+    """
     model = semantics.model
     action = next((each for each in model.actions if each.name == entry.action), None)
     if action is None:
@@ -313,6 +352,7 @@ def _step(semantics: Semantics, state: State, number: int, entry: Entry) -> Acti
     if not semantics.is_within_constraint(state):
         raise Departure(number, f"{name} starts in a state that violates the constraint")
     names = [binder.name for binder in action.binders]
+    # A prefix is enough, because a runtime error can occur before all arguments are chosen.
     if names[: len(entry.arguments)] != list(entry.arguments):
         raise Departure(number, f"the arguments of `{action.name}` are ({', '.join(names)}) now")
     for each in semantics.steps_of(action.name, state):
@@ -349,6 +389,7 @@ def _hindered(
 
 
 def _arguments(action: Action, values: Sequence[Any]) -> dict[str, Any]:
+    """Encode an action's arguments, or the first few of them, as an entry has them."""
     pairs = zip(action.binders, values, strict=False)
     return {binder.name: encode(binder.type, value) for binder, value in pairs}
 
