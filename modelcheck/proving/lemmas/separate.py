@@ -218,7 +218,7 @@ def _is_simple(atom: Atom) -> bool:
     """Return true for a test of one variable. Of a number that changes, only the sign counts.
 
     `atom.parts` are its guards and then its condition, so one part means no guard. `operand.reads`
-    is a mask of variables. The only `<=` with one operand is `0 <= x`.
+    is a mask of variables. The only `<=` whose sole operand is a variable `x` is `0 <= x`.
     """
     if atom.weight or len(atom.operands) != 1 or len(atom.parts) != 1:
         return False
