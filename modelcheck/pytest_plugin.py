@@ -230,13 +230,14 @@ class ModelFile(pytest.File):
             yield ProofItem.from_parent(self, name=proof.name, info=proof)
 
     def report_vacuity(self, coverage: dict[str, dict[str, Any]]) -> None:
-        """Warn of vacuity, given the coverage of each check. Raises SpecError for errors."""
+        """Warn of vacuity, given the coverage of each check. Raises SpecError or NotPassed."""
         # pytest has no public way to apply its warning filters outside a test.
         from _pytest.warnings import catch_warnings_for_item
 
         from modelcheck.api.description import describe
         from modelcheck.diagnostics import Severity, SpecError
         from modelcheck.recursion import deep_recursion
+        from modelcheck.running.reports import vacuity_gap_report
         from modelcheck.running.vacuity import from_coverage_data
 
         outcomes = [from_coverage_data(self.file[name], coverage[name]) for name in self.file]
@@ -254,6 +255,8 @@ class ModelFile(pytest.File):
                     errors.append(found)
         if errors:
             raise SpecError(errors)
+        if (gap := result.vacuity_gap) is not None:
+            raise NotPassed(vacuity_gap_report(self.file.path, gap, _width(self.config)))
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
         """Format an error in loading the file as a diagnostic instead of a traceback."""

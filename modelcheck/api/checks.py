@@ -176,7 +176,9 @@ def _with_file_warnings(runner: Runner, file: File, outcome: Outcome | None) -> 
     """Add the warnings that the command prints if it runs only this check."""
     assert outcome is not None  # this runner's reporter swallows no error
     result = runner.finish_file(file, [outcome], [outcome.check.name])
-    return evolve(outcome, file_warnings=(*file.warnings, *result.vacuity))
+    return evolve(
+        outcome, file_warnings=(*file.warnings, *result.vacuity), vacuity_gap=result.vacuity_gap
+    )
 
 
 @frozen

@@ -19,12 +19,13 @@ from modelcheck.report.checks.report import check_report, simulation_report
 from modelcheck.report.checks.words import relevant_results, unexpected_violations
 from modelcheck.report.proofs.report import proof_report
 from modelcheck.report.reports import Report, ReportOptions
+from modelcheck.results.caveats import Gap
 from modelcheck.results.outcome import VIOLATED, Outcome
 from modelcheck.results.proof import ProofResult, ProofResults
 from modelcheck.results.result import Result, Status
 from modelcheck.results.sample import SimulationResult
 from modelcheck.running.options import CheckOptions
-from modelcheck.running.reports import columns_of, vacuity_line, whole_report
+from modelcheck.running.reports import columns_of, vacuity_gap_report, vacuity_line, whole_report
 from modelcheck.running.result import FileResult
 from modelcheck.text import WIDTH, plural, wrap
 
@@ -57,11 +58,12 @@ def headline(result: Result) -> str:
     match result:
         case FileResult():
             phrases = [_with_status(outcome) for outcome in result.outcomes.values()]
-            return f"{result.file.path}: {'; '.join(phrases)}{_vacuity_errors(result.vacuity)}"
+            vacuity = _vacuity_phrase(result.vacuity, result.vacuity_gap)
+            return f"{result.file.path}: {'; '.join(phrases)}{vacuity}"
         case ProofResults():
             return "; ".join(map(headline, result)) or "no proofs"
-        case Outcome(file_warnings=warnings) if warnings:
-            return headline(evolve(result, file_warnings=())) + _vacuity_errors(warnings)
+        case Outcome(file_warnings=warnings, vacuity_gap=gap) if warnings or gap is not None:
+            return headline(_without_vacuity(result)) + _vacuity_phrase(warnings, gap)
     report = _report(result, ReportOptions(details=False, problems=False, data=False))
     # The caller puts the status in front, so the word would occur twice.
     return f"{report.name}: {report.summary.removeprefix('undecided: ')}"
@@ -72,9 +74,15 @@ def _with_status(outcome: Outcome) -> str:
     return f"{outcome.status.name} {outcome.check.name if outcome else headline(outcome)}"
 
 
-def _vacuity_errors(diagnostics: Sequence[Diagnostic]) -> str:
+def _without_vacuity(outcome: Outcome) -> Outcome:
+    return evolve(outcome, file_warnings=(), vacuity_gap=None)
+
+
+def _vacuity_phrase(diagnostics: Sequence[Diagnostic], gap: Gap | None) -> str:
     errors = sum(each.severity is Severity.ERROR for each in diagnostics)
-    return f"; {plural(errors, 'vacuity error')}" if errors else ""
+    if errors:
+        return f"; {plural(errors, 'vacuity error')}"
+    return "" if gap is None else f"; {gap.description}"
 
 
 @deep_recursion()
@@ -127,22 +135,30 @@ def _file_text(result: FileResult, width: int) -> str:
             lines.append("")
     for note in file_notes(outcomes):
         lines += wrap(note, width, "  ")
-    return _with_warnings("\n".join(lines).rstrip(), path, result.warnings, width)
+    return _with_warnings(
+        "\n".join(lines).rstrip(), path, result.warnings, result.vacuity_gap, width
+    )
 
 
 def _check_text(outcome: Outcome, origin: CheckOrigin, width: int) -> str:
     path = origin.file.path
     options = CheckOptions(settings=origin.settings)
     # A vacuity error has a result line of its own, so it must not change that of the check.
-    own = evolve(outcome, file_warnings=())
+    own = _without_vacuity(outcome)
     report = whole_report(path, own, options, ReportOptions(width, line_width=width))
-    return _with_warnings(report.text(width), path, outcome.file_warnings, width)
+    return _with_warnings(
+        report.text(width), path, outcome.file_warnings, outcome.vacuity_gap, width
+    )
 
 
-def _with_warnings(text: str, path: str, warnings: Sequence[Diagnostic], width: int) -> str:
+def _with_warnings(
+    text: str, path: str, warnings: Sequence[Diagnostic], gap: Gap | None, width: int
+) -> str:
     paragraphs = [text, *(snippet.diagnostic(each, width) for each in warnings)]
     if line := vacuity_line(path, warnings, 'vacuity="error"', width):
         paragraphs.append(line)
+    if gap is not None:
+        paragraphs.append(vacuity_gap_report(path, gap, width).line)
     return "\n\n".join(paragraphs)
 
 

@@ -32,6 +32,7 @@ from modelcheck.running.reporter import RunReporter
 from modelcheck.running.reports import (
     failed_larger_instance,
     other_sizes_lines,
+    vacuity_gap_report,
     vacuity_line,
     verdict_report,
 )
@@ -107,6 +108,11 @@ class TerminalReporter(RunReporter):
         if line := vacuity_line(file.path, result.vacuity, "--vacuity error", line_width()):
             self.out.tally(Status.FAIL, selected=False)
             self.out.say(line)
+        if result.vacuity_gap is not None:
+            report = vacuity_gap_report(file.path, result.vacuity_gap, line_width())
+            self.out.tally(report.status, selected=False)
+            self.out.keep(report)
+            self.out.show(report)
 
     def should_stop(self) -> bool:
         return interruption.is_requested()

@@ -39,7 +39,7 @@ from modelcheck.model.terms import Term
 from modelcheck.model.types import Type
 from modelcheck.model.values import Value
 from modelcheck.model.view import outermost
-from modelcheck.results.caveats import Caveats
+from modelcheck.results.caveats import Caveats, Gap
 from modelcheck.results.estimate import Estimate
 from modelcheck.results.public_result import PublicResult
 from modelcheck.results.reasons import NeedsAllInMemory, NeedsOneMachine, Reason, Stopped
@@ -441,6 +441,8 @@ class Outcome(PublicResult):
     file_warnings: tuple[Diagnostic, ...] = ()
     """The warnings about the file, if `modelcheck.check` has run this check alone. A vacuity error
     among them makes the outcome fail."""
+    vacuity_gap: Gap | None = None
+    """Set if that call made vacuity an error, but a limit has prevented its analysis."""
 
     @property
     def verdict(self) -> Literal["holds", "violated", "undecided"]:
@@ -453,13 +455,14 @@ class Outcome(PublicResult):
 
     @property
     def caveats(self) -> Caveats:
-        """What the verdict is restricted to. There are no gaps: what is undecided has a result."""
+        """What the verdict is restricted to. An undecided property is no gap: it has a result."""
         model = self.check.model
         holding = {each.name for each in self.results if each.verdict is Verdict.HOLDS}
         # A counterexample rests on no assumption, but a property that holds beside it does.
         is_assuming = self.says_holds or any(each.name in holding for each in model.properties)
         declared = model.assumptions if is_assuming else ()
-        return Caveats(assumptions=(*self._restrictions(), *declared))
+        gaps = () if self.vacuity_gap is None else (self.vacuity_gap,)
+        return Caveats(gaps=gaps, assumptions=(*self._restrictions(), *declared))
 
     @property
     def says_holds(self) -> bool:

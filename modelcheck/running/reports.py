@@ -15,8 +15,9 @@ from modelcheck.report.checks import summary
 from modelcheck.report.checks.larger_instances import larger_instances_lines
 from modelcheck.report.checks.report import check_report
 from modelcheck.report.checks.unfinished import smaller_instances_lines
-from modelcheck.report.reports import Report, ReportOptions
+from modelcheck.report.reports import Report, ReportOptions, with_own_problem
 from modelcheck.report.status import UNALIGNED, Columns, result_line
+from modelcheck.results.caveats import Gap
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.result import Status
 from modelcheck.running.options import CheckOptions
@@ -92,6 +93,20 @@ def failed_larger_instance(
     sizes, failed = grown.failed
     changed = grown.start.changes_to(dict(zip(grown.names, sizes, strict=True)))
     return failed, options.with_settings(changed)
+
+
+def vacuity_gap_report(path: str, gap: Gap, width: int | None) -> Report:
+    """Build the additional, undecided result of a file whose vacuity could not be examined."""
+    line = result_line(Status.UNDECIDED, shipped.called(path), gap.description, width=width)
+    report = Report(
+        path,
+        name="vacuity analysis",  # no check can have this name
+        status=Status.UNDECIDED,
+        summary=gap.description,
+        line=line,
+        data={"vacuity": "undecided"},
+    )
+    return with_own_problem(report)
 
 
 def vacuity_line(path: str, found: Sequence[Diagnostic], option: str, width: int | None) -> str:

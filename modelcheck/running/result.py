@@ -20,6 +20,7 @@ class FileResult(PublicResult):
 
     outcomes  by the name of the check, in file order; `result[name]` is one of them
     vacuity   the vacuous properties and unused actions, as warnings or as errors
+    vacuity_gap  set if vacuity is to be an error, but a limit has prevented its analysis
     gaps      the work that an error or an interruption has prevented
     """
 
@@ -27,6 +28,7 @@ class FileResult(PublicResult):
     options: CheckOptions
     outcomes: Mapping[str, Outcome]
     vacuity: tuple[Diagnostic, ...]
+    vacuity_gap: Gap | None
     gaps: tuple[Gap, ...]
 
     @property
@@ -43,7 +45,8 @@ class FileResult(PublicResult):
         """What was not examined, and every assumption of some check."""
         outcomes = self.outcomes.values()
         assumptions = (each for outcome in outcomes for each in outcome.caveats.assumptions)
-        return Caveats(gaps=self.gaps, assumptions=tuple(dict.fromkeys(assumptions)))
+        gaps = self.gaps if self.vacuity_gap is None else (*self.gaps, self.vacuity_gap)
+        return Caveats(gaps=gaps, assumptions=tuple(dict.fromkeys(assumptions)))
 
     def _status_of_verdict(self) -> Status:
         if any(each.severity is Severity.ERROR for each in self.vacuity):

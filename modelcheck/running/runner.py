@@ -34,7 +34,7 @@ from modelcheck.running.options import CheckOptions
 from modelcheck.running.reporter import RunReporter
 from modelcheck.running.result import FileResult
 from modelcheck.running.search import search_and_explain
-from modelcheck.running.vacuity import vacuity_of
+from modelcheck.running.vacuity import vacuity_gap, vacuity_of
 
 
 class Flag(Protocol):
@@ -170,6 +170,7 @@ class Runner:
             options=self.options,
             outcomes=by_name,
             vacuity=tuple(vacuity or ()),
+            vacuity_gap=vacuity_gap(outcomes, self.options),
             gaps=tuple(gaps),
         )
         self.reporter.file_finished(result)

@@ -17,7 +17,8 @@ from modelcheck.lint.hollow import hollow_warnings
 from modelcheck.lint.vacuity import file_warnings
 from modelcheck.loading.file import File
 from modelcheck.model.limits import Stop, StopReason
-from modelcheck.model.model import Check
+from modelcheck.model.model import Check, has_only_scenarios
+from modelcheck.results.caveats import Gap
 from modelcheck.results.outcome import Coverage, Outcome, PropertyResult, Stats, Verdict
 from modelcheck.running.options import CheckOptions
 
@@ -34,6 +35,21 @@ def vacuity_of(file: File, outcomes: Sequence[Outcome], options: CheckOptions) -
         for warning in hollow_warnings(outcomes, file.rule_guards, found)
         if warning.primary is None or acceptance_of(warning.id, warning.primary.span) is None
     ]
+
+
+def vacuity_gap(outcomes: Sequence[Outcome], options: CheckOptions) -> Gap | None:
+    """Return a gap if vacuity is to be an error, but a limit has prevented its analysis.
+
+    A check that has found its expected violation passes even if a limit then stops it. If some
+    check does not pass, the file does not either, and no gap is needed.
+    """
+    if options.vacuity != "error" or not all(each.as_expected for each in outcomes):
+        return None
+    for outcome in outcomes:
+        check = outcome.check
+        if outcome.limits and not has_only_scenarios(check.expectations):
+            return Gap(None, f"vacuity was not examined, because a limit stopped `{check.name}`")
+    return None
 
 
 def coverage_data(outcome: Outcome) -> dict[str, Any]:

@@ -197,6 +197,31 @@ def test_a_vacuity_error_fails_the_result(name: str | None) -> None:
     assert "2 vacuity errors" in repr(result)
 
 
+def test_vacuity_as_an_error_is_undecided_after_a_limit(
+    project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # Random runs make the check pass, but its search goes on to the limit, as if near its end.
+    monkeypatch.setattr("modelcheck.checking.hunt._is_near_its_end", lambda _: True)
+    monkeypatch.setattr("modelcheck.native.options.Hunting", lambda: Hunting(after=0, runs=5))
+    (file,) = copied([MODELS / "deep_failure.model"])
+    (name,) = modelcheck.load(file)
+    reason = f"vacuity was not examined, because a limit stopped `{name}`"
+    for selected in (None, name):
+        result = modelcheck.check(file, selected, states=1000, vacuity="error")
+        assert result.status is Status.UNDECIDED
+        assert reason in repr(result)
+        assert reason in modelcheck.describe(result, width=WIDTH)
+    words = ["check", file, "--states=1000", "--vacuity=error"]
+    command = run(*words, "--junit=report.xml")
+    assert command.code == 3
+    assert reason in command.out
+    assert reason in Path("report.xml").read_text("utf-8")
+    assert '"vacuity": "undecided"' in run(*words, "--format=json").out
+    tests = project.runpytest("--modelcheck-states=1000", "--modelcheck-vacuity=error")
+    tests.assert_outcomes(passed=1, failed=1)
+    assert reason in tests.stdout.str()
+
+
 def test_all_entry_points_have_the_same_defaults(
     project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
 ) -> None:
