@@ -6,7 +6,7 @@ On the command line, click does this work. A test compares its ranges and choice
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from math import inf
 from pathlib import Path
 from typing import TypeAlias
@@ -50,16 +50,16 @@ def as_limits(
     memory: int | None = None,
 ) -> Limits:
     """Combine the keywords that limit a search. Raises ValueError."""
-    require_range("states", states, 1)
-    require_range("depth", depth, 0)
+    require_optional_integer("states", states, 1)
+    require_optional_integer("depth", depth, 0)
     require_range("seconds", seconds, 0)
-    require_range("memory", memory, 1)
+    require_optional_integer("memory", memory, 1)
     return Limits(states=states, depth=depth, seconds=seconds, memory=memory)
 
 
 def thread_count(threads: int | None) -> int:
     """Return the given number of threads, or else one per processor. Raises ValueError."""
-    require_range("threads", threads, 1, _MOST_THREADS)
+    require_optional_integer("threads", threads, 1, _MOST_THREADS)
     return threads or processors()
 
 
@@ -72,6 +72,33 @@ def require_range(keyword: str, value: float | None, least: float, most: float =
     if not least <= value <= most:
         allowed = f"at least {least}" if most == inf else f"from {least} to {most}"
         raise ValueError(f"`{keyword}` must be {allowed}, not {value!r}")
+
+
+def require_integer(keyword: str, value: int, least: int, most: float = inf) -> None:
+    """Raise TypeError unless the value is an integer, and ValueError outside the closed range."""
+    if not hasattr(value, "__index__"):  # a float such as 1e6 would fail deep in the engine
+        raise TypeError(f"`{keyword}` must be an integer, not {value!r}")
+    require_range(keyword, value, least, most)
+
+
+def require_optional_integer(
+    keyword: str, value: int | None, least: int, most: float = inf
+) -> None:
+    """Do as `require_integer` does, but accept None."""
+    if value is not None:
+        require_integer(keyword, value, least, most)
+
+
+def require_string(argument: str, value: object) -> None:
+    """Raise TypeError unless the value is one string."""
+    if not isinstance(value, str):
+        raise TypeError(f"`{argument}` takes a string, not {value!r}")
+
+
+def require_mapping(keyword: str, value: object) -> None:
+    """Raise TypeError unless the value is a mapping or None."""
+    if value is not None and not isinstance(value, Mapping):
+        raise TypeError(f"`{keyword}` must be a dictionary, not {value!r}")
 
 
 def require_choice(keyword: str, value: object, choices: Sequence[object]) -> None:

@@ -9,7 +9,10 @@ from attrs import evolve
 from modelcheck.api.arguments import (
     StrPath,
     as_file,
+    require_integer,
+    require_optional_integer,
     require_range,
+    require_string,
     thread_count,
 )
 from modelcheck.api.reporter import Relay, Reporter
@@ -58,12 +61,17 @@ def audit(
     with `strict`: up to one search per check for each of about two mutants per line of an action,
     and about 10 times `states` more in the larger instances.
     """
+    for name in checks:
+        require_string("checks", name)
+    require_integer("max_faults", max_faults, 0)
+    require_optional_integer("states", states, 1)
+    lines = tuple(lines)  # the loop would use up an iterator, and no lines means the whole file
     for line in lines:
-        require_range("lines", line, 1)
-    require_range("larger", larger, 0, 8)
+        require_integer("lines", line, 1)
+    require_integer("larger", larger, 0, 8)
     require_range("seconds", seconds, 0)
     options = AuditSettings(
-        lines=tuple(lines),
+        lines=lines,
         max_faults=max_faults,
         larger=larger,
         strict=strict,

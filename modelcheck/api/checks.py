@@ -17,6 +17,7 @@ from modelcheck.api.arguments import (
     as_path,
     require_choice,
     require_range,
+    require_string,
     thread_count,
 )
 from modelcheck.api.reporter import Relay, Reporter
@@ -119,6 +120,8 @@ def check(
     Cost: time and memory grow with the number of reachable states, and no time limit is set unless
     you give one.
     """
+    if name is not None:
+        require_string("name", name)
     require_range("grow", grow, 0)
     require_choice("vacuity", vacuity, (*get_args(Vacuity), None))
     require_choice("trace_order", trace_order, get_args(TraceOrder))

@@ -12,7 +12,11 @@ from contextvars import ContextVar, copy_context
 from itertools import count
 from pathlib import Path
 
-from modelcheck.api.arguments import StrPath, as_file, require_range
+from modelcheck.api.arguments import (
+    StrPath,
+    as_file,
+    require_integer,
+)
 from modelcheck.api.reporter import Relay, Reporter
 from modelcheck.conformance.drive.adapters.python_adapter import PythonAdapter
 from modelcheck.conformance.drive.driver import drive_adapter, drive_without_model
@@ -112,7 +116,7 @@ def drive(
     model or the adapter is invalid; and ValueError for an invalid option.
     """
     __tracebackhide__ = True
-    require_range("seed", seed, 0)
+    require_integer("seed", seed, 0)
     relay = Relay(reporter)
     options = DriveOptions(
         cover=cover,

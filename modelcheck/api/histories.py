@@ -11,6 +11,8 @@ from modelcheck.api.arguments import (
     as_file,
     as_limits,
     as_paths,
+    require_mapping,
+    require_string,
 )
 from modelcheck.api.reporter import Relay, Reporter
 from modelcheck.conformance.histories.checker import HistoryChecker
@@ -66,6 +68,8 @@ def check_history(
     >>> check_history("docs/examples/logs/stale_read.jsonl", register).verdict
     'not linearizable'
     """
+    require_string("object", object)
+    require_mapping("fields", fields)
     limits = as_limits(states=states, seconds=seconds, memory=memory)
     relay = Relay(reporter)
     deadline = Deadline(seconds)

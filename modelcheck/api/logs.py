@@ -9,6 +9,8 @@ from modelcheck.api.arguments import (
     as_file,
     as_limits,
     as_paths,
+    require_mapping,
+    require_string,
 )
 from modelcheck.api.reporter import Relay, Reporter
 from modelcheck.conformance.logs.checker import check_logs
@@ -66,6 +68,8 @@ def conform(
     >>> conform("fencing/fenced_leader", "fenced", "docs/examples/logs/store.jsonl").verdict
     'explained'
     """
+    require_string("name", name)
+    require_mapping("fields", fields)
     relay = Relay(reporter)
     return check_logs(
         as_file(file),

@@ -8,7 +8,9 @@ from modelcheck.api.arguments import (
     StrPath,
     as_file,
     as_path,
+    require_integer,
     require_range,
+    require_string,
     thread_count,
 )
 from modelcheck.api.reporter import Relay, Reporter
@@ -59,8 +61,10 @@ def prove(
     Cost: a query for each line of a goal and each action that can change it. Without `seconds`,
     the search for the lemmas of a line `by pdr` gets two minutes.
     """
+    if name is not None:
+        require_string("name", name)
     require_range("seconds", seconds, 0)
-    require_range("seed", seed, 0, 2**32 - 1)
+    require_integer("seed", seed, 0, 2**32 - 1)
     if not query_seconds > 0:
         raise ValueError(f"`query_seconds` must be positive, not {query_seconds!r}")
     options = ProofOptions(

@@ -7,7 +7,11 @@ from collections.abc import Mapping
 from modelcheck.api.arguments import (
     StrPath,
     as_file,
+    require_integer,
+    require_mapping,
+    require_optional_integer,
     require_range,
+    require_string,
     thread_count,
 )
 from modelcheck.api.reporter import Relay, Reporter
@@ -57,9 +61,12 @@ def simulate(
     >>> result.outcome["NoLostUpdate"].verdict.value
     'fails'
     """
-    require_range("runs", runs, 1, 2**48)
-    require_range("seed", seed, 0, 2**64 - 1)
-    require_range("steps", steps, 1, 1_000_000)
+    if name is not None:
+        require_string("name", name)
+    require_mapping("weights", weights)
+    require_optional_integer("runs", runs, 1, 2**48)
+    require_integer("seed", seed, 0, 2**64 - 1)
+    require_integer("steps", steps, 1, 1_000_000)
     require_range("seconds", seconds, 0)
     options = SimulationOptions(
         runs=runs,

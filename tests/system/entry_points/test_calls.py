@@ -121,6 +121,42 @@ def test_the_time_limit_ends_the_evaluation_of_a_constant(function: str, name: s
         getattr(modelcheck, function)(FILE, name, settings={"SLOW": endless}, seconds=0)
 
 
+@pytest.mark.parametrize(
+    ("function", "keyword", "value"),
+    [
+        ("check", "states", 1e6),
+        ("check", "memory", 1e9),
+        ("check", "depth", 1.5),
+        ("check", "threads", 2.0),
+        ("check", "name", ["small"]),
+        ("simulate", "runs", 1e3),
+        ("simulate", "seed", None),
+        ("simulate", "weights", ["up=2"]),
+        ("prove", "seed", None),
+        ("audit", "states", 1e6),
+    ],
+)
+def test_an_argument_of_the_wrong_type_is_named(function: str, keyword: str, value: object) -> None:
+    with pytest.raises(TypeError, match=f"`{keyword}`"):
+        getattr(modelcheck, function)(FILE, **{keyword: value})
+
+
+@pytest.mark.parametrize("kind", ["conform", "history"])
+def test_fields_are_not_spelled_as_in_the_command(kind: str) -> None:
+    with pytest.raises(TypeError, match="`fields` must be a dictionary"):
+        PASSING[kind](fields=["time=at"])
+
+
+def test_an_audit_takes_no_list_of_checks() -> None:
+    with pytest.raises(TypeError, match="`checks` takes a string"):
+        modelcheck.audit(FILE, ["small"])
+
+
+def test_an_audit_keeps_the_lines_of_an_iterator() -> None:
+    with pytest.raises(modelcheck.SpecError, match="line 999"):
+        modelcheck.audit(FILE, lines=iter([999]))
+
+
 def test_a_proof_takes_settings() -> None:
     assert modelcheck.prove(FILE, "First", settings=TOO_HIGH).status is Status.FAIL
 
