@@ -64,6 +64,9 @@ def headline(result: Result) -> str:
             return "; ".join(map(headline, result)) or "no proofs"
         case Outcome(file_warnings=warnings, vacuity_gap=gap) if warnings or gap is not None:
             return headline(_without_vacuity(result)) + _vacuity_phrase(warnings, gap)
+        case Outcome(larger_instances=grown) if grown is not None and grown.failed is not None:
+            _, failed = grown.failed  # the check's own instance holds, which would explain nothing
+            return headline(failed)
     report = _report(result, ReportOptions(details=False, problems=False, data=False))
     # The caller puts the status in front, so the word would occur twice.
     return f"{report.name}: {report.summary.removeprefix('undecided: ')}"

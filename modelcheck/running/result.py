@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 from modelcheck.diagnostics import Diagnostic, Severity
 from modelcheck.lazy_attrs import frozen
@@ -52,6 +52,14 @@ class FileResult(PublicResult):
         if any(each.severity is Severity.ERROR for each in self.vacuity):
             return Status.FAIL
         return Status.worst(outcome.status for outcome in self.outcomes.values())
+
+    def __iter__(self) -> Iterator[Outcome]:
+        """Go through the outcomes. With names instead, `all(result)` would always be true."""
+        return iter(self.outcomes.values())
+
+    def __contains__(self, name: str) -> bool:
+        """Return true if the check `name` has an outcome."""
+        return name in self.outcomes
 
     def __getitem__(self, name: str) -> Outcome:
         """Return the outcome of the check `name`. Raises KeyError."""

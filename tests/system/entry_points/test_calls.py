@@ -201,6 +201,18 @@ def test_a_history_is_drawn_into_a_file() -> None:
     assert Path("history.svg").read_text("utf-8").strip() == result._repr_svg_().strip()
 
 
+def test_repr_names_the_larger_instance_that_fails() -> None:
+    outcome = modelcheck.check(FILE, "small", grow=500, engine="reference")
+    assert repr(outcome) == "<FAIL small: expected to hold, but Low fails after 3 steps; MAX = 3>"
+
+
+def test_the_result_of_a_file_is_a_collection_of_outcomes() -> None:
+    result = FAILING["file"](engine="reference")
+    assert [each.status for each in result] == [Status.FAIL, Status.PASS]
+    assert "small" in result
+    assert "other" not in result
+
+
 def test_a_failed_assertion_names_the_property() -> None:
     with pytest.raises(AssertionError, match=r"FAIL small: .*Low fails after 3 steps"):
         assert modelcheck.check(FILE, settings=TOO_HIGH)
