@@ -225,12 +225,12 @@ def case_at(path: str, text: str, word: str, summary="said", *, is_warning=False
     return with_own_problem(Report(path, "c", status, summary, at=at, notice=notice))
 
 
-def test_columns_count_as_each_format_asks(project):
+def test_columns_count_as_each_format_asks(here):
     Path("a.model").write_text(text := "\né😀 word", "utf-8")
     case = case_at("a.model", text, "word")
-    (result,) = json.loads(sarif.sarif([case], project, "1"))["runs"][0]["results"]
+    (result,) = json.loads(sarif.sarif([case], here, "1"))["runs"][0]["results"]
     assert text_at(result["locations"][0]) == "word"
-    assert "line=2,endLine=2,col=4,endColumn=8::" in next(github.annotate([case], project))
+    assert "line=2,endLine=2,col=4,endColumn=8::" in next(github.annotate([case], here))
 
 
 def test_a_violation_in_an_imported_file_points_at_the_use_from_the_workspace(monkeypatch):
@@ -256,40 +256,40 @@ def test_every_step_of_a_trace_is_shown_or_counted(steps, left_out):
 
 
 @pytest.mark.slow
-def test_sarif_keeps_errors_first_and_counts_the_rest(project, monkeypatch):
+def test_sarif_keeps_errors_first_and_counts_the_rest(here, monkeypatch):
     Path("a.model").write_text("word")
     error = case_at("a.model", "word", "word", "{0}")
     related = (Label(error.at, "here"),) * 101
     error = evolve(error, problems=(evolve(error.problems[0], related=related),))
     found = [case_at("a.model", "word", "word", is_warning=True)] * 5000 + [error]
-    (only,) = json.loads(sarif.sarif(found, project, "1"))["runs"]
+    (only,) = json.loads(sarif.sarif(found, here, "1"))["runs"]
     first = only["results"][0]
     assert (len(only["results"]), len(first["relatedLocations"])) == (5000, 100)
     assert first["message"]["text"] == "c: {{0}}"
     assert "1 result left out" in str(only["invocations"])
     monkeypatch.setattr(sarif, "MOST_BYTES_ZIPPED", 2000)
-    assert len(gzip.compress(sarif.sarif(found[-900:], project, "1").encode())) <= 2000
+    assert len(gzip.compress(sarif.sarif(found[-900:], here, "1").encode())) <= 2000
 
 
 # --- GitHub ---
 
 
 @pytest.mark.parametrize("count", [10, 11])
-def test_there_are_ten_annotations_of_a_kind(count, project):
+def test_there_are_ten_annotations_of_a_kind(count, here):
     found = [case_at("a", "x", "x", is_warning=flag) for flag in (True, False)] * count
-    lines = list(github.annotate(found, project))
+    lines = list(github.annotate(found, here))
     assert [each.split()[0] for each in lines[:20]] == ["::error"] * 10 + ["::warning"] * 10
     more = ["::notice::1 more error in the log", "::notice::1 more warning in the log"]
     assert lines[20:] == more * (count - 10)
 
 
-def test_no_text_breaks_out_of_its_place(project):
+def test_no_text_breaks_out_of_its_place(here):
     evil = "100%\n::stop-commands::x\r\x1b\x00 </details> <img src=x> | [a](b) ``` ]]>"
     case = evolve(case_at("a,b:c%\n é.model", "x", "x", evil), line=f"```\n{evil}!"[::-1])
-    (line,) = github.annotate([case], project)
+    (line,) = github.annotate([case], here)
     assert ",file=a%2Cb%3Ac%25%0A é.model," in line and "::c: 100%25%0A::stop" in line
     assert line.isprintable()
-    assert "a%2Cb%3Ac%25%0A%20%C3%A9.model" in sarif.sarif([case], project, "1")
+    assert "a%2Cb%3Ac%25%0A%20%C3%A9.model" in sarif.sarif([case], here, "1")
     assert len(list(ElementTree.fromstring(junit.junit([case])).iter("failure"))) == 1
     page = cmarkgfm.github_flavored_markdown_to_html(
         github.markdown([case, evolve(case, status=Status.PASS)]), cmarkgfm.Options.CMARK_OPT_UNSAFE
