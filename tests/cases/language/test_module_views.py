@@ -18,6 +18,8 @@ from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.progress import Watch
 from tests import command
+from tests.command import run
+from tests.forking import run_forking
 from tests.searching import plain_search
 
 from .small import refused, small_protocol
@@ -263,3 +265,13 @@ def test_a_view_changes_no_verdict() -> None:
     assert outcome.verdict_of("phone") is Verdict.HOLDS and outcome.stats.distinct == 3
     rows = picture_of_finding(outcome.check, outcome["home.Once"]).rows
     assert [row.named.get("mail") for row in rows] == [None, "tried 1", None]
+
+
+@pytest.mark.nightly
+def test_workers_find_the_same_repairs(here: Path) -> None:
+    printed(here, "check")
+    (path,) = (each for each in here.glob("*.model") if CHECK in each.read_text("utf-8"))
+    path.write_text(path.read_text("utf-8") + CHECK.replace("only", "again"), "utf-8")
+    ran = run_forking("matrix", path.name, "-j2")
+    assert ran.out.count("Tried 6 other values") == 2
+    assert ran.out == run("matrix", path.name).out

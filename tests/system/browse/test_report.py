@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.command import run
+from tests.forking import run_forking
 
 from .stock import HOPEFUL, MARKUP, STOCK, data_of, statuses
 
@@ -150,13 +151,13 @@ def test_errors_and_undecided_checks_are_in_the_report(copied: Path) -> None:
     assert {status for _, status in statuses(copied)} == {"undecided"}
 
 
-def test_files_that_workers_check_and_names_that_collide_have_their_own_pages(tmp_path: Path):
+def test_files_that_workers_check_and_names_that_collide_have_their_own_pages(here: Path):
     for name in "a b.model", "a-b.model":
-        (tmp_path / name).write_text(STOCK, "utf-8")
-    assert run("check", ".", "--html", "report", "-j", "2", cwd=tmp_path).code == 0
-    entries = data_of(tmp_path / "report" / "index.html")["entries"]
+        (here / name).write_text(STOCK, "utf-8")
+    assert run_forking("check", ".", "--html", "report", "-j", "2").code == 0
+    entries = data_of(here / "report" / "index.html")["entries"]
     addresses = [address for each in entries for _, address in each["links"]]
-    files = [data_of(tmp_path / "report" / each)["file"] for each in addresses]
+    files = [data_of(here / "report" / each)["file"] for each in addresses]
     assert files == ["a b.model", "a-b.model"]
 
 

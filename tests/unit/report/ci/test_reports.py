@@ -23,6 +23,7 @@ from modelcheck.results.result import Status
 from modelcheck.running.search import search
 from modelcheck.source import Source, Span
 from tests.command import run
+from tests.forking import run_forking
 from tests.system.cli.test_cli import BROKEN, COUNTER, TOO_FAR
 from tests.unit.report.runs import relay
 
@@ -181,7 +182,8 @@ def test_workers_and_the_cache_change_no_report():
         Path(f"{name}.model").write_text(text)
     seen = []
     for more in (["-j1"], ["-j3", "--cache", "kept"], ["-j3", "--cache", "kept"]):
-        ran = run("check", ".", "--format", "github", "--junit", "x", "--sarif", "s", *more)
+        start = run if more == ["-j1"] else run_forking
+        ran = start("check", ".", "--format", "github", "--junit", "x", "--sarif", "s", *more)
         log = re.sub(r"; \d from the cache", "", ran.out)
         seen.append((log, re.sub(r'time="\S+"', "", Path("x").read_text()), Path("s").read_text()))
     assert seen[0] == seen[1] == seen[2] and seen[0][1].count("<testcase") == 9
