@@ -157,12 +157,13 @@ class Runner:
         names  the checks that were selected; none means all
         """
         by_name = {outcome.check.name: outcome for outcome in outcomes}
-        missing = (name for name in selected_checks(file, names) if name not in by_name)
+        missing = [name for name in selected_checks(file, names) if name not in by_name]
         gaps = [Gap(None, f"the check `{name}` did not finish") for name in missing]
         vacuity: list[Diagnostic] | None = None
         self._deadline = Deadline(self.options.limits.seconds)
         with self.reporter.guard(f"warnings of {file.path}"), self._time_limit():
-            vacuity = vacuity_of(file, outcomes, self.options)
+            # A check that did not finish may be the one that exercises an action or a property.
+            vacuity = [] if missing else vacuity_of(file, outcomes, self.options)
         if vacuity is None:
             gaps.append(Gap(None, "the properties were not examined for vacuity"))
         result = FileResult(
