@@ -9,13 +9,14 @@ import sys
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import closing, suppress
 from functools import partial
-from typing import Any
+from typing import Any, TypeVar
 
 from attrs import evolve, field
 
 from modelcheck.commands.check_reporter import TerminalReporter
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
+from modelcheck.commands.parallel.death import report_death
 from modelcheck.commands.parallel.schedule import Schedule
 from modelcheck.commands.parallel.task import Task
 from modelcheck.commands.parallel.turns import OrderedFlag, Turns
@@ -38,6 +39,8 @@ from modelcheck.running.result import FileResult
 from modelcheck.running.runner import Flag, Runner
 from modelcheck.running.search import search_and_explain
 from modelcheck.text import visible
+
+T = TypeVar("T")
 
 
 @define
@@ -86,7 +89,7 @@ class Checking:
                 self._suggest_growth(outcome, out)
             return outcome
 
-        return [Task(f"check {name}", file, partial(run, name)) for name in chosen]
+        return check_tasks(file, chosen, run, self.out)
 
     def _suggest_growth(self, outcome: Outcome, out: Console) -> None:
         if self._has_suggested_growth or self.options.grow is not None or not sys.stdout.isatty():
@@ -147,6 +150,16 @@ class Checking:
                 comment = ";" if what == "ir" else "#"
                 self.out.printer.show(f"{comment} {visible(shipped.called(file.path))} {each.name}")
                 self.out.printer.show(text_of(model) if what == "ir" else layout_of(model).table())
+
+
+def check_tasks(
+    file: File, names: Sequence[str], run: Callable[[str, Console], T | None], out: Console
+) -> list[Task[T]]:
+    """Return a task for each named check, which calls `run` with the name and its own console."""
+    return [
+        Task(f"check {name}", file, partial(run, name), partial(report_death, out, file, name))
+        for name in names
+    ]
 
 
 def chosen_checks(file: File, names: Sequence[str]) -> tuple[list[str], Columns]:

@@ -151,6 +151,11 @@ class Console:
         else:
             self._reports[position] = report
 
+    def has_verdict(self, path: str, name: str) -> bool:
+        """Return true if `keep` has a report of this check, other than that of `announce`."""
+        position = self._positions.get((path, name))
+        return position is not None and bool(self._reports[position].line)
+
     def announce(self, path: str, name: str, at: Span) -> None:
         """Enter a check or proof as undecided, so that whatever ends the command leaves it so."""
         self.keep(with_own_problem(Report(path, name, Status.UNDECIDED, "did not finish", at=at)))

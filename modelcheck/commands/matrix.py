@@ -14,9 +14,10 @@ from attrs import evolve
 from modelcheck.browse.documents import matrix_document
 from modelcheck.browse.page import page
 from modelcheck.callbacks import no_items
-from modelcheck.commands.check import search
+from modelcheck.commands.check import check_tasks, search
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.interruption import interruption
+from modelcheck.commands.parallel.death import report_death
 from modelcheck.commands.parallel.schedule import Schedule
 from modelcheck.commands.parallel.task import Task
 from modelcheck.commands.terminal import line_width, terminal_width
@@ -25,6 +26,7 @@ from modelcheck.lazy_attrs import define, frozen
 from modelcheck.loading import shipped
 from modelcheck.loading.file import File
 from modelcheck.model.model import Check, Model
+from modelcheck.model.settings import Settings
 from modelcheck.model.view import Change
 from modelcheck.report import markup
 from modelcheck.report.caveats import caveat_data, caveat_lines, declared_notes
@@ -90,8 +92,17 @@ class MatrixSearch:
         axes = matrix_axes(file, self.options.settings)
         name = name or file.checks[0].name
         search_place = partial(self._search_place, file, name, axes)
+        lost: list[tuple[str, ...]] = []
+
+        def lose(place: tuple[str, ...], cause: str) -> None:
+            lost.append(place)
+            values = Settings.from_text(zip((axis.name for axis in axes), place, strict=True))
+            report_death(self.out, file, f"{name} with {values}", cause)
+
         places = [
-            Task(f"cell {', '.join(place)}", file, partial(search_place, place))
+            Task(
+                f"cell {', '.join(place)}", file, partial(search_place, place), partial(lose, place)
+            )
             for place in product(*(axis.values for axis in axes))
         ]
         searched: list[_SearchedCell] = []
@@ -100,15 +111,14 @@ class MatrixSearch:
             self._run(places, searched.extend)
             # Without any cell the command has already failed, and there is no table to show.
             if searched:
-                checks = [
-                    Task(f"check {other}", file, partial(self._search_other, file, other))
-                    for other in self._outside_table(file, searched)
-                ]
+                names = self._outside_table(file, searched)
+                checks = check_tasks(file, names, partial(self._search_other, file), self.out)
                 self._run(checks, others.append)
         finally:
             if searched:
                 cells = [(each.cell, each.outcome) for each in searched]
-                self._show(file, name, Matrix.of(axes, cells, others, self.waivers), searched)
+                matrix = Matrix.of(axes, cells, others, self.waivers)
+                self._show(file, name, evolve(matrix, lost=tuple(lost)), searched)
 
     def _run(self, tasks: Sequence[Task[T]], on_result: Callable[[T], object]) -> None:
         """Run tasks in parallel, and pass on their results in order."""
@@ -123,11 +133,12 @@ class MatrixSearch:
             return None
 
         models: list[Model] = []
-        tasks = [Task(f"check {name}", file, partial(repair, name)) for name in names]
-        self._run(tasks, models.append)
-        assumed = dict.fromkeys(each for model in models for each in model.assumptions)
-        views = [view for model in models for view in model.views]
-        self.out.say_notes(declared_notes(list(assumed), views=views))
+        try:
+            self._run(check_tasks(file, names, repair, self.out), models.append)
+        finally:  # the verdicts before an interruption need their assumptions too
+            assumed = dict.fromkeys(each for model in models for each in model.assumptions)
+            views = [view for model in models for view in model.views]
+            self.out.say_notes(declared_notes(list(assumed), views=views))
 
     def _repair(self, file: File, name: str, out: Console) -> Model | None:
         """Run a check, and print the changes of settings that repair its failed modules.

@@ -48,12 +48,14 @@ class Matrix(Result):
     others  the checks that were run but are not in the table: further checks of a cell, and those
             whose settings are those of no cell
     waivers  the names of the gaps that the user accepts
+    lost    the places that are undecided, and not in `cells`, because their worker process died
     """
 
     axes: tuple[Axis, ...]
     cells: tuple[tuple[Cell, Outcome], ...] = field(repr=False)
     others: tuple[Outcome, ...] = field(default=(), repr=False)
     waivers: tuple[str, ...] = ()
+    lost: tuple[tuple[str, ...], ...] = ()
 
     @classmethod
     def of(
@@ -97,9 +99,12 @@ class Matrix(Result):
 
     def _status_of_verdict(self) -> Status:
         counted = [*self.checked, *(outcome for _, outcome in self.undecided_cells)]
-        if self.cells and not counted:
+        statuses = [outcome.status for outcome in counted]
+        if self.lost:
+            statuses.append(Status.UNDECIDED)
+        if self.cells and not statuses:
             return Status.PASS  # every cell has a verdict; `caveats` says whether that is enough
-        return Status.worst(outcome.status for outcome in counted)
+        return Status.worst(statuses)
 
     @property
     def checked(self) -> list[Outcome]:

@@ -18,10 +18,8 @@ from modelcheck.commands.parallel.relay import RelayConsole
 from modelcheck.commands.parallel.task import Task
 from modelcheck.commands.parallel.transfer import decode
 from modelcheck.commands.parallel.turns import Turns
-from modelcheck.commands.terminal import NOT_DECIDED, complain
 from modelcheck.native.memory import SHARE, address_space_is_limited, available_memory
 from modelcheck.running.options import CheckOptions
-from modelcheck.text import visible
 from modelcheck.worker_pool import can_fork
 
 if TYPE_CHECKING:
@@ -108,12 +106,12 @@ class Schedule(Generic[T]):
         interruption.leave()
         if inbox.death is not None:
             # It is not tried again here, where the same death would end all other tasks too.
-            self._out.add_code(NOT_DECIDED)
-            complain(f"a worker process died ({inbox.death}): {visible(task.stage)}")
+            task.on_death(inbox.death)
             return None
         pool.close()  # nobody would watch the memory of the workers while this process works
-        for later in [each for each, kept in pool.inboxes.items() if not kept.is_finished]:
-            del pool.inboxes[later]
+        for later, kept in list(pool.inboxes.items()):
+            if not kept.is_finished and kept.death is None:  # it will start again, in this process
+                del pool.inboxes[later]
         if inbox.is_finished:  # its output has been printed, but its result could not be sent
             return task.run(RelayConsole(self._out, lambda *_: None, nullcontext))
         return task.run(self._out)  # the system has no process for it

@@ -16,14 +16,16 @@ T = TypeVar("T")
 class Task(Generic[T]):
     """Work that has no effect but its output and its result, so that it can be started again.
 
-    name  what it is, for error messages: "check small"
-    file  the file that its result refers to
-    run   does the work, and prints to the given console; returns None if there is no result
+    name      what it is, for error messages: "check small"
+    file      the file that its result refers to
+    run       does the work, and prints to the given console; returns None if there is no result
+    on_death  reports in the main process that the worker has died; it is given the cause
     """
 
     name: str
     file: File
     run: Callable[[Console], T | None]
+    on_death: Callable[[str], None]
 
     @property
     def stage(self) -> str:

@@ -11,7 +11,8 @@ each cell has a row of its own; where even that is too wide, the cells are a lis
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from math import inf
+from itertools import product
+from math import inf, prod
 from typing import Any
 
 from modelcheck.model.settings import Settings
@@ -31,7 +32,7 @@ def table(matrix: Matrix, width: int) -> str:
     axes = [axis.name for axis in matrix.axes]
     lines = _aligned(_thinned(_across(matrix), len(axes) - 2))
     if max(map(len, lines)) > width:
-        rows = [[*cell.place, result_text(cell, outcome)] for cell, outcome in matrix.cells]
+        rows = [[*place, text] for place, text in _texts(matrix)]
         lines = _aligned(_thinned([[*axes, "verdict"], *rows], len(axes) - 1))
     return "\n".join(lines if max(map(len, lines)) <= width else _listed(matrix, width))
 
@@ -71,7 +72,7 @@ def _left_out(outcome: Outcome) -> str:
 def cells_that_hold(matrix: Matrix) -> str:
     """Count the cells that hold, for the summary line: `13 of 30 cells hold`."""
     hold = sum(outcome.verdict == "holds" for _, outcome in matrix.cells)
-    total = len(matrix.cells)
+    total = prod(len(axis.values) for axis in matrix.axes)  # also those that have no result
     return f"{hold} of {plural(total, 'cell')} {'holds' if 1 in (hold, total) else 'hold'}"
 
 
@@ -125,12 +126,20 @@ def _shown_steps(result: PropertyResult) -> float:
 # --- layout --------------------------------------------------------------------------
 
 
+def _texts(matrix: Matrix) -> list[tuple[tuple[str, ...], str]]:
+    """The place and the text of each cell that is not empty, in the order of the table."""
+    texts = {cell.place: result_text(cell, outcome) for cell, outcome in matrix.cells}
+    texts |= dict.fromkeys(matrix.lost, "undecided")
+    places = product(*(axis.values for axis in matrix.axes))
+    return [(place, texts[place]) for place in places if place in texts]
+
+
 def _across(matrix: Matrix) -> list[list[str]]:
     """The header, then a row for each combination of all axes but the last."""
     *down, across = matrix.axes
     rows: dict[tuple[str, ...], dict[str, str]] = {}
-    for cell, outcome in matrix.cells:
-        rows.setdefault(cell.place[:-1], {})[cell.place[-1]] = result_text(cell, outcome)
+    for place, text in _texts(matrix):
+        rows.setdefault(place[:-1], {})[place[-1]] = text
     head = [axis.name for axis in down] + [f"{across.name} = {value}" for value in across.values]
     return [head] + [
         [*place, *(texts.get(value, "") for value in across.values)]
@@ -140,9 +149,11 @@ def _across(matrix: Matrix) -> list[list[str]]:
 
 def _listed(matrix: Matrix, width: int) -> Iterator[str]:
     """Yield the axis values of each cell, and its verdict below them."""
-    for cell, outcome in matrix.cells:
-        yield from wrap_values(str(at(matrix.axes, cell)), width, _GAP)
-        yield f"    {result_text(cell, outcome)}"
+    names = [axis.name for axis in matrix.axes]
+    for place, text in _texts(matrix):
+        values = Settings.from_text(zip(names, place, strict=True))
+        yield from wrap_values(str(values), width, _GAP)
+        yield f"    {text}"
 
 
 def _thinned(rows: list[list[str]], most: int) -> list[list[str]]:

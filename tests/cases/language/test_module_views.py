@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import json
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 from attrs import evolve
 
+from modelcheck.commands import matrix
 from modelcheck.commands.interruption import interruption
 from modelcheck.diagnose.repairs import find_repairs
 from modelcheck.model.limits import Limits
@@ -239,6 +241,18 @@ def test_matrix_prints_the_repairs_and_keeps_the_status_of_the_check(tmp_path: P
     (entry,) = json.loads(output)["files"][0]["repairs"]
     holding = [e["setting"] for e in entry["changes"] if e["verdicts"].get("work") == "holds"]
     assert code == 1 and holding == ["attempts", "deduplicates"]
+
+
+def test_an_interrupted_matrix_names_the_assumptions_of_its_verdicts(tmp_path: Path) -> None:
+    text = (
+        STAGES.replace("Sender()", "Sender(attempts = 1)") + CHECK + CHECK.replace("only", "late")
+    )
+    (tmp_path / "mailing.model").write_text(text, "utf-8")
+    first = searched(small_protocol(text)["only"])
+    with patch.object(matrix, "search", side_effect=[first, KeyboardInterrupt]):
+        ran = command.run("matrix", "mailing.model", cwd=tmp_path)
+    assert ran.code == 130
+    assert "PASS  only" in ran.out and "no_spam" in ran.out
 
 
 def test_prove_says_that_it_cannot_help(tmp_path: Path) -> None:

@@ -49,6 +49,8 @@ check c
 ENDLESS = COUNTER.replace("check a\n", "check a\n  TOP = 2000000000\n")
 MATRIX = COUNTER.replace("param TOP: int = 3", "axis TOP: 3..7 = 3")
 
+DIED = "did not finish: its worker process died (signal 9)"
+
 HOOKS = """
 import time
 from modelcheck.running.runner import Runner
@@ -100,10 +102,56 @@ def test_only_the_first_unfinished_check_gets_a_smaller_instance_even_if_it_is_l
 
 def test_a_worker_that_dies_costs_only_its_own_check() -> None:
     dying = before_each_check('if name == "b": os.kill(os.getpid(), 9)')
-    ran = run_forking("check", "counter.model", "-j2", "--junit", "ci.xml", before=dying)
-    assert (ran.code, statuses(ran.out)) == (3, ["PASS a", "PASS c"])
-    assert ran.err == "a worker process died (signal 9): check b of counter.model\n"
-    assert "did not finish" in Path("ci.xml").read_text("utf-8")
+    # Without `b`, the invariant would seem to be a tautology.
+    options = ("-j2", "--junit", "ci.xml", "--vacuity", "error")
+    ran = run_forking("check", "counter.model", *options, before=dying)
+    assert (ran.code, statuses(ran.out)) == (3, ["PASS a", "UNDECIDED b", "PASS c"])
+    assert f"UNDECIDED  b  {DIED}" in ran.out
+    assert ran.out.endswith("2 passed, 1 undecided in 0.0 s\n")
+    assert DIED in Path("ci.xml").read_text("utf-8")
+
+
+@pytest.mark.nightly
+def test_a_death_is_in_json_and_sarif_and_keeps_an_earlier_verdict() -> None:
+    dying = before_each_check(
+        'if name == "b": original(runner, file, name)',
+        'if name != "a": os.kill(os.getpid(), 9)',
+    )
+    options = ("-j2", "--format", "json", "--sarif", "ci.sarif")
+    ran = run_forking("check", "counter.model", *options, before=dying)
+    (file,) = json.loads(ran.out)["files"]
+    assert {check["name"]: check["status"] for check in file["checks"]} == {
+        "a": "pass",
+        "b": "fail",
+        "b (after its verdict)": "undecided",
+        "c": "undecided",
+    }
+    assert ran.code == 1
+    assert f"c: {DIED}" in Path("ci.sarif").read_text("utf-8")
+
+
+def test_the_cell_of_a_dead_worker_is_undecided() -> None:
+    dying = """
+from modelcheck.commands import matrix
+def cells_at(file, name, place, settings, original=matrix.cells_at):
+    if place == ("7",):
+        os.kill(os.getpid(), 9)
+    return original(file, name, place, settings)
+matrix.cells_at = cells_at
+"""
+    ran = run_forking("matrix", "matrix.model", "-j2", "--junit", "ci.xml", before=dying)
+    assert re.search(r"TOP = 7\nholds .* undecided\n", ran.out)
+    assert ran.out.endswith("2 passed, 1 failed, 1 undecided in 0.0 s; 2 of 5 cells hold\n")
+    assert 'name="a with TOP = 7"' in Path("ci.xml").read_text("utf-8")
+
+
+@pytest.mark.nightly
+def test_a_death_in_the_search_for_repairs_is_undecided() -> None:
+    dying = "from modelcheck.commands import matrix\nmatrix.search = lambda *_, **__: os._exit(9)"
+    starter = corpus.ROOT / "modelcheck" / "starters" / "pipeline.model"
+    ran = run_forking("matrix", str(starter), "-j2", before=dying)
+    assert statuses(ran.out) == [f"UNDECIDED {name}" for name in modelcheck.load(starter)]
+    assert ran.code == 3
 
 
 def test_a_later_check_gives_up_its_memory_and_is_repeated() -> None:
