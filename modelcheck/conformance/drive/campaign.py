@@ -24,6 +24,7 @@ from contextlib import contextmanager
 from functools import partial
 from random import Random
 
+from modelcheck.conformance.drive.following.follower import Deviation, History
 from modelcheck.conformance.drive.options import DEFAULT_OVERLAP_STEPS, DEFAULT_STEPS, DriveOptions
 from modelcheck.conformance.drive.planning import criteria
 from modelcheck.conformance.drive.planning.decisions import Decisions
@@ -37,6 +38,7 @@ from modelcheck.conformance.drive.races.tester import OverlapTester
 from modelcheck.conformance.drive.run import RunFailed, Session, SystemRun
 from modelcheck.conformance.drive.schedule import Input
 from modelcheck.model.deadline import Deadline
+from modelcheck.model.values import State
 
 _LONGEST_RUN = 80
 """After this many steps a run takes on no more goals. Long runs are slow to shrink."""
@@ -56,6 +58,7 @@ class Campaign:
     played           the scripts that were run, and how far the system followed each
     cut_short        true if the budget ended before the required runs did
     out_of_time      true if the time limit kept the test from doing some of its work
+    unseen_starts    the initial states, after their fair steps, in which no run certainly began
 
     A `Node` is the number of a state of the model, and an edge is an input in the state `source`;
     it is not `enabled` if the model rejects it. `run.settled` has the states in which the system
@@ -70,6 +73,8 @@ class Campaign:
         self.played: list[tuple[Script, Ending]] = []
         self.cut_short = False
         self.out_of_time = False
+        self.unseen_starts: set[Node] = set()
+        self._noted_starts: set[frozenset[State]] = set()
         self._random = Random(options.seed)
         self._walker = Walker(self._random)
         self._most_steps = DEFAULT_STEPS if options.steps is None else options.steps
@@ -152,8 +157,31 @@ class Campaign:
             for node in graph.initial:
                 self._initial_of.setdefault(graph.settled(node), node)
                 graph.learn_start(graph.settled(node))
+        else:
+            self.unseen_starts = set(map(graph.settled, graph.initial))
         with self._run(None):
             pass
+
+    def _note_start(self, run: SystemRun) -> None:
+        """Credit the start of a new run, unless its first observation fits several.
+
+        `graph.starts` cannot tell, because plans also begin in a state that is only a guess.
+        """
+        graph = self.graph
+        candidates = frozenset(run.candidates)
+        if not self.unseen_starts or candidates in self._noted_starts:
+            return
+        self._noted_starts.add(candidates)
+        # Own steps may lead from several initial states to one candidate, so each is tried alone.
+        possible = set()
+        for node in graph.initial:
+            state = graph.states[node]
+            found = run.follower.advance({state: History(state)}, None, run.facts[0], 0)
+            if not isinstance(found, Deviation):
+                possible.add(graph.settled(node))
+            if len(possible) > 1:
+                return
+        self.unseen_starts -= possible
 
     def _required_runs(self) -> None:
         runs = None
@@ -258,6 +286,7 @@ class Campaign:
         with self.session.run(initial) as run:
             if run.deviation is not None:
                 raise RunFailed(run)
+            self._note_start(run)
             if not any(node in self.graph.starts for node in run.settled):
                 self.graph.learn_start(run.settled[0])
             for entry in filter(run.offers, way):

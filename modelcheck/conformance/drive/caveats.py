@@ -67,6 +67,17 @@ def coverage_gaps(campaign: Campaign) -> Iterator[Gap]:
             f"the runs started in {len(graph.starts):,} of {len(graph.initial):,} initial states",
             "give the adapter a `start_in`",
         )
+    elif campaign.unseen_starts:
+        total = len(graph.initial)
+        unseen = sum(graph.settled(node) in campaign.unseen_starts for node in graph.initial)
+        yield unseen_starts_gap(total - unseen, f"{total:,}")
+
+
+def unseen_starts_gap(seen: int, total: str) -> Gap:
+    """Return the gap for a system that has certainly started in only `seen` initial states."""
+    description = f"the system was seen to start in {seen:,} of {total} initial states"
+    help = "a run counts only if `observe` tells its initial state from the others"
+    return Gap("initial-states", description, help)
 
 
 def _missed_goals(campaign: Campaign) -> Iterator[Gap]:

@@ -94,6 +94,7 @@ class EventCampaign:
     def _run(self, schedule: Schedule) -> SystemRun:
         """Give a new system the events that a schedule picks. `_listed` gets each list offered."""
         self._listed = []
+        self._follower.credit = self.evidence.credit
         with self.session.run() as run:
             while run.deviation is None:
                 self._listed.append((events := run.events()).values())
@@ -174,7 +175,7 @@ class EventCampaign:
         assumed = [
             *listed_assumptions(result, check, session.parts, instance.model, unplayed),
             *of_bounds(instance, self._literal_limits),
-            *of_unapplied(instance, evidence.unapplied),
+            *of_unapplied(instance, evidence.credit.unapplied),
         ]
         if is_replay:
             assumed.insert(0, "only the given schedule matters")

@@ -8,10 +8,10 @@ runs have not shown becomes a `Gap`, which prevents a pass unless the user waive
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from itertools import pairwise
 
+from modelcheck.conformance.drive.caveats import unseen_starts_gap
+from modelcheck.conformance.drive.following.credit import Credit, common_credit
 from modelcheck.conformance.drive.following.events import MOST_STATES, EventFollower
-from modelcheck.conformance.drive.following.follower import History
 from modelcheck.conformance.drive.run import Session, SystemRun
 from modelcheck.conformance.drive.schedule import SystemEvent
 from modelcheck.conformance.tracking.bounds import WidenedCheck
@@ -23,9 +23,7 @@ from modelcheck.conformance.tracking.obstacles import (
     TooManyChoices,
     bounds_behind,
 )
-from modelcheck.conformance.tracking.patterns import Fact, is_known
-from modelcheck.conformance.tracking.steps import Move
-from modelcheck.conformance.tracking.triggers import Triggers, property_lines
+from modelcheck.conformance.tracking.triggers import property_lines
 from modelcheck.model.statements import Guard
 from modelcheck.model.stuttering import is_stuttering
 from modelcheck.model.values import State
@@ -39,23 +37,18 @@ class Evidence:
     instance         the check; `checked` is its model with all `limit`s, and with only the safety
                      properties that should hold
     left_out         the actions that the adapter leaves out on purpose
-    unapplied        the lines of properties whose condition was never true, as the `A` of
-                     `A implies B`
+    credit           what the runs have certainly shown. The next run must start with it
     disabled_within  the `if_enabled` actions that counted as disabled in some run, each with a
                      parameter whose growth might enable it
     """
 
     def __init__(self, instance: WidenedCheck, left_out: Collection[str]) -> None:
         self.model_steps = 0
-        self.unapplied = property_lines(instance.checked)
+        self.credit = Credit(unapplied=property_lines(instance.checked))
         self.disabled_within: dict[str, str] = {}
         # The properties that are false in some run of the model that fits the observations.
         self._suspected: set[str] = set()
         self._starts: set[State] = set()
-        # By action, the positions of the variables that it has changed in the model. It is
-        # confirmed once an observation has included such a change.
-        self._changed: dict[str, set[int]] = {}
-        self._confirmed: set[str] = set()
         # The cause and the help for each run that the model could not follow to its end.
         self._incomplete: list[tuple[str, str]] = []
         self._listed: set[str] = set()
@@ -76,9 +69,7 @@ class Evidence:
         The run must not have failed. So if it has a `deviation`, that has `obstacles`, such as a
         bound that stopped a step, and its `candidates` are the last ones that the model reached.
 
-        Events are numbered from 1. Event n is `run.entries[n - 1]`, and `run.records[n - 1]` has it
-        with its steps. `run.facts[n]` has the variables observed after it, and `run.facts[0]` those
-        at the start. `listed[n]` has the events that could happen at the same moment.
+        `listed[n]` has the events that could happen after the first n events.
         """
         follower = run.follower
         assert isinstance(follower, EventFollower)
@@ -89,27 +80,17 @@ class Evidence:
             self._incomplete.append(_cause(follower.instance, run.deviation.obstacles[0]))
             if not run.records:
                 return
-        known = [[f for f in facts if is_known(f.type, f.pattern)] for facts in run.facts]
         # A history is a run of the model that ends in a candidate state. Its `suspected` are the
         # properties that some run to that state violates.
         histories = list(run.candidates.values())
         self._suspected.update(*(each.suspected for each in histories))
-        # Suspicions come from all histories. The steps, the start, the effects and the applied
-        # lines come from the first alone: it fits all observations, but the system may have made
-        # another.
-        prefixes = histories[0].in_order()
-        self.model_steps += len(prefixes) - 1
-        self._starts.add(prefixes[0].state)
-        self._note_effects(prefixes, known)
+        self.credit = common_credit([each.credit for each in histories])
+        if self.credit.start is not None:
+            self._starts.add(self.credit.start)
+        # No verdict depends on this number, so any of the histories will do.
+        self.model_steps += len(histories[0].in_order()) - 1
         if run.deviation is None and not listed[-1]:
             self._note_overdue(run, follower)
-        triggers = Triggers(follower.transitions)
-        before = None
-        for each in prefixes:
-            # A `Move` is a step of a requested call. The step is None in the initial state.
-            assert not isinstance(each.step, Move)
-            self.unapplied = triggers.remaining(self.unapplied, before, each.step, each.state)
-            before = each.state
 
     def _note_overdue(self, run: SystemRun, follower: EventFollower) -> None:
         """Note the fair actions that an idle system still has to take, whichever state it is in."""
@@ -126,25 +107,6 @@ class Evidence:
         if all(enabled):
             for name in enabled[0]:
                 self._overdue[name] = min(self._overdue.get(name, schedule), schedule, key=len)
-
-    def _note_effects(self, prefixes: Sequence[History], known: Sequence[Sequence[Fact]]) -> None:
-        """Note which variables each action has changed, and whether one of them was observed.
-
-        prefixes  one for each state of a run of the model, with the `step` that led there and, as
-                  `entry`, the number of that step's event
-        known     by that number, the variables observed after the event. `each.value(state)` is the
-                  value of such a variable in the model, and not the observed one
-        """
-        for before, after in pairwise(prefixes):
-            assert after.step is not None
-            action = after.step.action.name
-            facts = known[after.entry]
-            if action in self._confirmed:
-                continue
-            if any(each.value(before.state) != each.value(after.state) for each in facts):
-                self._confirmed.add(action)
-            pairs = enumerate(zip(before.state, after.state, strict=True))
-            self._changed.setdefault(action, set()).update(n for n, (a, b) in pairs if a != b)
 
     def gaps_of_runs(self, session: Session) -> Iterator[Gap]:
         """Yield what was not examined in the runs that were made.
@@ -165,8 +127,9 @@ class Evidence:
         yield from session.parts.gaps(session.follower.model)
         yield from session.follower.reply_gaps("give it with the step: `.returning(reply)`")
         observed = {position for position, _ in session.parts.observed}
-        for name, changed in self._changed.items():
-            if name in session.taken and name not in self._confirmed and changed & observed:
+        overlooked = {name for name, position in self.credit.overlooked if position in observed}
+        for name in sorted(overlooked):
+            if name in session.taken and name not in self.credit.confirmed:
                 yield Gap(name, f"after `{name}`, `observe` always left out what it changes")
 
     def gaps_of_choices(self, initial: int) -> Iterator[Gap]:
@@ -175,8 +138,7 @@ class Evidence:
             yield Gap(name, f"the event `{name}` was never picked", "raise `steps`, or its weight")
         if len(self._starts) < initial:
             total = f"more than {MOST_STATES:,}" if initial > MOST_STATES else f"{initial:,}"
-            description = f"the runs started in {len(self._starts):,} of {total} initial states"
-            yield Gap("initial-states", description)
+            yield unseen_starts_gap(len(self._starts), total)
 
 
 def _cause(instance: WidenedCheck, obstacle: Obstacle) -> tuple[str, str]:

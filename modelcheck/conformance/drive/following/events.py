@@ -17,6 +17,7 @@ from itertools import islice
 from typing import NamedTuple, TypeAlias
 
 from modelcheck.conformance.drive.adapters.events import EventStep
+from modelcheck.conformance.drive.following.credit import Credit, common_credit
 from modelcheck.conformance.drive.following.follower import (
     Candidates,
     Deviation,
@@ -36,6 +37,7 @@ from modelcheck.conformance.tracking.obstacles import BeyondType, Obstacle
 from modelcheck.conformance.tracking.patterns import Fact, KeyOutOfRange, differing, show_pattern
 from modelcheck.conformance.tracking.replies import show_replies, show_reported
 from modelcheck.conformance.tracking.transitions import Transitions, beyond_type, beyond_types
+from modelcheck.conformance.tracking.triggers import Triggers
 from modelcheck.interpreter.frame import Failed
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.settings import Settings
@@ -64,6 +66,7 @@ class EventFollower(Follower):
     instance     the check with its bounds raised so far
     transitions  computes the steps. As a side effect it collects the obstacles of the present run
                  in its `obstacles`, which `_start` resets
+    credit       what earlier runs have shown. A run starts with it, and looks only for the rest
     """
 
     def __init__(self, instance: WidenedCheck, *, checks_properties: bool = True) -> None:
@@ -73,6 +76,8 @@ class EventFollower(Follower):
         super().__init__(instance.model, initial)
         self._initial_obstacles = dict(self.transitions.obstacles)
         self._checks_properties = checks_properties
+        self._triggers = Triggers(self.transitions)
+        self.credit = Credit()
 
     def advance(
         self, before: Candidates, record: FollowedRecord | None, facts: Sequence[Fact], entry: int
@@ -146,7 +151,9 @@ class EventFollower(Follower):
         for state in self.initial:
             if not differing(facts, state) and (name := self._violated(state, None)) is not None:
                 suspected = frozenset([name] if name else [])
-                found[state] = History(state, violated=name, suspected=suspected)
+                unapplied = self._triggers.remaining(self.credit.unapplied, None, None, state)
+                credit = self.credit._replace(start=state, unapplied=unapplied)
+                found[state] = History(state, violated=name, suspected=suspected, credit=credit)
         return found or Deviation(History(closest(self.initial, facts)), facts)
 
     def _after(
@@ -166,7 +173,7 @@ class EventFollower(Follower):
         # Properties cost more than steps, so they are checked only on the ways that are left.
         found = candidates if layers else {state: candidates[state] for state in fitting}
         for layer in _leading_to(fitting, layers):
-            found = self._extended(found, layer, event)
+            found = self._extended(found, layer, facts, event)
         if found:
             return found
         return self._dead_end(candidates, claims, layers, closest(states, facts), facts, event)
@@ -194,24 +201,29 @@ class EventFollower(Follower):
                 return {}
         return layer
 
-    def _extended(self, before: Candidates, layer: _Layer, event: int) -> Candidates:
+    def _extended(
+        self, before: Candidates, layer: _Layer, facts: Sequence[Fact], event: int
+    ) -> Candidates:
         """Continue the runs of `before` along the ways of a layer, and check the properties."""
         found: Candidates = {}
         for state, ways in layer.items():
-            runs = (self._then(before[s], step, event) for s, step in ways if s in before)
+            runs = (self._then(before[s], step, facts, event) for s, step in ways if s in before)
             if histories := [each for each in runs if each is not None]:
                 found[state] = _merged(histories)
         return found
 
     def _then(
-        self, run: History, step: semantics.ActionInstance | None, event: int
+        self, run: History, step: semantics.ActionInstance | None, facts: Sequence[Fact], event: int
     ) -> History | None:
         """Add a step, if there is one, to a run. Return None if a property has a runtime error."""
         if step is None:
             return run
         if (name := self._violated(run.state, step)) is None:
             return None
-        return run.then(step, event, name)
+        longer = run.then(step, event, name)
+        credit = run.credit.with_effect(step.action.name, run.state, longer.state, facts)
+        unapplied = self._triggers.remaining(credit.unapplied, run.state, step, longer.state)
+        return longer._replace(credit=credit._replace(unapplied=unapplied))
 
     def _violated(self, state: State, step: semantics.ActionInstance | None) -> str | None:
         """Name what a state, or a step from it, violates: "" for nothing, None for an error."""
@@ -296,6 +308,7 @@ def _merged(runs: Sequence[History]) -> History:
     return min(runs, key=lambda run: bool(run.violated))._replace(
         taken=frozenset.intersection(*(run.taken for run in runs)),
         suspected=frozenset.union(*(run.suspected for run in runs)),
+        credit=common_credit([run.credit for run in runs]),
     )
 
 

@@ -16,6 +16,7 @@ from typing import NamedTuple, TypeAlias
 
 from modelcheck.conformance.drive.adapters.adapter import AdapterFailure
 from modelcheck.conformance.drive.adapters.events import EventStep
+from modelcheck.conformance.drive.following.credit import Credit
 from modelcheck.conformance.drive.result import WrongReply
 from modelcheck.conformance.drive.schedule import CallRecord, SystemEvent
 from modelcheck.conformance.records.errors import BadValue
@@ -40,6 +41,7 @@ class History(NamedTuple):
     violated   the first property that this run violates, or ""
     taken      the actions that the system has certainly taken if it is in this state
     suspected  the properties that any run to this state violates
+    credit     what else all runs to this state show; only `EventFollower` keeps it up to date
     """
 
     state: State
@@ -50,6 +52,7 @@ class History(NamedTuple):
     violated: str = ""
     taken: frozenset[str] = frozenset()
     suspected: frozenset[str] = frozenset()
+    credit: Credit = Credit()
 
     def then(
         self, step: Move | ActionInstance, entry: int, violated: str = "", *, own: bool = False
@@ -60,7 +63,7 @@ class History(NamedTuple):
         taken = self.taken | {step.action.name}
         suspected = self.suspected | {violated} if violated else self.suspected
         violated = self.violated or violated
-        return History(step.after, self, step, entry, own, violated, taken, suspected)
+        return History(step.after, self, step, entry, own, violated, taken, suspected, self.credit)
 
     def in_order(self) -> list[History]:
         """Return the prefixes of the run, from the initial state to the whole run."""
