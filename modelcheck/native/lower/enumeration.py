@@ -118,8 +118,10 @@ def _by_variant(c: Context, value: Value, of: Callable[[int], Operand]) -> Opera
         if contains_sequence(value.type):
             before = result
             result = f.choose(
-                here, lambda variant=variant: of(variant), lambda before=before: before
-            )  # type: ignore[misc]
+                here,
+                lambda variant=variant: of(variant),  # type: ignore[misc]
+                lambda before=before: before,  # type: ignore[misc]
+            )
         elif variant > 0:
             # The fields' bits can be read safely whatever the variant, so no branch is needed.
             result = f.select(here, of(variant), result)
