@@ -40,7 +40,13 @@ _OTHER_STEPS = (
 
 
 def coverage_gaps(campaign: Campaign) -> Iterator[Gap]:
-    """Yield the goals, states and steps of the model that the runs should have covered."""
+    """Yield the goals, states and steps of the model that the runs should have covered.
+
+    `campaign.required` has a planner for each criterion that a pass needs. A planner `is_surveyed`
+    once it has listed its goals, and is `complete` if it has seen every state while doing so.
+    `graph` is the explored part of the model, and its `starts` are the states that runs are planned
+    from.
+    """
     graph = campaign.graph
     if not campaign.cut_short:
         yield from _missed_goals(campaign)
@@ -95,7 +101,11 @@ def _missed_goals(campaign: Campaign) -> Iterator[Gap]:
 
 
 def script_gaps(campaign: Campaign) -> Iterator[Gap]:
-    """Yield the scripts that the system did not follow, although the check allows their steps."""
+    """Yield the scripts that the system did not follow, although the check allows their steps.
+
+    A script is CUT_OFF at a step that cannot be requested. For a foreign script that is to be
+    expected, so `assumptions` lists it instead.
+    """
     for script, ending in campaign.played:
         if ending is Ending.DIVERGED:
             yield Gap(script.name, f"{script.title} was not followed: {_OTHER_STEPS}")

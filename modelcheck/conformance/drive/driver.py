@@ -11,6 +11,12 @@ kinds of test:
 - Without a model, overlapping calls are compared with serial ones (`drive_without_model`).
 
 If no run fails, the result lists its *gaps*: what was not examined, and so prevents a pass.
+
+A `Subject` is the model file with the check to drive. The `System` bundles the adapter with its
+`interface`, whose `inputs` maps each action that can be requested to the first action with the same
+method. A `Session` compares runs with the model and keeps their totals. A `Campaign` decides which
+runs to make, with one *planner* for each criterion of coverage. *Scripts* are the file's scenarios
+and counterexamples. The first run that fails ends the campaign with `RunFailed`.
 """
 
 from __future__ import annotations
@@ -90,6 +96,8 @@ def drive_adapter(
         }
         is_atomic = interface.atomic >= {interface.inputs[name] for name in requests}
         is_serial = options.cover == "random" or options.reproduce is not None
+        # Hooks are only installed if some call may be paused or interrupted. Otherwise `stage` is
+        # None, and calls never overlap.
         can_stop = not is_atomic or any(interface.interrupts.values())
         with (
             adapter.pausing()
@@ -270,6 +278,11 @@ def _summary_of_schedule(check: Check, session: Session, caveats: Caveats) -> Dr
 
 
 def _reply_gaps(session: Session, never_enabled: Collection[str]) -> Iterator[Gap]:
+    """Yield the gaps for replies that were not compared with the model's.
+
+    An own step has no call that could return its reply, so it is a gap unless it is excused by
+    `never_enabled`. A given schedule excuses all own steps.
+    """
     help = "return the reply from the action's method"
     yield from session.follower.reply_gaps(help)
     for action in filter(returns_a_value, session.graph.model.actions):
@@ -299,6 +312,7 @@ def _property_gaps(session: Session) -> Iterator[Gap]:
 
 
 def _untested_guards(graph: InputGraph) -> tuple[str, ...]:
+    """Quote the conditions whose falsity was not tried, because of `only_if_enabled`."""
     found = (
         f"{condition} of `{move.action.name}`"
         for move in graph.withheld.values()
@@ -329,6 +343,11 @@ def _never_enabled(graph: InputGraph, suspects: list[str], handled: list[str]) -
 
 
 def _coverage(campaign: Campaign) -> tuple[Coverage, ...]:
+    """Add up the goals of the planners whose criteria have one name, such as "after a fault".
+
+    A total is None if one of these planners has not listed its goals. The guard outcomes that
+    `only_if_enabled` has `withheld` count towards their total, although no run can cover them.
+    """
     found: dict[str, Coverage] = {}
     for planner in campaign.planners:
         name = planner.criterion.name

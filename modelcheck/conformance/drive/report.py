@@ -1,4 +1,15 @@
-"""Formats the result of `drive` as text, as a picture and as JSON."""
+"""Formats the result of `drive` as text, as a picture and as JSON.
+
+The fields of a `DriveResult` tell which kind of test it was, and so which verdict it gets:
+
+    `replay` is set        one counterexample   reproduced: Safe fails after 4 steps
+    `check` is None        no model             no race among the pairs that were tried: ...
+    `model_steps` is set   the code leads       follows the model: 9 runs, 80 events (95 steps)
+    otherwise              the driver leads     follows the model: 9 runs, 80 steps (12 refused)
+
+`failure` is the run that has failed, and `reason` says why a result is undecided. Without a model,
+`races` has a failed run for each `pair` of operations that has a race.
+"""
 
 from __future__ import annotations
 
@@ -126,6 +137,12 @@ def _share(coverage: Coverage) -> str:
 
 
 def _headline(failure: FailedRun) -> str:
+    """Say in a phrase how a run has failed.
+
+    It has a `timeline` if a call was paused or interrupted, `orders` if no order of the overlapping
+    calls fits, and a `diagnostic` if the adapter raised, exited or timed out. `violated` names a
+    property, and `overdue` a fair step that the system did not take by itself.
+    """
     steps = len(failure.trace.steps if failure.trace else failure.inputs[1:])
     if failure.timeline and (failure.orders or failure.diagnostic is not None):
         return overlaps.headline(failure)
@@ -196,6 +213,7 @@ def _rerun_text(schedule: Sequence[str], width: int, is_command: bool) -> str:
 
 
 def _origin(result: DriveResult, failure: FailedRun) -> str:
+    """Say how a failure was found and shrunk; for a race without a model, how to accept it."""
     if failure.pair:
         return f'if this race is harmless, accept it with `waive=["{failure.pair}"]`'
     text = f"found in run {result.runs:,}"

@@ -124,7 +124,15 @@ class Jepsen:
         return event
 
     def _result(self, invocation: _Invocation, data: Mapping[str, Any]) -> object:
-        """Return the result of an operation that has completed with `:ok`; "?" if it is unknown."""
+        """Return the result of an operation that has completed with `:ok`; "?" if it is unknown.
+
+        The cases, in their order:
+
+            :write 1     :ok 1       None: the operation has no result
+            :cas [1 2]   :ok [1 2]   True: it is conditional, and has had its effect
+            :read nil    :ok 3       3
+            :swap 1      :ok 1       "?": the value may be the result, or just the argument again
+        """
         operation = invocation.operation
         name = invocation.operation.name
         key = data.get("key", invocation.key)

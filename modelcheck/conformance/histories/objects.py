@@ -59,6 +59,7 @@ def load_object(text: str, file: File | None = None) -> Linearizable:
     claim = parse_object(text, OPTION)
     source = Source(OPTION, _PROTOCOL)
     protocol = parse(source)
+    # The placeholder import is copied for the user's file and for the library's, as needed.
     template, *declarations = protocol.declarations
     assert isinstance(template, tree.Import)
 

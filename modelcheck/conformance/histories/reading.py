@@ -81,6 +81,12 @@ class HistoryReader:
     """Reads the lines of one file into an empty recording.
 
     has_named_fields  true if the user has named the field for the key or the time
+
+    A call appends an operation, and its return replaces that by a completed copy. The *position* of
+    an operation is its index in `file.operations`, so failed ones are only removed at the end.
+    `_position` is something else: it counts records, and is the time of an event that has none.
+    `file.unread` collects the ignored fields, of which one may be a timestamp that contradicts the
+    order of the lines.
     """
 
     def __init__(
@@ -283,6 +289,7 @@ class HistoryReader:
         return tuple(map(self._patterns.value, types, given))
 
     def _answer(self, line: JsonLine, operation: ObjectOperation) -> Pattern:
+        """Return the pattern of a result as `(pattern,)`, or `()` for an operation without one."""
         self._field = "return"
         returned = line.data["return"]
         if operation.result is not None:
@@ -321,6 +328,7 @@ class HistoryReader:
             raise BadValue("a history cannot have vector clocks", advice)
         self._file.times.add(line, key, f"`{caller}` in {line.path}", stamp)
         begin, end = stamp.interval(self._file.times.skew)
+        # A caller's events are in order, so [3, 9] after its [5, 6] is narrowed to [5, 9].
         earliest = max(begin, self._earliest.get(caller, begin))
         if end < earliest:
             help_ = "use a monotonic clock, and keep each caller's lines in order"

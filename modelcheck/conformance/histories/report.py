@@ -1,4 +1,10 @@
-"""Formats the result of checking a history: the result line, the timeline, and JSON."""
+"""Formats the result of checking a history: the result line, the timeline, and JSON.
+
+A result has a `violation` if the history is not linearizable. Its `operation`, here called `stuck`,
+is the furthest return that some order reaches and none explains. An undecided result has an
+`obstacle`: a `Stop` at a limit of the search, or a runtime `Failure` of the object. `claim.object`
+is the sequential object, such as a register.
+"""
 
 from __future__ import annotations
 
@@ -121,6 +127,11 @@ def _violation_notes(result: HistoryResult, violation: HistoryViolation) -> list
 
 
 def _why_wrong(result: HistoryResult, violation: HistoryViolation, drawn: Timeline) -> list[str]:
+    """Say what the violating operation returned, and why it cannot have.
+
+    A `queue_fault` was found without a search, and has its own reason. The possible results and
+    states are only listed if the search `has_all_states`, and not just examples.
+    """
     declared = result.claim.object
     if violation.queue_fault is not None:
         reason = queue_reason(declared, violation.queue_fault, with_paths=len(result.paths) > 1)
@@ -134,6 +145,7 @@ def _why_wrong(result: HistoryResult, violation: HistoryViolation, drawn: Timeli
 
 def _drawn(result: HistoryResult, violation: HistoryViolation, width: int) -> str:
     """Draw as many earlier operations as fit. If not even two fit, list the events instead."""
+    # The last number is for the list, which `time_line` gives if the bars do not fit.
     for earlier in (*range(_CONTEXT, 1, -1), _CONTEXT // 2):
         with timeline(result, around(violation, earlier)) as drawn:
             text = timelines.time_line(drawn, width, "line")

@@ -1,4 +1,15 @@
-"""Selects the operations around a violation, and arranges them as a timeline to draw."""
+"""Selects the operations around a violation, and arranges them as a timeline to draw.
+
+The *violating* operation is the one whose return no order explains. That moment is `now`:
+
+    write(1)  [---]                   returned before: shown if among the last `earlier`
+    read             [-----]          violating
+    write(2)            [-------]     still running: shown without its end
+    read                      [---]   called later: left out
+
+An operation's `called` and `returned` are events, each with a `time` and the `line` that records
+it. `returned` is None if it never returned. `violation.history` has all operations on the key.
+"""
 
 from __future__ import annotations
 
@@ -47,6 +58,8 @@ def timeline(result: HistoryResult, operations: Sequence[HistoryOperation]) -> I
     violation = result.violation
     assert violation is not None and violation.operation.returned is not None
     now = _order(violation.operation.returned)
+    # The flag sorts calls before returns of the same time, so that such operations overlap. A bar
+    # is drawn between two `positions`, and labelled with the two line numbers.
     events = [(each.called.time, False, each.called) for each in operations]
     events += [
         (each.returned.time, True, each.returned)
@@ -73,6 +86,7 @@ def timeline(result: HistoryResult, operations: Sequence[HistoryOperation]) -> I
                 answer_type=declared.result,
             )
         )
+    # `possible` has the results that it could have had, and `states` those of the object then.
     position = [each.called for each in operations].index(violation.operation.called)
     unplaced = Unplaced(position, violation.possible, violation.states)
     # A bare number would be mistaken for a line number or a value.
@@ -82,4 +96,5 @@ def timeline(result: HistoryResult, operations: Sequence[HistoryOperation]) -> I
 
 
 def _order(event: HistoryEvent) -> tuple[Time, str, int]:
+    """Return a sort key in which the file and the record's position break ties of the time."""
     return event.time, event.path, event.position

@@ -2,6 +2,14 @@
 
 Logs may be too long to keep in memory. So the first pass stores only the position of each line, and
 each search parses the lines again as it reaches them.
+
+A `RunIndex` has one `FileIndex` for each file or process. The first pass calls `add` for each line,
+and `sort_by_vector_clocks` at the end. A search then opens a `Window` on each `FileIndex`, asks it
+for events, and releases those that it cannot return to.
+
+An event took effect between its `begin` and its `end`. These are infinite without a `time`, and the
+same for all events of a line. With a vector `clock`, `end` is the sum of the clock's entries, which
+sorts causes before their effects.
 """
 
 from __future__ import annotations
@@ -83,6 +91,9 @@ class RunIndex:
     key      as JSON text; None in logs without keys
     members  the names in its events, as in `SystemNames`
     numbers  for each opaque type, the numbers on lines without `maybe` or an optional step
+
+    For example, `members` is `{"Node": {"web-3": 0, "web-1": 1}}`: names are numbered as they
+    appear. The logged numbers of an *opaque* type need only have the same order as the model's.
     """
 
     __slots__ = ("files", "key", "members", "numbers")
@@ -136,6 +147,9 @@ def _with_narrowed_times(index: FileIndex, parser: EventParser) -> Iterator[LogE
 
     An event takes effect after the earlier ones begin and before the later ones end. So an event is
     held back until no later one can lower its end.
+
+        as logged   [1, 9]   no time   [4, 6]   [2, 8]
+        yielded     [1, 6]   [1, 6]    [4, 6]   [4, 8]
     """
     held: deque[LogEvent] = deque()
     latest: Time = -math.inf
@@ -154,5 +168,7 @@ def _with_narrowed_times(index: FileIndex, parser: EventParser) -> Iterator[LogE
             held[back] = held[back]._replace(end=first.end)
             back -= 1
         held += events
+        # `add` has made sure that no later line ends before `latest`. After the last line with a
+        # time, nothing can lower an end at all.
         while held and (held[0].end <= latest or position >= index.last_timed):
             yield held.popleft()

@@ -3,6 +3,22 @@
 For logs that were not explained, the report shows the *dead end*: the run that explains the most
 events, the next event, and the *mismatch* between the two. An undecided result also has
 *obstacles*, the reasons why the search was incomplete, which become notes.
+
+A dead end is shown in these paragraphs:
+
+    after 2 events, no run can continue with app.jsonl:3      `_dead_end`
+      {"step": "write", "after": {"store.fence": 7}}
+    the closest run ends with                                 `_end_of_run`
+      app.jsonl:1  acquire(c1)
+      app.jsonl:2  expire
+    in the state
+      store.fence = 0
+    after write(c1)                                           `_mismatch_text`
+      store.fence: the model has 1, the log has 7
+
+Events with the same `key` form one run, and `result.key` is that of the unexplained one. An event
+has a `translation` if its record had another format. A *broken check* is one that expects a
+property to fail; `allowed_by` has those that explain the rejected event.
 """
 
 from __future__ import annotations
@@ -191,6 +207,7 @@ def _end_of_run(
     heading = "in the state" if steps else "in the initial state"
     variables = chosen = list(state_texts(model, state, private=False))
     if len(variables) > _MOST_VARIABLES and members:
+        # The variables outside `each` groups belong to no member, and are kept.
         single = {each.full_name for each in model.variables if each.owner.key is None}
         chosen = [
             (name, value)
@@ -304,6 +321,7 @@ def _other_causes(result: LogResult, end: DeadEnd) -> Iterator[tuple[str, str]]:
         yield "help", 'if steps are missing, add `"step": "?"` to the line or give `--unlogged`'
     if result.ordering.lacks_skew:
         yield "help", "if the clocks of the processes may differ, say how much with `--skew`"
+    # No two events of a run come from different files or processes, so only the lines order them.
     is_by_lines = not result.ordering.pairs and "process" not in (end.event.translation or ())
     if is_by_lines and (is_translated or result.caveats.open):
         options = "`--field process=NAME --field time=NAME`"

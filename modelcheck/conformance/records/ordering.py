@@ -4,6 +4,9 @@ A *writer* is a file, a process or a caller: something whose own events are in a
 times order the events of different writers, so the measure is the number of such pairs of events,
 with the same key, that they order. The search may take the other pairs in whichever order fits.
 If no ordered pair relates two writers, not even through others, a pass says nothing about them.
+
+If A has the intervals [1, 2] and [5, 8], and B has [3, 6], there are two pairs. Only the first is
+disjoint, so the result line says "times order 1 of 2 pairs".
 """
 
 from __future__ import annotations
@@ -144,7 +147,11 @@ class Times:
         return Ordering(pairs, ordered, unrelated, jump, lacks_skew)
 
     def _by_vector_clocks(self) -> Iterator[tuple[int, list[str]]]:
-        """Yield numbers of ordered pairs, each with the writers that they relate."""
+        """Yield numbers of ordered pairs, each with the writers that they relate.
+
+        A line of A with the clock `{"A": 4, "B": 2}` comes after each line of B whose own entry is
+        at most 2.
+        """
         for run in self._clocks.values():
             counts = {process: sorted(each[process] for each in run[process]) for process in run}
             for process, clocks in run.items():
@@ -155,6 +162,8 @@ class Times:
     def _by_intervals(self) -> Iterator[tuple[int, list[str]]]:
         """Yield numbers of ordered pairs, each with the writers that they relate."""
         for run in (each for each in self._intervals.values() if len(each) > 1):
+            # A writer's disjoint pairs with everyone, less those with itself. Each pair is counted
+            # from both of its sides.
             everyone = _sorted_ends(array("d", chain.from_iterable(run.values())))
             counts = {
                 writer: _disjoint(own, *everyone) - _disjoint(own, *_sorted_ends(own))

@@ -56,6 +56,11 @@ class _EnumerationSearch:
         return self._known[id(node), wanted]
 
     def _depends(self, node: Any, wanted: bool | None) -> bool:
+        """Compute `depends` for one node.
+
+        Only a change that admits more matters, so guards and properties start with `wanted` true.
+        `not` turns it round. Inside a value, as in a comparison or an update, any change matters.
+        """
         opposite = None if wanted is None else not wanted
         match node:
             case statements.Guard(condition, limit):

@@ -121,6 +121,9 @@ def candidates_for(pattern: Pattern, ascending: tuple[Any, ...]) -> tuple[Value,
     """Return a slice of a set or bag that has all its elements that match a pattern.
 
     The slice is found by bisection. It is the shorter, the later the first unknown part comes.
+
+    For `(0, 7, UNKNOWN)` it has the elements that begin with 0 and 7. For `(0, UNKNOWN, 7)` it has
+    all that begin with 0, so the caller still has to compare them.
     """
     first = bisect_left(ascending, _filled(pattern, _LEAST))
     return ascending[first : bisect_right(ascending, _filled(pattern, _GREATEST), first)]
@@ -428,6 +431,11 @@ class ValuePatterns:
         return convert
 
     def _union(self, union: types.Union) -> _Convert:
+        """Return the converter of a union or a record.
+
+        If `Leading(term, votes)` is the second variant, `{"Leading": {"term": 3}}` becomes
+        `(1, 3, UNKNOWN)`. With only one variant, its name may be left out: `{"term": 3}`.
+        """
         variants = {
             variant.name: (
                 index,

@@ -4,6 +4,22 @@ An *adapter* is the user's code between a model and the system under test. It st
 a method for each action that can be requested, and reports the system's variables. An *input* is
 such a method, under the name of its first action. Alternatively *the code leads*: the adapter lists
 the events that can happen, and says which steps of the model each one amounted to.
+
+So "input" has three related uses. If `grant(c)` and `deny(c)` share a method, they are the one
+input "grant". `Interface.inputs` is then `{"grant": "grant", "deny": "grant"}`. An `Input` is one
+call of that method, such as `grant(c1)`, with its `action` and its `arguments`.
+
+The driver has one thread, and calls run elsewhere: `begin` returns a `Job` at once. To find races,
+the driver makes calls *overlap*. A call's `Watch` sees each point at which it touches the outside,
+and *holds* it at a chosen one. The call is then either *paused*, while other calls are made, or
+*interrupted*: killed, cancelled, or cut off from its server. The `Stage` tells the hooks and
+proxies which watch is the current one. A pause goes like this:
+
+    job = adapter.begin(release, watch)
+    job.wait(None, lambda: watch.hold)      # the watch calls `adapter.wake` once it holds the call
+    adapter.begin(acquire, other_watch).result()
+    watch.resume()
+    job.result()
 """
 
 from __future__ import annotations
@@ -132,6 +148,9 @@ class Job(ABC):
         """Wait until the call ends, or a condition holds after `wake`. Return true if it has ended.
 
         seconds  when to return anyway; if None, the timeout applies, which is a failure
+
+        `until` is also tested before waiting. A job may be waited for repeatedly, even after its
+        end. An error that the call itself has raised counts as an end, and is left to `result`.
         """
 
     @abstractmethod
@@ -139,19 +158,32 @@ class Job(ABC):
         """Wait for the call to end, and return its result as data that is not validated."""
 
     def stack(self, thread: int | None) -> tuple[CodeLine, ...]:
-        """Return the lines at which the call is held, perhaps in a thread that works for it."""
+        """Return the lines at which the call is held, perhaps in a thread that works for it.
+
+        thread  the `ident` of the thread that is held; None at a proxy or an `await`
+        """
         return ()
 
     def interrupt(self, interruption: Interruption) -> None:  # noqa: B027
-        """Do the part of an interruption that the call's `Watch` cannot do."""
+        """Do the part of an interruption that the call's `Watch` cannot do.
+
+        It is called while the call is held. The watch cuts connections; a job may cancel tasks.
+        """
 
     def stop(self, *, waits: bool) -> None:  # noqa: B027
-        """End the call if it is still in progress and that is possible. Never raises."""
+        """End the call if it is still in progress and that is possible. Never raises.
+
+        waits  true to give the call a moment to end; false to return at once
+        """
 
     def waits_for_own_lock(self, *, has_sent: bool) -> bool:
         """Return true if a blocked call seems to wait for a lock of the code under test.
 
         has_sent  true if it has sent a request, so that it may be about to ask for a lock again
+
+        A call is *blocked* if it neither ends nor does anything new while another is paused.
+        Waiting for a lock is legitimate. Waiting for a shared connection hides races, and is
+        reported.
         """
         return has_sent
 
@@ -162,7 +194,11 @@ class Job(ABC):
 
 
 class Adapter(Protocol):
-    """A connection to the system under test. Every method may raise AdapterFailure."""
+    """A connection to the system under test. Every method may raise AdapterFailure.
+
+    The driver calls `interface` first, and enters `pausing` if calls are to be stopped. Each run is
+    then `start`, any number of `begin` and `begin_observation`, and `close`.
+    """
 
     timeout: float
     """The seconds that one call may take."""
@@ -177,7 +213,12 @@ class Adapter(Protocol):
         """Start a new system. `initial` has the variables that have several initial values."""
 
     def begin(self, input_: Input, watch: Watch | None) -> Job:
-        """Have the system take or reject a step. The result is its reply."""
+        """Start a call in which the system takes or rejects a step. The job's result is its reply.
+
+        This must not wait for the call, and must work while an earlier job is paused.
+
+        watch  None if the test stops no calls. Otherwise it is already the stage's current watch
+        """
 
     def begin_observation(self) -> Job:
         """Ask for the variables that are known. The result has them by name."""
@@ -252,6 +293,9 @@ def interface_of(
     methods  by action, a value that is equal for actions that share a method; None for an action
              that the adapter leaves out on purpose
     help     how to declare an action in this kind of adapter
+
+    `sequences = {"put": ["prepare", "commit"]}` declares one method for two steps. It becomes the
+    input "prepare", with `Series("put", ("prepare", "commit"))`.
     """
     by_itself = declared.names("by_itself")
     only_if_enabled = declared.names("only_if_enabled")
@@ -278,6 +322,7 @@ def interface_of(
             raise SpecError([_error(f"`{name}` in `sequences` {problem}")])
         methods[names[0]] = name
         series[names[0]] = Series(name, tuple(names))
+    # Actions with the same method and the same parameter types map to the first of them.
     first: dict[Hashable, str] = {}
     inputs = {}
     for action in model.actions:
@@ -290,6 +335,7 @@ def interface_of(
 
 
 def _problem_of_sequence(actions: Sequence[Action], methods: Mapping[str, Hashable | None]) -> str:
+    """Say why one method cannot stand for these actions; "" if it can."""
     if not actions or any(each.fault for each in actions):
         return "must list one or more actions, and no fault"
     if methods.get(actions[0].name) is not None:
@@ -302,7 +348,11 @@ def _problem_of_sequence(actions: Sequence[Action], methods: Mapping[str, Hashab
 def with_overlap_rules(
     actions: Iterable[Action], interface: Interface, declared: Declarations
 ) -> Interface:
-    """Check an adapter's declarations about overlaps, and add them. Raises SpecError."""
+    """Check an adapter's declarations about overlaps, and add them. Raises SpecError.
+
+    `atomic` is True or a list of actions. `interrupts` maps an action to names, each that of an
+    `Interruption` or of a fault. `{"put": "crash"}` kills `put` and then calls the fault `crash`.
+    """
     shared = declared.flag("shared")
     interrupts = declared.table("interrupts")
     inputs = {**interface.inputs, **{s.name: first for first, s in interface.sequences.items()}}

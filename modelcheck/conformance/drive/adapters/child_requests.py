@@ -1,4 +1,11 @@
-"""Sends requests to a child process, and matches its replies to them by their `id`."""
+"""Sends requests to a child process, and matches its replies to them by their `id`.
+
+    {"id": 7, "op": "step", "action": "acquire", "args": {"c": "c1"}}    to the child
+    {"id": 7, "return": true}                                            from the child
+
+Several requests are open while a call is paused, and their replies may come in any order. Waiting
+for one request therefore also stores the replies to the others.
+"""
 
 from __future__ import annotations
 
@@ -83,6 +90,7 @@ class Requests:
         seconds  when to return without a reply; if None, the timeout applies, which is a failure
         """
         end = time.monotonic() + (self.timeout if seconds is None else seconds)
+        # Any exception skips the last line, and so leaves the conversation out of sync.
         was_in_sync = self.is_in_sync
         self.is_in_sync = False
         try:
@@ -93,6 +101,7 @@ class Requests:
                     if seconds is None:
                         raise self._timed_out(request) from None
                     break
+                # b"" is the end of the child's output, and None is a `wake`.
                 if line == b"":
                     raise self._exited(request)
                 if line is not None:

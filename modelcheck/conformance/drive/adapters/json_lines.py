@@ -1,4 +1,17 @@
-"""The adapter for a child process in any language. docs/reference/drive.md has the protocol."""
+"""The adapter for a child process in any language. docs/reference/drive.md has the protocol.
+
+A conversation, without the `id` that each line has:
+
+    {"op": "hello", "version": 1, "actions": {...}}       {"actions": ["put", ["grant", "deny"]]}
+    {"op": "start"}                                       {}
+    {"op": "step", "action": "put", "args": {"v": 1}}     {"return": true}
+    {"op": "observe"}                                     {"state": {"store.value": 1}}
+    {"op": "close"}                                       {}
+
+Each run goes from `start` to `close`, and `finish` follows the last run. A child's calls can only
+be paused at the TCP proxies that it asks for in its reply to `hello`. These find the `Watch` of the
+running call on the `Stage`, so `begin` does not need it.
+"""
 
 from __future__ import annotations
 
@@ -91,6 +104,7 @@ class JsonLinesAdapter:
         if not isinstance(groups, list):
             raise self._invalid("has no list `actions`")
         declared = Declarations(reply.get, lambda _, problem: self._invalid(problem))
+        # The actions of a group get one number, as if they shared a method. None leaves one out.
         methods: dict[str, int | None] = dict.fromkeys(declared.names("never"))
         for number, group in enumerate(groups):
             for name in declared.group("actions", group):
@@ -178,6 +192,10 @@ class JsonLinesAdapter:
         return self._reply(self._requests.send(op, **fields))
 
     def _reply(self, request: SentRequest) -> dict[str, Any]:
+        """Wait for the reply to a request, and raise AdapterFailure if it reports an error.
+
+        The driver discards the failure for `aborted` if the call did overlap with another.
+        """
         try:
             self._requests.wait(request)
         except AdapterFailure:

@@ -1,4 +1,17 @@
-"""The adapter for a Python class: an instance for each run, and a method for each action."""
+"""The adapter for a Python class: an instance for each run, and a method for each action.
+
+The driver calls `interface` (without a model, `operations`), and may enter `pausing`. Then, for
+each run:
+
+    start               cls(*arguments), setup(), start_in(values)
+    begin               acquire("c1"), for the step acquire(c1)
+    begin_observation   observe()
+    close               close()
+
+None of these methods of the user's runs in the driver's thread. Each is wrapped in a `Work`, which
+`Threads` runs in a worker thread or an event loop, and a `PythonJob` waits for it. A call is
+*watched* if it has a `Watch`, which can pause it at a *contact*, such as an SQL statement.
+"""
 
 from __future__ import annotations
 
@@ -125,6 +138,7 @@ class PythonAdapter:
     def begin(self, input_: Input, watch: Watch | None) -> PythonJob:
         """Start the method of an input, with positional arguments."""
         name = self._method_names[input_.action]
+        # Without a model, the only argument is the name of the caller, if there is one.
         values: Sequence[object] = list(filter(None, [input_.caller]))
         if self._model is not None:
             values = [plain(*each) for each in values_of_call(self._model, input_).values()]
@@ -198,6 +212,7 @@ class PythonAdapter:
     def _begin(
         self, name: str, function: Callable[[Any], object], convert: Callable[[object], object]
     ) -> PythonJob:
+        """Start `function(instance)` unwatched. `convert` gets its result, in the same thread."""
         work = Work(partial(function, self._system), convert)
         if self._is_async:
             self._threads.start_in_loop(work)
@@ -216,6 +231,7 @@ class PythonAdapter:
         return result
 
     def _reply(self, name: str, result: object) -> object:
+        """Copy the result of an action's method, before the system can change it."""
         if self._model is None:
             return self._data(name, result)
         try:
@@ -243,6 +259,8 @@ def _snapshot(value: object, shown: dict[int, tuple[int, object]], sets: int = 0
 
     shown  the objects so far by their `id`, each with the number by which a repetition refers to it
     sets   the number of sets and keys that the value is inside
+
+    A list that has the same `Node` twice becomes `[Node({'size': 1}), Node#1]`.
     """
 
     def unordered(member: object) -> str:

@@ -1,4 +1,9 @@
-"""A call of a method of a Python adapter, and the diagnostics for its failures."""
+"""A call of a method of a Python adapter, and the diagnostics for its failures.
+
+The call is a `Work` that runs in another thread, and has a `value` or an `error` once it `is_done`.
+If the driver can pause or kill the call, `work.activity` has the `watch` that does so, and the
+threads and tasks that the call has started.
+"""
 
 from __future__ import annotations
 
@@ -106,7 +111,11 @@ class PythonJob(Job):
         raise AdapterFailure(diagnostic, fatal=True)
 
     def result(self) -> object:
-        """See `Job`. Also raises what the method has raised to end the test, such as a skip."""
+        """Wait for the call to end, and return its value.
+
+        An exception of the method becomes an AdapterFailure. One that is meant to end the test,
+        such as a skip, is raised as it is.
+        """
         self.wait(None)
         error = self.work.error
         activity = self.work.activity
@@ -139,17 +148,22 @@ class PythonJob(Job):
             self.work.cancel(with_children=is_kill)
 
     def stop(self, *, waits: bool) -> None:
-        """See `Job`."""
+        """Try to end a call that is still running. If `waits`, give it a moment to do so."""
         if not self.work.is_done:
             (self.threads.give_up if waits else Work.stop)(self.work)
 
     @property
     def activity(self) -> Activity | None:
-        """See `Job`."""
+        """The threads and tasks that the call has started; None if it is not watched."""
         return self.work.activity
 
     def waits_for_own_lock(self, *, has_sent: bool) -> bool:
-        """Return true if a blocked call seems to wait for a lock, judging by its line of code."""
+        """Return true if a blocked call seems to wait for a lock, judging by its line of code.
+
+        The innermost frame of the user's code or of an installed package decides. In a package,
+        only a `sleep` counts, and only if the call `has_sent` a request: it is then taken to poll
+        for a lock.
+        """
         for frame in reversed(self.work.frames()):
             file = frame.f_code.co_filename
             if is_installed(file) or interesting_lines([frame]):

@@ -2,6 +2,16 @@
 
 The driver only waits, so it can give up on a call. Python cannot stop a thread, but all of these
 are daemons, and do not keep the process alive.
+
+    work = Work(function, convert)
+    threads.start(work, "c1")                       # or `start_in_loop`; both return at once
+    if not threads.wait(5, lambda: work.is_done):
+        threads.give_up(work)
+
+A *caller*, such as "c1", is the client on whose behalf a call is made. A *watched* call can be
+paused at its *contacts* with the outside. Its `Activity` is put in the context variable `CURRENT`,
+so that the threads and tasks which it starts are attributed to it. `Killed` is the exception that
+ends a call from outside.
 """
 
 from __future__ import annotations
@@ -114,6 +124,7 @@ class _Worker:
 
     @property
     def is_free(self) -> bool:
+        """True if its last work has ended, or has moved to the event loop."""
         return self.work is None or self.work.is_done or self.work.coroutine is not None
 
     def _serve(self, run: Callable[[Work], None]) -> None:
@@ -208,6 +219,8 @@ class Threads:
         """Return true when a condition holds after a function has ended, or after `wake`."""
         end = time.monotonic() + seconds
         while not until():
+            # `bypasses` looks for connections that avoid the proxy. It has to look during the call,
+            # which may close them before it returns.
             most = threading.TIMEOUT_MAX
             most = most if self.bypasses is None else min(most, self.bypasses.poll_seconds)
             if not self._news.acquire(timeout=min(max(end - time.monotonic(), 0), most)):

@@ -52,6 +52,7 @@ class Activity:
         self.threads: list[threading.Thread] = []
         self.jobs: list[weakref.ref[Future[Any]]] = []
         self.has_left_work = False
+        # The coroutine of each task that it has created in any loop, with the creating thread.
         self.coroutines: list[tuple[Any, int]] = []
         self._replies_seen = 0
 
@@ -80,7 +81,13 @@ class Activity:
 
     @types.coroutine
     def gated(self, coroutine: Coroutine[Any, Any, Any]) -> Generator[Any, None, Any]:
-        """Step through a coroutine as a task would, and stop between two steps if need be."""
+        """Step through a coroutine as a task would, and stop between two steps if need be.
+
+        Each round runs the coroutine up to an `await` that suspends it, hands the awaited future to
+        the real task, and reports a contact when that wakes up. `error` is what the next round
+        throws into the coroutine, such as a cancellation. A killed call gets `Killed` at every
+        `await`, so that its cleanup cannot wait for anything.
+        """
         watch = self.watch
         error = yield from self._wait_at_gate(None)
         while True:
@@ -116,7 +123,11 @@ class Activity:
     def _wait_at_gate(
         self, gate: Future[None] | None
     ) -> Generator[Any, None, BaseException | None]:
-        """Wait while the call is held. Return any cancellation meanwhile, to be raised later."""
+        """Wait while the call is held. Return any cancellation meanwhile, to be raised later.
+
+        `gate` is None if this task has reached no stop. It still waits if `watch.hold` shows that
+        the call is held elsewhere, as in another of its tasks.
+        """
         error = None
         while gate := gate or ((hold := self.watch.hold) and hold.gate):
             try:

@@ -3,6 +3,10 @@
 These are connections to a server that do not lead through a proxy, and those to SQLite that are
 older than the hooks. A hook sees Python code connect. Drivers in C, and connections that are open
 already, are found in the table of file descriptors, which only Linux has in this form.
+
+The driver calls `attribute_to("put")` before a call, `poll` while it waits, and
+`attribute_to(None)` afterwards. At the end of the test, `by_action` may give
+`{"put": ["127.0.0.1:5432"]}`.
 """
 
 from __future__ import annotations
@@ -99,6 +103,8 @@ class Bypasses:
         found: dict[str, set[str]] = {}
         for action, peer, inode in list(self._uses):
             host, port = peer[:2] if isinstance(peer, tuple) else (os.fsdecode(peer), None)
+            # A proxy runs in this process, so both its sides are seen: the client's connection to
+            # its `port`, and its own to the server, which is among its `inodes`.
             is_to_proxy = host in _PROXY_HOSTS and any(port == each.port for each in proxies)
             is_proxied = is_to_proxy or any(inode in each.inodes for each in proxies)
             if not is_proxied and not any(folder in str(host) for folder in _NAME_SERVICES):

@@ -3,6 +3,9 @@
 The code under test connects to the proxy, so that `drive` can pause a call before a request or a
 reply is passed on. The proxy reports both to the `Watch` of the running call, whose methods block
 for as long as the call is paused, and may cut the connection to simulate its loss.
+
+    client sends `DEL lock`   watch.on_request(...)   the server gets the request
+    server answers            watch.on_reply(...)     the client gets the reply
 """
 
 from __future__ import annotations
@@ -91,6 +94,7 @@ class _Link:
         with suppress(OSError):
             while self._client.recv(1, socket.MSG_PEEK):
                 self._is_passing = True
+                # `request` is None for bytes that count as no request, such as a PostgreSQL login.
                 for data, request in framing.feed(self._client.recv(_CHUNK_BYTES)):
                     if request is not None and (watch := self._watch()) is not None:
                         self._announce(watch, request)
@@ -100,6 +104,10 @@ class _Link:
         _shut_down(server, socket.SHUT_WR)
 
     def _announce(self, watch: Watch, request: ServerRequest) -> None:
+        """Report a request, unless it continues one of the same call that has no reply yet.
+
+        This blocks while the call is paused, and the link may have been cut when it returns.
+        """
         unanswered = self._unanswered
         if unanswered is None or unanswered[0] is not watch:
             self._unanswered = None

@@ -91,7 +91,12 @@ class Watch:
         describe: Callable[[], str],
         connection: ProxiedConnection | None = None,
     ) -> Future[None] | None:
-        """Record a contact. If it is the next stop, return the gate that the call must wait for."""
+        """Record a contact. If it is the next stop, return the gate that the call must wait for.
+
+        contact   its kind, such as SEND
+        shape     the statement or command, without the values that vary from run to run
+        describe  returns `Hold.description`
+        """
         with self._lock:
             if self._is_closed or self.is_killed:
                 return None
@@ -103,6 +108,7 @@ class Watch:
                 self.last_news = time.monotonic()
             if not self._stops or self.hold is not None:
                 return None
+            # A stop numbers only the contacts at which its kind of stop is possible, from 1.
             number = sum(map(self._stops[0].counts, self.points))
             if not self._stops[0].is_at(point, number):
                 return None

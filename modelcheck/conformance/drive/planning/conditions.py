@@ -6,6 +6,13 @@ system that ignores the condition from one that does not, wherever the model has
 
 A *mutant* is the action with such a replacement. Outcomes are cached by the action's *footprint*,
 the entries of the state that it may read or write.
+
+Take `if s.up and s.free` in a state in which only `s.up` is true. The step evaluates three
+conditions, so `original` returns three mutants: `s.up` false, `s.free` true, and the whole `and`
+true. `mutated` shows that the last two take the branch.
+
+A *place* is the index of a condition in `Mutator._conditions`. `names` has the action's arguments
+by the names of its parameters.
 """
 
 from __future__ import annotations
@@ -84,6 +91,9 @@ class _Probes(Evaluators):
 
     seen      each place that was evaluated, with the value that it had
     replaced  the places that have a given value
+
+    The base class compiles each term to a function of a frame, through `_build`. `places` maps the
+    `id` of each condition to its place.
     """
 
     def __init__(self, places: Mapping[int, int]) -> None:
@@ -221,6 +231,9 @@ def _explicit(node: Any, shared: dict[int, terms.Function]) -> Any:
     """Copy statements so that each choice in them is a Boolean expression of its own.
 
     Each call gets its own copy of the `let` or effect, unless the copies could grow exponentially.
+
+    `min(a, b)` becomes `if a < b then a else b`. `shared` collects the copies that all calls use,
+    by the `id` of the original.
     """
     if not isinstance(node, tuple) and not isinstance(node, _WITH_CONDITIONS):
         return node

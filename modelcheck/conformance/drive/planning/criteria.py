@@ -9,6 +9,10 @@ the adapter in one state of the model; if its action is disabled there, the syst
 Steps are of the same *kind* if they agree in their actions, in the truth of each condition, and in
 the variables that they change. A goal is *confirmed* if the variables that the adapter reports
 afterwards (the `facts`) include the step's effect.
+
+An edge's `source` and `expected` are indices in `graph.states`: the state before it, and the state
+after it and the fair steps that the system then takes by itself. Its `moves` are the actions that
+the call may stand for, each with the state `after` it, which is None if it is disabled.
 """
 
 from __future__ import annotations
@@ -62,6 +66,10 @@ def _effects(graph: InputGraph, edge: InputEdge) -> Iterator[State]:
 
 
 def _tells_apart(pattern: Pattern, before: Any, after: Any) -> bool:
+    """Return true if two values differ in a part that an observed pattern knows.
+
+    An unknown part equals everything. `Entries` is the pattern of a map, with its `known` entries.
+    """
     if before == after:
         return False
     if isinstance(pattern, Entries):

@@ -54,6 +54,12 @@ def timeline(
 
 
 def _events(call: CallRecord, outcome: Callable[[CallRecord], str]) -> Iterator[CallSegment]:
+    """Yield the lines of one call, and those of the calls that were made at its stops.
+
+    An `interruption` of None is a pause. An `ending` of None means that the call has failed or
+    never ended. A call that `was_blocked` could only end after the paused one, so it may appear
+    twice.
+    """
     if not call.stops:
         yield _event(call)
         return
@@ -71,6 +77,7 @@ def _events(call: CallRecord, outcome: Callable[[CallRecord], str]) -> Iterator[
             yield _event(call, Role.CUT_SHORT, detail, each.stack)
             yield from map(_event, each.others)
     last = call.stops[-1]
+    # If a call failed during the pause, the run ended there, and nothing continues.
     has_failed_before = any(each.ending is None and not each.was_blocked for each in last.others)
     if last.stop.interruption is None and not has_failed_before:
         blocked = (other for other in last.others if other.was_blocked and call.ending)
@@ -95,13 +102,19 @@ def rejected_orders(
     facts: Sequence[Fact],
     entry: int,
 ) -> Iterator[RejectedOrder]:
-    """Yield each order of the overlap with this number, with the first thing that rules it out."""
+    """Yield each order of the overlap with this number, with the first thing that rules it out.
+
+    before  the states in which the model may be before the overlap, each with a run to it
+    record  the stopped call, which contains the others
+    facts   the variables that were observed after the overlap
+    """
     for order in orders(follower.graph.interface, record):
         if reason := _objection(follower, before, order, facts, entry):
             yield RejectedOrder(tuple(_name(follower.graph, each) for each in order), reason)
 
 
 def _name(graph: InputGraph, part: CallStep) -> str:
+    """Name a step of an order by its call, and also by its action if the call takes several."""
     input_ = part.call.input
     if not (later := graph.interface.later_steps(input_.action)) or part.is_enabled is False:
         return input_.text
@@ -118,6 +131,8 @@ def _objection(
     """
     candidates = follower.with_own_steps(before, entry)
     for part in order:
+        # First take the step whatever the call was seen to do, and then only where its reply and
+        # its `changes` fit. If that fails, a third try without the changes tells which is at fault.
         if not (possible := follower.after_part(candidates, part, entry, compares=False)):
             return ""
         if not (fitting := follower.after_part(candidates, part, entry)):
