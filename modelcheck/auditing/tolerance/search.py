@@ -9,6 +9,11 @@ Only the budgets change. A parameter after `at most` keeps its value wherever el
 it. It may then hold the fault back as a `limit` would, so nothing is said to hold beyond it.
 Any other guard can hold a fault back too, by design or not. So where something holds with any
 number of a fault, the result also says how often the fault can take effect at all.
+
+For example, let `crash` and `drop` both have the levels (0, 1, 2, None). The point (1, 3) stands
+for the budgets (1, None). If a property holds there and is violated at (2, 0), these two searches
+decide all 16 points. Its frontier `holds` at the budgets (1, None), and has one violation, at (2,
+0).
 """
 
 from __future__ import annotations
@@ -91,6 +96,7 @@ class BudgetSearch(FrontierSearch):
         self.faults = faults_to_vary(base)
         varied = {each.name for each in self.faults}
         self.fixed = [each for each in model.actions if each.fault and each.name not in varied]
+        # For each fault, the parameters of its budget that the model also reads elsewhere.
         parts = separated(searcher.file.syntax)
         self.parameters = [parameters_read(parts, each.name) for each in self.faults]
         guarantees = (each.name for each in model.properties if is_guarantee(each))
@@ -107,6 +113,7 @@ class BudgetSearch(FrontierSearch):
         known = self._verdicts(own, self.base)
         self.lattice.record(own, {n: v for n, v in known.items() if v is not Verdict.UNDECIDED})
         self.lattice.explore(lambda: self.searcher.is_over() or self.allowance.is_spent)
+        # The allowance, a number of states, ran out while some property still lacks a verdict.
         is_cut_short = self.allowance.is_spent and any(
             map(self.lattice.least_undecided, self.names)
         )
@@ -146,7 +153,10 @@ class BudgetSearch(FrontierSearch):
         return _verdicts_of(outcome)
 
     def _with_traces(self, *, only_minimal: bool) -> dict[Point, Outcome | None]:
-        """Search the smallest violating points again, for their traces."""
+        """Search the smallest violating points again, for their traces.
+
+        only_minimal  true to skip a point unless the property is known to hold at all below it
+        """
         points = {
             point
             for name in self.names
@@ -187,6 +197,8 @@ class BudgetSearch(FrontierSearch):
                 model = unlimited.check.model
                 is_brief = self.allowance.is_bounded
                 most = max_occurrences_in(model, faults, is_brief=is_brief)
+        # For the rest, compare numbers of states. A fault's counter is part of the state, so a
+        # budget of k + 1 adds states exactly if some run has that many of the fault.
         for axis, name in enumerate(self.varied):
             if name in faults and name not in most:
                 highest = max(each or 0 for each in self.levels[axis])
@@ -217,6 +229,7 @@ class BudgetSearch(FrontierSearch):
         return self._search_for_traces(check) if traces else self._search_for_verdicts(check)
 
     def _search_for_verdicts(self, check: Check) -> Outcome:
+        """Search without traces. With a finite allowance, inferred bounds grow at most once."""
         if self.allowance.is_bounded:
             check = giving_up_beyond(check, self.bounds)
         is_small = 3 * self.base.stats.distinct <= INTERPRETED_STATES
@@ -247,7 +260,11 @@ def _verdicts_of(outcome: Outcome | None) -> dict[str, Verdict]:
 
 
 def _levels(faults: Sequence[Action], most: int) -> dict[str, Budgets]:
-    """The budgets to try for each fault: 0 to `most`, the check's own, and any number."""
+    """The budgets to try for each fault: 0 to `most`, the check's own, and any number.
+
+    With `most` 2, a fault that is `at most 5` gets (0, 1, 2, 5, None). `most` is lowered, but not
+    below 1, while the lattice has too many points.
+    """
     most = min(most, _MOST_COMBINATIONS)
     while True:
         levels: dict[str, Budgets] = {
