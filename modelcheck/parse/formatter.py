@@ -17,6 +17,10 @@ tree: line breaks, comments and parentheses are the user's. What it decides:
 A *piece* is a top-level declaration. It consists of logical lines, whose *parts* are physical
 lines, and each physical line becomes one `_Row`. A variable called `level` is an indentation in
 characters.
+
+    action put( n in Node )          action put(n in Node)
+        n.total+=1            ->       n.total += 1
+        n.up:=true                     n.up    := true
 """
 
 from __future__ import annotations
@@ -84,6 +88,8 @@ def format_text(source: Source) -> str:
 
     Formatting a formatted text changes nothing, and formatting never changes the tree.
     """
+    # Only the parser knows which words are names. Their tokens get the kind "name", and keywords
+    # keep "word". That tells `f(x)` from `when (x)`, and `a - 1` from `then -1`.
     named = (t.Identifier, t.Name, t.Upper, t.NamedType)
     file = parse(source)
     nodes = t.nodes((file, t.messages(file)))
@@ -188,6 +194,7 @@ def _code(line: LogicalLine, part: PhysicalLine) -> tuple[str, int | None]:
     first = line.tokens.index(part.code[0])
     text: list[str] = []
     operator: int | None = None
+    # A named rule, such as `counted: s.n += 1`, is not aligned.
     named = [token.text for token in line.tokens[1:2]] == [":"]
     for number, token in enumerate(part.code):
         before = line.tokens[first + number - 1] if first + number > 0 else None
@@ -237,6 +244,7 @@ def _is_sign(line: LogicalLine, index: int) -> bool:
     if index == 0:
         return True
     before = line.tokens[index - 1]
+    # The line above ends the value of a local `let`, so the minus begins its body.
     if any(part.number in line.let_values and part.code[-1] is before for part in line.parts):
         return True
     return (
@@ -308,7 +316,11 @@ def _usual_column(runs: list[list[_Row]]) -> int:
 
 
 def _spaced(rows: list[_Row], layout: SourceLayout) -> Iterator[str]:
-    """Yield the output lines, with the empty lines that belong between them."""
+    """Yield the output lines, with the empty lines that belong between them.
+
+    `gap` collects the rows without code since the logical line `above`. `piece_above` is the header
+    of the latest declaration, directly below which empty lines are dropped.
+    """
     wanted = _separated(layout)
     starts = {id(piece.lines[0]) for piece in layout.pieces}
     gap: list[_Row] = []

@@ -117,6 +117,11 @@ def _first_on_each_line(pattern: re.Pattern[str], source: Source) -> Iterator[Sp
 
 
 def _token_error(token: RawToken, source: Source, has_text: bool) -> Diagnostic | None:
+    """Return the error of a token, if any. `has_text` is true where strings are allowed.
+
+    A "foreign" token is a symbol of another language, such as `&&`. "other" is a single character
+    that begins no token.
+    """
     at = Label(token.span(source))
     match token.kind:
         case "foreign":

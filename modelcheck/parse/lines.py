@@ -168,7 +168,21 @@ def _physical_lines(text: str, names: Container[int]) -> Iterator[PhysicalLine]:
 
 
 def _join(physical: tuple[PhysicalLine, ...]) -> list[LogicalLine]:
-    """Join physical lines into logical lines, by the language's continuation rules."""
+    """Join physical lines into logical lines, by the language's continuation rules.
+
+    `parts` is the logical line so far. The next physical line does one of three things:
+
+        when a and            It continues the line: that is unfinished, or has an open bracket.
+            b
+        when let x = f(a)     It begins the body of a local `let`: the value is finished, and the
+            x > 0             line is indented further or in brackets. `_mask` puts a `:` between.
+        when a                Otherwise it begins a new logical line.
+        s.x := 1
+
+    A line is *unfinished* if it ends in an infix operator, `:`, `,`, `=` or `then`, or if the next
+    begins with a token such as `and`, or with the `else` of its conditional expression. `lets` has
+    read the tokens of `parts`, and `awaits_body` while they end inside the value of a local `let`.
+    """
     lines: list[LogicalLine] = []
     parts: list[PhysicalLine] = []
     open_brackets = 0
@@ -252,6 +266,7 @@ def _inner_words(parts: Sequence[PhysicalLine]) -> list[str]:
 
 
 def _mask(text: str, physical: tuple[PhysicalLine, ...], lines: list[LogicalLine]) -> str:
+    """Return the masked text. `joined` has the numbers of the lines whose line end is replaced."""
     joined = {
         number for line in lines for number in range(line.parts[0].number, line.parts[-1].number)
     }
@@ -282,6 +297,7 @@ def _pieces(lines: list[LogicalLine], end: int) -> Iterator[Piece]:
 
 
 def _doc_comments(physical: tuple[PhysicalLine, ...]) -> tuple[dict[int, str], str | None]:
+    """Return `SourceLayout.docs` and `SourceLayout.head_doc`."""
     docs: dict[int, str] = {}
     head: str | None = None
     block: list[str] = []

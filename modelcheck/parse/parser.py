@@ -53,7 +53,12 @@ def parse(source: Source) -> t.File:
 
 
 def parse_partly(source: Source, collector: Collector) -> t.File:
-    """Parse the declarations that have no syntax error, and report errors to `collector`."""
+    """Parse the declarations that have no syntax error, and report errors to `collector`.
+
+    Lark reads `layout.masked`, in which comments and the ends of continued lines are blanked out,
+    so that offsets stay the same. `builder` converts Lark's tree to ours, and may report errors
+    too. An `Item` is a declaration or the `protocol` line.
+    """
     layout = lay_out(source)
     for diagnostic in lexical_errors(layout):
         collector.report(diagnostic)
@@ -171,6 +176,12 @@ def _file(layout: SourceLayout, items: list[Item]) -> t.File:
 
 
 def _situation(source: Source, piece: Piece, error: UnexpectedInput) -> situation.Situation:
+    """Locate Lark's error among the logical lines and tokens of a piece.
+
+    For the line `n.up = true`, `where` is "token", `index` is 3, and `accepted` includes `:=`.
+    Lark's positions count from the start of the piece, and those of our tokens from that of the
+    file. `split` is true if Lark has stopped inside one of our tokens, as after the `:` of `:=`.
+    """
     token = getattr(error, "token", None)
     kind = token.type if isinstance(token, Token) else ""
     offset = piece.end if error.pos_in_stream is None else piece.start + error.pos_in_stream
@@ -200,6 +211,7 @@ def _situation(source: Source, piece: Piece, error: UnexpectedInput) -> situatio
 
 
 def _end(piece: Piece, line: Any) -> int:
+    """Return the last offset before the first token of the next line, or the end of the piece."""
     number = piece.lines.index(line) + 1
     return piece.lines[number].first.start - 1 if number < len(piece.lines) else piece.end
 
