@@ -6,6 +6,10 @@ records the scope at that position.
 
 Throughout, `head` is the text of the cursor's line up to the word that is being typed. A `Module`
 is the resolver's table of names.
+
+With the cursor after `when (n.ro`, `head` ends in `when (n.`, and the text that parses ends in
+`when (n.name_being_completed)`. The resolver records the type of `n`, the *subject*, whose
+variables and fields are the candidates.
 """
 
 from __future__ import annotations
@@ -164,7 +168,10 @@ def _importable(
 
 
 def _listed(module: names.Module, inside: str, head: str) -> list[Item] | None:
-    """Return the candidates where a declaration expects a list of names; None elsewhere."""
+    """Return the candidates where a declaration expects a list of names; None elsewhere.
+
+    inside  the keyword of the declaration that the cursor is in
+    """
     table = CheckTable(module, Collector())
     first = next(iter(head.split()), "")
     settable = [Item(each, "parameter") for each in table.settable()]
@@ -199,6 +206,7 @@ def _listed(module: names.Module, inside: str, head: str) -> list[Item] | None:
 
 
 def _after(prefix: str, items: Iterable[Item]) -> list[Item]:
+    """Keep the items with a prefix, and remove it: after `link.`, `link.drop` becomes `drop`."""
     return [
         e._replace(text=e.text.removeprefix(prefix)) for e in items if e.text.startswith(prefix)
     ]
@@ -215,6 +223,8 @@ def _probe(
     typed = next(filter(None, trees), None)
     if typed is None:
         return None, None
+    # Resolve the typed declaration, in place of its older version, with only those that it may
+    # need.
     needed = (*_GIVES_NAMES, *_BINDS_FOR.get(type(typed), ()))
     others = (each for each in analysis.parsed.declarations if isinstance(each, needed))
     declarations = (typed, *(each for each in others if _identity(each) != _identity(typed)))
@@ -241,6 +251,7 @@ def _ended(before: str, after: str) -> Iterator[str]:
     endings = [each.format(last[: len(last) - len(last.lstrip())]) for each in _ENDINGS]
     yield from (before + _PROBE + closers + ending for ending in endings)
     if closers:
+        # These three endings complete a quantifier or an `if`, which may be inside the brackets.
         yield from (before + _PROBE + ending + closers for ending in endings[3:6])
 
 
@@ -268,6 +279,7 @@ def _in_term(
     elif re.search(r"\bis (not )?$", head):
         yield from (each for each in _names(module) if each.kind == "variant")
         yield from _keywords(words("some none not"))
+    # After a single dot with an unknown subject, nothing is offered. `..` is a range.
     elif not re.search(r"[^.]\.$", head):
         if scope:
             for name, bound in scope.names.items():

@@ -6,6 +6,10 @@ checks, proofs and the headers of declarations.
 
 A *symbol* is a set of places. `Index.join` merges the set of a use with that of its declaration,
 as in union-find, and does nothing if the two names are spelled differently.
+
+In the name `link.drop`, `link` is joined to the alias in `use Link(...) as link`, and `drop` to the
+fault in the template `Link`. A `Module` is the resolver's table for a file: `upper` and `lower` map
+its upper-case and lower-case names to *entities*, which know their declarations.
 """
 
 from __future__ import annotations
@@ -177,6 +181,7 @@ def index_of(uses: Uses) -> Index:
     index = Index()
     for module in uses.modules.values():
         _Tables(index, module, uses).read()
+    # `found` has (use, declaration, type), repeated for code that was resolved more than once.
     once = {
         (id(at.source), at.end, id(to.source), to.start): (at, to, t) for at, to, t in uses.found
     }
@@ -351,6 +356,8 @@ class _Tables:
         *path, last = name.name.split(".")
         found = [names.get((kind, last))]
         if path and any(self._instances(path)):
+            # Only the template at the end of the path; none if the path cannot be followed that
+            # far.
             templates = tuple(template for _, template in self._instances(path))[len(path) - 1 :]
             found = [each for node in tree.nodes(templates) for each in declared_by(node)]
         for each in found:

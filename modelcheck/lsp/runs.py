@@ -58,7 +58,10 @@ class Runs:
         return [path for path in lines if _saved(path) != lines[path]]
 
     async def run(self, name: str, begun: Callable[[], None]) -> tuple[bool, str]:
-        """Run a check or proof; return whether the result is as expected, and a summary line."""
+        """Run a check or proof; return whether the result is as expected, and a summary line.
+
+        begun  is called once the process has started
+        """
         path = self.analysis.source.path
         page = Path(mkdtemp(dir=self.folder), f"{name}.html")
         if name == ALL:
@@ -91,6 +94,7 @@ class Runs:
         self, name: str, command: list[str], begun: Callable[[], None]
     ) -> tuple[int | None, bytes, str]:
         """Run a subcommand, and return its exit code, standard output and standard error."""
+        # None marks the run as started during the `await`, so that it is not started twice.
         self.running[name] = process = None
         self.verdicts.pop(name, None)
         try:

@@ -2,6 +2,11 @@
 
 Requests are answered on the event loop. After an edit, a thread analyses the open files and
 instantiates their checks, which may take long; the thread gives up when the next edit arrives.
+
+`ls.workspace` is pygls's record of the documents. `ls.files` is ours: its `buffers` are the open
+texts, and `latest` has the last `Analysis` (syntax tree, names and diagnostics) of each file, which
+may be stale. `files.analysis(path)` brings it up to date. `Runs` has the subprocesses and the
+verdicts that belong to one analysis.
 """
 
 from __future__ import annotations
@@ -152,6 +157,12 @@ class Server(LanguageServer):
         threading.Thread(target=self._analyse, args=arguments, daemon=True).start()
 
     def _analyse(self, loop: asyncio.AbstractEventLoop, edit: int, paths: list[str]) -> None:
+        """Analyse files in a thread, for as long as `edit` is the number of the latest edit.
+
+        Diagnostics are published in two stages: those of parsing and resolving, and then those that
+        `close_checks` adds by instantiating the checks. Only the loop's thread talks to the client.
+        """
+
         def wanted() -> bool:
             return edit == self._edits
 
@@ -175,7 +186,12 @@ class Server(LanguageServer):
             soon(self.report_server_error, error, FeatureNotificationError)
 
     def publish(self) -> None:
-        """Send the client the diagnostics of each file whose diagnostics have changed."""
+        """Send the client the diagnostics of each file whose diagnostics have changed.
+
+        An error in an import is sent for the imported file, and only once if several open files
+        have it. A file that has dropped out of `found` gets an empty list, which clears its
+        diagnostics.
+        """
         found: dict[str, dict[object, lsp.Diagnostic]] = {path: {} for path in self.uris}
         for path in self.uris:
             if (analysis := self.files.latest.get(path)) is None:
@@ -383,6 +399,10 @@ def _symbols(ls: Server, params: lsp.DocumentSymbolParams) -> list[lsp.DocumentS
 
 
 def _outline(ls: Server, nodes: Iterable[tree.Node]) -> Iterator[lsp.DocumentSymbol]:
+    """Yield the symbols that nodes declare, each with those of its parts as children.
+
+    `state` has no name, so its groups take its place. The only variant of a record is not repeated.
+    """
     for node in sorted(nodes, key=lambda each: each.span.start):
         parts = ("groups", "variables", "variants", "operations", "members", "properties")
         inner = list(_outline(ls, (each for part in parts for each in getattr(node, part, ()))))
