@@ -3,6 +3,9 @@
 The optimising compiler leaves about 15 MB behind in the process it runs in, as much as a search
 of 700,000 small states needs. Run as a program, this module is the subprocess: it reads LLVM IR
 from stdin and writes an object file to stdout. It may outlive its search: see `handover.py`.
+
+A *handover* is the parent's permission for that, passed through a shared file descriptor. Once it
+is *given*, the subprocess is not killed, and leaves its result in the cache for the next run.
 """
 
 from __future__ import annotations

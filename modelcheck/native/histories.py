@@ -166,6 +166,10 @@ class Histories:
         self._follow = follow
 
     def _as_failure(self, failure: Failure) -> int:
+        """Encode a failure as a negative result of `@history`.
+
+        Machine code reads its kind as `~result % _KINDS`. The quotient is its index in `_failures`.
+        """
         with self._lock:
             if failure not in self._failures:
                 self._failures.append(failure)

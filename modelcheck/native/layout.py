@@ -12,6 +12,10 @@ elements, in ascending order except in sequences. A map holds one value per key.
 A value of at most 64 bits is *small*: one integer, with its first part in the highest bits, so
 that integers compare as the values do (except for collections). A *wide* value is kept in memory,
 with its first part in the lowest bits.
+
+For example, a sequence of up to two numbers in 1..4 has 2 bits for its length and 2 for each
+element. `[4]` is `01 11 00`, and `[2, 3]` is `10 01 10`. The set `{1, 3}` of such numbers is
+`0101`.
 """
 
 from __future__ import annotations
@@ -232,7 +236,11 @@ def contains_sequence(type_: Type) -> bool:
 
 
 def pack(type_: Type, value: Any) -> int:
-    """Encode a value of the given type as an integer bit pattern."""
+    """Encode a value of the given type as an integer bit pattern.
+
+    In Python an option is `()` or `(item,)`, a union is the number of its variant followed by its
+    fields, a collection is a tuple of elements, and a map is a tuple of values in key order.
+    """
     match type_:
         case Bool() | Sort():
             return int(value)
@@ -455,7 +463,12 @@ def layout_of(model: Model) -> StateLayout:
 
 
 def _place(sizes: Sequence[int]) -> list[int]:
-    """Assign an offset to each size, avoiding word boundaries if that costs no extra word."""
+    """Assign an offset to each size, avoiding word boundaries if that costs no extra word.
+
+    Sizes above a word start at a boundary. The others go, largest first, into the first gap that
+    holds them: `[40, 40, 20]` gives `[0, 64, 40]`. If that fails, all are packed in order without
+    gaps: `[40, 40, 40]` gives `[0, 40, 80]`.
+    """
     words = max(1, -(-sum(sizes) // WORD))
     offsets = [0] * len(sizes)
     large = [i for i, size in enumerate(sizes) if size > WORD]

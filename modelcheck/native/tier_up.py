@@ -83,7 +83,10 @@ class TieredCode:
                 self.is_final = True
 
     def is_due(self, remaining: float = 0.0) -> bool:
-        """Return true if the optimiser should start, with `remaining` seconds of work expected."""
+        """Return true if the optimiser should start, with `remaining` seconds of work expected.
+
+        At a cost of 2 s, it is due after 2 s without an estimate, or after 0.5 s if 3 s remain.
+        """
         if self.is_final or self._job is not None:
             return False
         return self.spent + min(remaining, _TRUSTED * self.spent) / 2 >= self.cost

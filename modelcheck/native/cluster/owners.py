@@ -72,6 +72,9 @@ def learned(
     Falls back to all bits if the states in `ranges` show no suitable ones. Takes about 0.1 s.
 
     polls  true if a step may take long (see `stoppable`); the function may then raise OutOfTime
+
+    `ranges` are ranges of indices in the store, and `shares` has the fraction of all states that
+    each partition should get. Four equal shares ask for groups of at most 1/32 of the sample.
     """
     groups = round(_GROUPS_PER_PARTITION / min(shares))
     bits = store.shape.bits
@@ -124,7 +127,10 @@ def _changes(store: Store, indices: Sequence[int], *, polls: bool) -> list[int]:
 
 
 def _columns(codes: Sequence[int], bits: int) -> list[int]:
-    """Transpose a bit matrix: for each bit, return the bitset of the codes that have it set."""
+    """Transpose a bit matrix: for each bit, return the bitset of the codes that have it set.
+
+    The first code is the highest bit: `[0b01, 0b01, 0b10]` gives `[0b110, 0b001]`.
+    """
     text = "".join(format(code, f"0{bits}b") for code in codes)
     return [int("0" + text[bits - 1 - bit :: bits], 2) for bit in range(bits)]
 
@@ -134,6 +140,10 @@ def _chosen(ones: Sequence[int], changes: Sequence[int], states: int, groups: in
 
     Each bit chosen separates the most pairs of states per step that it sends to another partition.
     `ones` and `changes` are the `_columns` of the states and of the steps.
+
+    `large` has the groups that still exceed `states / groups`, each as a bitset of states.
+    `crossing` is the bitset of the steps that change a chosen bit; they cost nothing a second time.
+    Returns ALL_BITS if no candidate splits a group that is too large.
     """
     mask = 0
     crossing = 0

@@ -142,6 +142,14 @@ class ClusterPartition(Searcher):
 
     memory  a limit in bytes, in addition to that of `place`
     folder  the checkpoint's folder, if there is one
+
+    The driver calls `own` before any turn. For each level it then calls `expand`, `load` or `read`
+    to set the work, `go_on` until all partitions are done, and `end_level`.
+
+    The base class has the store, the threads and `levels`. Its `_expanding` and `_absorbing` return
+    one kernel call for each thread. Its `_run` returns true once these are done, and false after a
+    pause or if memory is full, which it records in `cut`. Paused calls stay in `_work`, and resume
+    in the next turn.
     """
 
     def __init__(
@@ -230,6 +238,7 @@ class ClusterPartition(Searcher):
         return evolve(self._report(began), saved=saved), [()] * self.place.workers
 
     def _receive(self, mail: Mail) -> bool:
+        """Insert the states that others have sent; return false if that could not be finished."""
         return not any(mail) or self._run(self._absorbing(chain.from_iterable(mail)))
 
     def _send(self) -> Mail:

@@ -120,6 +120,15 @@ class Driver:
     """Manages the Ray actors on behalf of `RayExchange`.
 
     Each public method serves one kind of request, and may raise Lost or NoCluster.
+
+    The order is `connect`, and then for each search `start`, `run` with `make`, any number of other
+    `run`s, and `close`. These lists have an item for each actor:
+
+    _places  its number, the number of actors, its threads, and its memory in bytes
+    _mail    Ray's references to what each actor sent it in the last turn. The data itself does not
+             pass through this process
+
+    `_done` receives (actor's number, true for a query, future) whenever a remote call ends.
     """
 
     def __init__(self, pipe: Connection) -> None:

@@ -94,7 +94,11 @@ class RayExchange:
         return list(map(_result, self._request(tick, "run", kind, method, packed)))
 
     def _request(self, tick: Tick, name: str, *arguments: object) -> Any:
-        """Call a method of `ray_driver.Driver` in the child process, and return its result."""
+        """Call a method of `ray_driver.Driver` in the child process, and return its result.
+
+        The child replies with `("result", value)` or `("error", exception)`. Before that it may
+        send any number of `("query", pickle)` for its workers, and waits for the answer to each.
+        """
         driver = self._driver
         if driver is None or driver.pipe.closed:
             raise Lost("the workers have ended")

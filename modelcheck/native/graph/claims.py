@@ -63,6 +63,10 @@ def claims_of(
     The goal and the premise of each claim are appended to `predicates`.
 
     through  the refinement whose abstract model the obligations belong to, if any
+
+    For example, a line `p(n) ~> q(n)` over two nodes turns an empty list into
+    `[q(n1), p(n1), q(n2), p(n2)]`. Its claims have (goal, premise) = (0, 1) and (2, 3), and `first`
+    is 0 in both. Unlike `line`, `first` also tells the lines of different properties apart.
     """
     found = list[BoundObligation]()
 
@@ -101,6 +105,13 @@ def families(
     """Group liveness claims by symmetry, and return the family of each claim.
 
     If any members are pinned, the claims must mention only pinned members.
+
+    A line over two nodes a and b, of three, has nine claims in two families. The three with a = b
+    mention one member, and their table has 3 entries. The other six mention two, and fill 6 of 9
+    entries. An entry is an index into `claims`, which must include every renaming of each claim.
+
+    A `Member` is a sort and a position in it. `symmetry.numbers(sort)` turns that position into a
+    number below `symmetry.members`, the count of the members of all symmetric sorts.
     """
     found: dict[BoundObligation, Family] = {}
     positions = {(each.first, each.binding): i for i, each in enumerate(claims)}
@@ -128,5 +139,6 @@ def families(
 
 
 def _renamed(binding: Binding, old: Sequence[Member], new: Sequence[Member]) -> Binding:
+    """Replace `old[i]` by `new[i]` in each (name, type, value) of a binding."""
     names = dict(zip(old, new, strict=True))
     return tuple((n, t, renamed(t, v, lambda m: names.get(m, m)[1])) for n, t, v in binding)

@@ -2,6 +2,10 @@
 
 In an unrolled iteration the bound name is a constant (for a set that is only known at run time, a
 constant under a test of its bit), so offsets and guards fold to constants too.
+
+A *binder* is a name with its domain and filter, as in `n in Node where p`. A `body` callback emits
+code: it is called once for a loop, and once for each value if the loop is unrolled. A *weight* is
+an estimate of code size.
 """
 
 from __future__ import annotations
@@ -143,6 +147,11 @@ def _each_of_type(c: Context, type_: Type, body: Callable[[Value], None], weight
 def _each_number(
     c: Context, low: Value, high: Value, body: Callable[[Value], None], weight: int
 ) -> None:
+    """Emit `body` for each number from `low` to `high`, inclusive.
+
+    If the ends are known only at run time, unrolling covers all numbers that their types allow,
+    each under a test that it lies between the ends.
+    """
     assert isinstance(low, Word) and isinstance(high, Word)
     f = c.f
     first = low.operand
@@ -290,6 +299,8 @@ def _loop_over_subsets(c: Context, whole: Operand, to: Set, body: Callable[[Valu
 
     The next subset adds the next greater member. If there is none, it drops the last member and
     advances the one before.
+
+    For {a, b, c} the order is {}, a, ab, abc, ac, b, bc, c. `x & -x` is the lowest set bit of x.
     """
     f = c.f
     cell = f.cell(0, "subset")

@@ -142,6 +142,12 @@ def _rank_of_map(c: Context, value: Value, type_: Map) -> Operand:
 
 
 def _rank_of_list(c: Context, value: Value, type_: Set | Bag | Seq) -> Operand:
+    """Emit the rank of a collection, as the sum of the lists that each element passes over.
+
+    Among the subsets of {a, b}, the b of {b} passes over the prefix {} and the two sets that begin
+    with a, so the rank is 3. The table also counts elements below `least`, which cannot follow the
+    prefix; their share is subtracted.
+    """
     f = c.f
     lists = _Lists(c, type_)
     rank = f.cell(0, "rank")
@@ -250,6 +256,11 @@ def _unrank_map(c: Context, type_: Map, index: Operand) -> Value:
 
 
 def _unrank_list(c: Context, type_: Set | Bag | Seq, index: Operand) -> Value:
+    """Emit the inverse of `_rank_of_list`.
+
+    `left` is the part of the rank that the prefix does not account for. Each round appends the
+    greatest element that passes over at most that many lists, until nothing is left.
+    """
     f = c.f
     lists = _Lists(c, type_)
     base = new_buffer(c, type_)
@@ -321,7 +332,11 @@ class _Lists:
 
 @lru_cache(maxsize=256)
 def _smaller(type_: Set | Bag | Seq, elements: int, longest: int) -> tuple[int, ...]:
-    """Build the table for `_Lists.before`: one row per prefix length, one column per element."""
+    """Build the table for `_Lists.before`: one row per prefix length, one column per element.
+
+    A last column has the row's total. For the subsets of {a, b} the rows are (0, 2, 3) and (0, 1,
+    2): two sets begin with a, and one with b. The rows are built from the last to the first.
+    """
     rows: list[int] = []
     # For each rank, the number of possible tails that use no element of a lower rank.
     tails = [1] * (elements + 1)

@@ -5,6 +5,17 @@
                                expression fails with a runtime error of kind k
 
 `out` is valid only if the result is 0. Each expression is evaluated once per member of its group.
+
+`Refinement.mapping` has a pair (name, expression) for each abstract variable. A variable of an
+`each` group has a copy for each value of the type `owner.key`, and the expression calls that member
+`name`. For other variables, key and name are None. In outline, the generated code is:
+
+    out = 0; misfits = 0
+    for each abstract variable, and each member of its group:
+        value = the expression in s         (a runtime error returns 2 + k at once)
+        if value fits the variable's type: write it to out
+        else: misfits = 1
+    return misfits
 """
 
 from __future__ import annotations
@@ -29,6 +40,7 @@ from modelcheck.native.lower.values import coerce
 MISFIT = 1
 FIRST_KIND = 2
 
+# The estimated code size of writing one value. Such weights decide whether a loop is unrolled.
 _WEIGHT = 8
 
 
@@ -43,7 +55,11 @@ def abstract_of(each: Refinement) -> Model:
 
 
 def evaluated(each: Refinement) -> Invariant:
-    """Build an invariant that is never false, but is undefined where the refinement mapping is."""
+    """Build an invariant that is never false, but is undefined where the refinement mapping is.
+
+    Each line binds a mapped value to an unused name, and is then true. So the code that reports
+    runtime errors in properties can report those of the mapping.
+    """
     parts: list[Term] = []
     for variable, (name, term) in zip(each.abstract.variables, each.mapping, strict=True):
         part: Term = Let("mapped", term, Truth(True), type=Truth(True).type)
@@ -58,7 +74,11 @@ def evaluated(each: Refinement) -> Invariant:
 def lower_mapped(
     model: Model, each: Refinement, level: int, lender: Lender | None = None
 ) -> Program:
-    """Lower a model with its `@map`. Raises Unsupported."""
+    """Lower a model with its `@map`. Raises Unsupported.
+
+    level   the optimisation level
+    lender  a search of the model whose compiled steps are called, instead of generating new ones
+    """
     c = context_of(evolve(model, properties=()), level, lender=lender)
     map_function(c, each, layout_of(abstract_of(each)))
     return write_program(c)
@@ -67,7 +87,11 @@ def lower_mapped(
 def map_function(
     c: Context, each: Refinement, abstract: StateLayout, function: str = "@map"
 ) -> None:
-    """Generate the LLVM function that maps a state to the refinement's abstract state."""
+    """Generate the LLVM function that maps a state to the refinement's abstract state.
+
+    Replaces `c.f`, the function under construction, and adds to `c.may_meet` the kinds of runtime
+    error that the mapping can raise.
+    """
     heading = f"i64 {function}(ptr noalias readonly %s, ptr noalias %out)"
     f = c.f = FunctionBuilder(c.module, heading)
 
@@ -103,7 +127,12 @@ def map_function(
 def _put_mapped(
     c: Context, entry: Entry, rank: int | str, term: Term, scope: Scope, misfits: str
 ) -> None:
-    """Emit code that evaluates an expression and writes it into the abstract state."""
+    """Emit code that evaluates an expression and writes it into the abstract state.
+
+    entry    where the variable lies: its copy number r begins at bit `offset + r * stride`
+    rank     the number of the copy, as a constant or an LLVM value; 0 outside groups
+    misfits  the stack cell that is set, instead of writing, if the value does not fit
+    """
     f = c.f
     end = f.label("mapped")
 

@@ -243,6 +243,7 @@ def _check_properties_function(c: Context, write_check: CheckWriter) -> None:
     if c.model.constraint is not None:
         end = f.label("within")
         fail = _check_failure_handler(c, record.CONSTRAINT, 0, end, unclear=False)
+        # Only its runtime errors matter here. `@inside` gives its value, and reports nothing.
         branch_on(c, c.model.constraint, Scope("%s", {}, fail), end, end)
         f.begin(end)
     for number, each in enumerate(c.model.properties):
@@ -264,6 +265,10 @@ def _check_failure_handler(
     """Return a handler that reports a runtime error in checking a state, and jumps to `end`.
 
     unclear  also report that property `number` is undefined in some state
+
+    `what` is the kind of record to write in detailed mode, such as `record.CONSTRAINT`.
+    `c.events.checking` and `c.events.unclear` are the first events of two blocks, with one event
+    for each kind of error and for each property.
     """
 
     def fail(site: ErrorSite, shown: Sequence[Value]) -> None:
@@ -397,6 +402,7 @@ def _initial_value_functions(c: Context) -> tuple[int, ...]:
 
 
 def _choice_function(c: Context, position: int) -> None:
+    """Generate `@choice.N`, which writes each value packed, padded with zeros to whole words."""
     f = c.f = FunctionBuilder(c.module, f"i64 @choice.{position}(ptr noalias %out)")
     type_ = c.layout.entries[position].type
     domain = c.model.initial[position].choice

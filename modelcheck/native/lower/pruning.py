@@ -7,6 +7,10 @@ and the instances of `forall`, so `forall a, b: ...` rejects a prefix at its fir
 
 Skipping must not hide a runtime error. So a line that may fail is not split, and a prefix that a
 later line rejects includes everything that this line reads.
+
+For example, let the choices be the `id` of four nodes, which `init` requires to differ. For the
+candidate (1, 1, 2, 3) the function returns 2, which rules out every (1, 1, _, _). If no shorter
+prefix is rejected, it returns the number of all choices.
 """
 
 from __future__ import annotations

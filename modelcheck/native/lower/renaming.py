@@ -118,6 +118,10 @@ def rename_instance_function(c: Context) -> None:
     """Generate `@rename_instance`, which permutes the members in a fairness instance's key.
 
     `kernel/components.c` calls it.
+
+    A fairness instance is a fair action with the arguments at the positions `fairness.per`. Its key
+    holds these in whole words, and is overwritten. The function returns the key's length in words,
+    or 0 without symmetry.
     """
     f = c.f = FunctionBuilder(c.module, "i64 @rename_instance(i64 %action, ptr %key, ptr %names)")
 
@@ -140,7 +144,11 @@ def rename_instance_function(c: Context) -> None:
 
 
 def changed_entries(c: Context) -> Iterator[tuple[Entry, Type | None]]:
-    """Yield each variable that permuting members can change, with the key type of its group."""
+    """Yield each variable that permuting members can change, with the key type of its group.
+
+    The key is None outside `each` groups. A group is tested as a map from members to copies; BOOL
+    stands in for a missing key, because no permutation changes it.
+    """
     for variable, entry in zip(c.model.variables, c.layout.entries, strict=False):
         key = variable.owner.key
         if entry.bits and c.symmetry.changes(Map(key or BOOL, entry.type)):

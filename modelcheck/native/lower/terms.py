@@ -2,6 +2,16 @@
 
 Connectives, `if` and quantifiers become jumps, so they short-circuit as in the reference engine. A
 runtime error is handled by the scope's `fail` callback.
+
+A value is a `Word` in a register or a wider `Memory`. Its type may be narrower than that of its
+expression: the literal 3 has the type 3..3. `c.f` builds the current function.
+
+`require(c, p, scope, label)` jumps to `label` if p is false, and otherwise goes on. So `branch_on`
+turns `a or b` into:
+
+    if a: goto yes        (require `not a`)
+    if b: goto yes
+    goto no
 """
 
 from __future__ import annotations
@@ -341,6 +351,10 @@ def _if(c: Context, term: If, scope: Scope) -> Value:
 
 
 def _compare(c: Context, term: Compare, scope: Scope) -> Flag:
+    """Emit a lexicographic comparison of two tuples of numbers, which may have one item each.
+
+    `(a, b) <= (x, y)` is `a < x or (a == x and b <= y)`, built from the last pair to the first.
+    """
     f = c.f
     lefts = [evaluate_number(c, each, scope) for each in term.left]
     rights = [evaluate_number(c, each, scope) for each in term.right]
@@ -376,6 +390,10 @@ def _number(c: Context, term: Arithmetic | ExtremeOfTwo, scope: Scope) -> Value:
 
 
 def _divide(c: Context, term: Arithmetic, left: Word, right: Word, scope: Scope) -> Operand:
+    """Emit `div` or `mod`, which are undefined unless the divisor is positive.
+
+    They round down: -7 by 2 gives -4 and 1. LLVM rounds towards zero, which is corrected here.
+    """
     f = c.f
     operator = term.operator
     a = left.operand
@@ -416,6 +434,10 @@ def _aggregate(c: Context, term: Count | Sum, scope: Scope) -> Value:
 
 
 def _the(c: Context, term: The, scope: Scope) -> Value:
+    """Emit the only value of a domain that satisfies a condition; undefined for none or several.
+
+    The first two matches are `kept`: one is the result, and the error message shows both.
+    """
     f = c.f
     binder = term.binder
     count = f.cell(0, "fitting")

@@ -169,7 +169,12 @@ class RefinementChecker:
         return Goal(steps, state=state, step=step)
 
     def _not_initial(self, store: Store, ranges: Sequence[Range], passes: Passes) -> int | None:
-        """Return the index of the first initial state that maps to no abstract initial state."""
+        """Return the index of the first initial state that maps to no abstract initial state.
+
+        An image is initial if it is in `self.first`, the combinations of the abstract variables'
+        initial values, and the abstract `init` accepts it. `map_state` overwrites `mapped` with the
+        image. Returns None if there is no such state.
+        """
         place = self.places[0]
         known = dict[int, bool]()
         map_state = stoppable(self.mapped.code.native.function("map_state", 2), polls=self._polls)

@@ -182,6 +182,13 @@ class Checkpoint:
     """The on-disk checkpoint of one search, locked for use by this process. Raises NoCheckpoint.
 
     histories  the model's histories, with none numbered yet; they get their saved numbers back
+
+    To resume, read the record `at(1)`, then the one at its `end`, and so on; `drop` one whose
+    states are damaged. To save a level that the checkpoint `lacks`, append its states to a
+    `StatesFile`, and then `add` a record with their extents.
+
+    With one record for levels 1 to 3 and one for level 4, `_records` has the keys 1 and 4,
+    `_before` has 1, 4 and 5, and `end` is 5.
     """
 
     def __init__(self, folder: Path, histories: Histories | None = None) -> None:
@@ -277,6 +284,12 @@ class Checkpoint:
                 raise NoCheckpoint(f"another process is using `{self.folder}`") from None
 
     def _read(self) -> None:
+        """Load the records of the index, up to the first line that is torn or damaged.
+
+        A line is 8 hex digits, a blank and JSON. Its checksum continues that of the line before.
+        `origins` say how the histories that are new in the record arose; repeating them gives these
+        histories the numbers that the saved states use.
+        """
         self._index.seek(0)
         for line in self._index.readall().splitlines(keepends=True):
             text = line[9:-1]

@@ -84,6 +84,9 @@ class Searcher:
     budget  the bytes allowed for the store and for what `beside` reports, together
     beside  returns the bytes that are in use outside the store
     cut     the limits that were reached
+
+    After `open`, a level is made by `_begin_level`, then `_run` with the calls of `_expanding` or
+    `_absorbing`, then `_place_level` and `levels.end`. A subclass overrides `_ending` to stop.
     """
 
     def __init__(

@@ -160,6 +160,9 @@ class StateFile:
         """Load the states in `range(first, end)` into the window, and yield their arena ranges.
 
         Each batch replaces the one before. Raises OutOfTime.
+
+        With blocks of 100 states, and a window of two blocks at index w, the states 150 to 420 come
+        as (w + 50, w + 200) and (w, w + 120).
         """
         blocks = self.blocks(first, end)
         for lowest in blocks[:: self._window_blocks]:

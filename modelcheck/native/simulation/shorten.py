@@ -49,7 +49,10 @@ class PackedPath:
     def followed_by(
         self, labels: Sequence[Label], taken: Sequence[tuple[int, bytes]]
     ) -> PackedPath:
-        """Append the steps that `Replayer.replay` has taken of the given labels."""
+        """Append the steps that `Replayer.replay` has taken of the given labels.
+
+        `taken` has, for each such step, its position in `labels` and the state after it.
+        """
         return PackedPath(
             (*self.states, *(state for _, state in taken)),
             (*self.labels, *(labels[position] for position, _ in taken)),
@@ -149,6 +152,11 @@ class Shortener:
         A shortcut leads to the event, or to a later state of the path.
 
         others  further states from which the shortcut may start
+
+        `first` is the position of the state, and `most` the budget of work. A shorter way to the
+        event is taken at once. Otherwise the search ends with the state `through` that saves the
+        most steps: reaching position 9 in two steps from position 3 saves 4. `predecessors` gives
+        each state's parent and its position among the parent's successors; None for a start.
         """
         path = self.path
         replayer = self.replayer

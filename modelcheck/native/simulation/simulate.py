@@ -226,6 +226,13 @@ class Simulation:
             histories_of(self.check.model.history).raise_if_broken()
 
     def _run(self, pool: ThreadPoolExecutor, seconds: float) -> None:
+        """Keep the walkers going until none is needed, or until time is up.
+
+        Only `Walker.walk` runs in other threads. It returns when it has something to report or is
+        stopped. This thread handles its status and resumes it, so `met` and `end` need no lock.
+        `stop` takes effect between states, and can be resumed. Cancellation, at `cancel_at`, ends a
+        walk within a state, and finishes the simulation.
+        """
         working: dict[Future[KernelStatus], Walker] = {}
         began = time.monotonic()
         before = self.seconds
@@ -328,6 +335,12 @@ class Simulation:
             self._busy.remove(walker)
 
     def _note_events(self, walker: Walker) -> None:
+        """Record the new events of a walker, and compute `end` again.
+
+        An event that is only the overflow of an inferred bound is no finding. Its run is abandoned,
+        and if the bound can be raised, the earliest such overflow ends the simulation. An event is
+        *suspect* if it may be either such an overflow or a real error.
+        """
         exceeded = set[Inferred]()
         for event in walker.news():
             met = self._occurrence(walker, event)

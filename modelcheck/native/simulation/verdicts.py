@@ -187,7 +187,12 @@ class Verdicts:
         return PropertyResult(name, kind, Verdict.UNDECIDED, reason=reason)
 
     def _of_events(self, name: str, kind: PropertyKind, events: Sequence[int]) -> PropertyResult:
-        """Return the result for a property or error that any one of `events` decides."""
+        """Return the result for a property or error that any one of `events` decides.
+
+        The earliest of them counts. An event of a step needs one step more than `met.steps`, which
+        lead to the state before it. Every violation is confirmed, but its trace is shortened and
+        kept only if it `matters`, that is, can make the check fail.
+        """
         seen = [(self._met[event].place, event) for event in events if event in self._met]
         if not seen:
             return self._not_found(name, kind)
@@ -216,7 +221,12 @@ class Verdicts:
         return PropertyResult(name, kind, Verdict.UNDECIDED, reason=Stopped(self._limits()))
 
     def _of_liveness(self, number: int, each: Liveness, met: Occurrence) -> PropertyResult:
-        """Return the result for a liveness violation that the kernel reports. Raises OutOfTime."""
+        """Return the result for a liveness violation that the kernel reports. Raises OutOfTime.
+
+        The event names only the property. So each of its *claims* (a line with values for its bound
+        variables) is tried, until one has a *lasso*: a path that ends in a fair loop which violates
+        the claim. `lasso.loop` is the position at which the loop begins.
+        """
         simulation = self._simulation
         graph = RunGraph(simulation.walks, simulation.replayer(), simulation.bounds)
         path = path_of(graph.replayer, simulation.path(met))

@@ -61,7 +61,11 @@ def overlap(
 def check_conflict(
     c: Context, a: Update, x: WriteTarget | None, b: Update, y: WriteTarget | None, step: StepWrites
 ) -> None:
-    """Emit code that records a conflicting-writes error if update `b` clashes with earlier `a`."""
+    """Emit code that records a conflicting-writes error if update `b` clashes with earlier `a`.
+
+    `x` and `y` are their targets; None if the code that locates one can never succeed. `executed`
+    is the run-time flag that the step has reached an update.
+    """
     f = c.f
     if x is None or y is None or a.place.variable.position != b.place.variable.position:
         return
@@ -107,7 +111,10 @@ def defer_clash(c: Context, a: Update, b: Update, step: StepWrites, against: Ope
 
 
 def writes_agree(c: Context, outer: Update, inner: Update) -> Flag:
-    """Emit a test that an assignment to a whole value agrees with an assignment to a part of it."""
+    """Emit a test that an assignment to a whole value agrees with an assignment to a part of it.
+
+    For `m := v` and `m[k].f := w` the test is `v[k].f == w`. It is false if `v` has no such part.
+    """
     f = c.f
     no = f.label("no")
     end = f.label("agree")

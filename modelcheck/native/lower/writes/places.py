@@ -113,7 +113,12 @@ class WriteTarget:
 
 
 def resolve_place(c: Context, write: Update, step: StepWrites, missing: str) -> WriteTarget | None:
-    """Emit code that locates an update's target, or records an error and jumps to `missing`."""
+    """Emit code that locates an update's target, or records an error and jumps to `missing`.
+
+    For `n.log[i].term`, `write.slot` is the position of n in its group, `write.place.path` has the
+    two steps as written, and `write.keys` has the value of i and the `Field`. Each step adds to the
+    bit offset. Returns None if the code becomes unreachable before the last step.
+    """
     f = c.f
     variable = write.place.variable
     entry = c.layout.entries[variable.position]
@@ -201,6 +206,9 @@ def defer_failure(
     """Emit code that records a runtime error of the step, unless an earlier one has priority.
 
     against  breaks ties between failures of the same order: the lower number has priority
+
+    `describe` later builds the message from the run-time values of `shown`. `other` is the location
+    of the second write of a conflict. Control goes on after the emitted code in any case.
     """
     f = c.f
     rank = f.add(order, MISFITS if kind in ("range", "capacity") else 0)

@@ -107,6 +107,11 @@ def plan_of(body: Sequence[Statement]) -> Plan:
 def _sites(
     body: Sequence[Statement], chain: Chain, frame: _Frame, around: tuple[_Enclosing, ...]
 ) -> Iterator[_Site]:
+    """Yield the updates of a block, also those in conditionals, loops and invoked effects.
+
+    A conditional (`Choice`) adds 1 to the chain for `then` and 0 for `else`. So (2, 1, 0) is the
+    first statement in the `then` of statement 2.
+    """
     for index, statement in enumerate(body):
         here = (*chain, index)
         match statement:
