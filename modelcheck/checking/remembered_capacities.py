@@ -46,6 +46,10 @@ class RememberedCapacities:
     _guessed  the guess of this search, if it has made one
     _latest   the sizes that were last given to `remember`
     _uses     how often the bounds from before an edit have been used; 0 if they are not in use
+
+    A search calls `start` once, then `after_miss` and `remember` as it raises bounds, and
+    `keep_across_edits` at its end. A `Raised` has the `sizes` by bound, the bound that was raised
+    `last` with the `action` that exceeded it, and `is_guess` if a size may be larger than needed.
     """
 
     check: Check
@@ -144,7 +148,11 @@ class RememberedCapacities:
         return ["missed capacities", path, check.name, str(check.model.settings)]
 
     def _with_missed(self, guessed: Raised) -> Raised:
-        """Add to a guess the sizes that an earlier guess has missed, unless they are outdated."""
+        """Add to a guess the sizes that an earlier guess has missed, unless they are outdated.
+
+        Suppose that the earlier guess was 4, and its search needed 8. A new guess of 4 then becomes
+        8 (but at most `MODERATE`), whereas one of 2 or 16 stays. Sets `_uses` if a size is raised.
+        """
         content = None if self._name_key is None else read_entry(self._name_key)
         with suppress(*_MALFORMED):
             uses, entries = json.loads(content or b"")

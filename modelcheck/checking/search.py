@@ -113,6 +113,11 @@ def _search(
 
 @charged_to("concluding")
 def _outcome(run: NativeRun) -> Outcome:
+    """Build the outcome of a finished search, which includes its traces and graph passes.
+
+    `run.exceeded` has the inferred bounds that were too small; no verdict is of use then.
+    `run.trace_cut` is the limit, if any, that left no time for a trace, so it is read last.
+    """
     if run.exceeded:
         return outgrown(run.check, run.stats, run.explored.limits, run.exceeded)
     answers = run.property_results()
@@ -152,7 +157,12 @@ def _all_results(
 
 
 def liveness_choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, Names]]:
-    """Yield each combination of values for the `forall` variables of a liveness obligation."""
+    """Yield each combination of values for the `forall` variables of a liveness obligation.
+
+    The binding is for reports, and has a (name, type, value) for each variable. The names are for
+    the compiler, and include those that patterns bind. The domains read no state, so the frame has
+    none; `choices` overwrites its names for each combination.
+    """
     nowhere = Frame((), {})
     types = {b.name: b.type for b in each.binders}
     types |= {name: term.type for b in each.binders for name, term in b.lets}

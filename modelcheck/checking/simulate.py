@@ -67,6 +67,10 @@ class Sampler:
 
     simulation         the simulation with the current sizes
     processor_seconds  the processor time of the threads that have made runs, with any sizes
+
+    Call `advance` until `is_finished`; `verdicts` may be called between any two calls. A simulation
+    that exceeds bounds ends with them in `too_small`, and the next `advance` replaces it by one
+    that begins with the first run again. Exceeding a bound in `_largest` only ends that run.
     """
 
     def __init__(

@@ -62,7 +62,13 @@ def largest_that_fits(
     """Find the largest smaller instance of an unfinished check that fits the limits.
 
     search  called with the sizes that differ and the limits; may raise SpecError
+
+    `first` is the outcome of the unfinished search. In the result, `fits` is the largest instance
+    that passed and exercised all that `first` did, and `failed` is the first with an unexpected
+    violation. Either may be None.
     """
+    # `ranges=True` adds the parameters at which a type of numbers ends. Lowering one of those may
+    # cause a range error that the real instance does not have.
     without_ranges = first.check.sizes()
     untried = list(candidates(first.check.sizes(ranges=True)))
     limits = _allowance(first, limits)
@@ -121,6 +127,8 @@ def candidates(given: Settings) -> Iterator[Settings]:
 
     The largest size is reduced first; among equal sizes, a sort is reduced last. No size goes below
     two, since a single member interacts with nobody, but a fault budget may go down to one.
+
+    From `Node = 3, MAX = 4` come `MAX = 3`, then `MAX = 2`, and last `Node = 2, MAX = 2`.
     """
     sizes = given.numbers
 

@@ -6,6 +6,9 @@ another fault or none. Each fault of the check is therefore tried with its own b
 A set of faults is a `Point` of a lattice, with 1 for each fault that keeps its budget and 0 for
 each that is disabled. More faults only add runs, so a violation at one point is also one at all
 points above it. The causes are the lowest points with a violation.
+
+For example, with the faults (crash, lose), a trace that has only crashes puts a violation at (1,
+0), and so at (1, 1). If (0, 0) holds and (0, 1) does not, each fault alone is a cause.
 """
 
 from __future__ import annotations
@@ -67,6 +70,11 @@ class CauseSearch(FrontierSearch):
 
     options  those of the check's own search
     command  returns the command line that shows a property's trace with other budgets
+
+    Call `without_faults` first, and then `with_all` if more is wanted. The base class has the
+    `lattice`, which calls `_decide` for the points that it cannot infer. It also has `varied`, the
+    fault of each coordinate; `_budgets`, which turns a point into budgets (None: unlimited); and
+    `_attempt`, which calls `_search`, charges the allowance, and returns None after an error.
     """
 
     def __init__(
@@ -154,6 +162,11 @@ class CauseSearch(FrontierSearch):
                 self.lattice.record(point, {result.name: result.verdict})
 
     def _causes(self, name: str) -> Causes:
+        """Return the causes of a property's violation that are known so far.
+
+        They are complete if all faults were varied and no point is undecided, or if the violation
+        needs no fault, which leaves room for no other minimal set.
+        """
         found = []
         for point in self.lattice.least_violated(name):
             settings = self._settings(self._budgets(point))
