@@ -136,7 +136,10 @@ def attempts(
 def matching_attempts(
     semantics: Semantics, name: str, state: State, wanted: Wanted
 ) -> list[ChoiceAttempt]:
-    """Try the action `name` with each choice that matches `wanted`; there is at least one."""
+    """Try the action `name` with each choice that matches `wanted`; there is at least one.
+
+    `wanted` has a value for each parameter, or None where any value will do.
+    """
     action = next(each for each in semantics.model.actions if each.name == name)
     return [
         evolve(each, answer=evolve(each.answer, given=wanted[len(each.arguments)]))
@@ -158,6 +161,12 @@ def _effect(model: Model, state: State, instance: ActionInstance) -> Failure | C
 def _choose(
     semantics: Semantics, action: Action, frame: Frame, depth: int, select: Selector | None
 ) -> Iterator[ChoiceAttempt]:
+    """Yield the attempts for all choices of the parameters from position `depth` on.
+
+    The earlier parameters are bound in `frame.names`, which is overwritten as the choices go on. A
+    value that `where` excludes gives no attempt; if none is left, there is one `NothingToChoose`.
+    `Elsewhere` counts as one less than `depth`, so that `furthest` prefers the other reasons.
+    """
     arguments = tuple(frame.names[binder.name] for binder in action.binders[:depth])
     # The other parameters of a step of a process mean nothing while the process is elsewhere.
     is_member_chosen = depth == (0 if action.process is None else 1)
@@ -197,6 +206,10 @@ def _choose(
 def _guards(
     semantics: Semantics, action: Action, frame: Frame, arguments: tuple[Value, ...]
 ) -> ChoiceAttempt:
+    """Evaluate the guards for one choice of all arguments, up to the first false conjunct.
+
+    The answer of an enabled attempt is a placeholder, which `attempts` replaces by the real effect.
+    """
     of = semantics.evaluators.of
     passed = len(arguments)
     try:

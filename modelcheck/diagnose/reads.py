@@ -65,7 +65,12 @@ class Observed:
 
 
 class Observer(Evaluators):
-    """Evaluators that record which variables and messages the steps of one model read."""
+    """Evaluators that record which variables and messages the steps of one model read.
+
+    An evaluator is a function from a frame (a state and bound names) to a value. The base class's
+    `of` returns that of an expression, and calls `_build` once for each subexpression. Here these
+    evaluators also write to `_notes`. Those of `_plain` record nothing.
+    """
 
     def __init__(self) -> None:
         super().__init__()
@@ -98,6 +103,11 @@ class Observer(Evaluators):
         return seen
 
     def _build(self, term: core.Term) -> Evaluator:
+        """Build an evaluator that records its reads, and revises what its operands have heard.
+
+        In `m in network`, the operand `network` hears the whole mailbox. The `in` then replaces
+        that by the message `m` if it is true, and by nothing if it is false.
+        """
         evaluator = self._quantified(term) if isinstance(term, Quantified) else super()._build(term)
 
         def noting(frame: Frame) -> Any:
@@ -196,6 +206,7 @@ class Observer(Evaluators):
         return domain
 
     def _mailbox(self, term: core.Term, frame: Frame) -> Mailbox | None:
+        """Return the mailbox that an expression such as `inbox[n]` denotes; None if it is none."""
         match term:
             case core.Read(variable) if _is_in_channel(term):
                 return Mailbox(variable.position)
@@ -208,6 +219,7 @@ class Observer(Evaluators):
                 return None
 
     def _member(self, read: core.Read, frame: Frame) -> int | None:
+        """Return the position of the member whose copy is read; None outside `each` groups."""
         key = read.variable.owner.key
         if key is None or read.index is None:
             return None

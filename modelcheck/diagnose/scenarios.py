@@ -221,9 +221,11 @@ class _Runner:
             raise _Fails(Cause.RUNTIME_ERROR, run, failure=failed.failure) from None
 
     def _arguments(self, line: Take | Cannot, state: State, run: LinkedRun) -> list[Value | None]:
+        """Evaluate the arguments of a step in a state. None stands for any value."""
         return [None if each is None else self._value(each, state, run) for each in line.arguments]
 
     def _take(self, line: Take) -> None:
+        """Replace `runs` by all their continuations with a matching step. Raises _Fails."""
         action = _action(self.model, line.action)
         following: dict[State, LinkedRun] = {}
         expanded = [
@@ -256,6 +258,12 @@ class _Runner:
         return max(failures, key=lambda each: each[0])[1]
 
     def _cannot(self, line: Cannot, state: State, run: LinkedRun) -> None:
+        """Raise _Fails unless the protocol itself disables every matching step in this state.
+
+        The steps are tried without fault budgets, and the `answer` of a disabled attempt says what
+        stopped it. With budgets, a spent fault has no choices of arguments at all, which is how
+        `ONLY_A_BUDGET` is recognised.
+        """
         action = _action(self.model, line.action)
         arguments = self._arguments(line, state, run)
         if self._has_impossible_argument(action, arguments):
