@@ -54,7 +54,10 @@ class View:
 
 @frozen(eq=False)
 class _Claim:
-    """An obligation for one choice of its binders, with the values of its predicates by state."""
+    """An obligation for one choice of its binders, with the values of its predicates by state.
+
+    Only `~>` has a premise. For the other kinds, `premise` repeats `goal` and is not used.
+    """
 
     obligation: Obligation
     binding: Binding
@@ -63,7 +66,11 @@ class _Claim:
 
 
 def check_liveness(run: Exploration, each: Liveness, why_open: Reason | None) -> PropertyResult:
-    """Check one liveness property on the explored graph, and return its result."""
+    """Check one liveness property on the explored graph, and return its result.
+
+    `why_open` says why the search was not exhaustive; None if it was. `run.outside` counts the
+    states that violate the constraint, whose steps are missing from the graph.
+    """
     if run.outside:
         why_open = UndecidedReason.CONSTRAINED
     if why_open is not None:
@@ -127,7 +134,11 @@ def _truth(run: Exploration, term: Term, names: dict[str, Value], view: View) ->
 
 
 def _blocks(run: Exploration, claim: _Claim) -> PropertyResult | None:
-    """Return a violation if the goal is pending in a state from which it cannot be reached."""
+    """Return a violation if the goal is pending in a state from which it cannot be reached.
+
+    State n of the product is state `product.base[n]` of the model's graph, by which `claim.goal` is
+    indexed. The result has no name; `first_broken` adds it.
+    """
     can_reach_goal = can_reach(run.graph, (number for number, met in enumerate(claim.goal) if met))
     if len(can_reach_goal) == len(run.graph.states):
         return None
@@ -149,7 +160,11 @@ def _blocks(run: Exploration, claim: _Claim) -> PropertyResult | None:
 
 
 def _livelocks(run: Exploration, claim: _Claim) -> PropertyResult | None:
-    """Return a violation if a fair run can leave the goal pending for ever."""
+    """Return a violation if a fair run can leave the goal pending for ever.
+
+    The trace is a shortest path (the stem) to a fair component of the product, and then a fair loop
+    within that component. The loop has no edges if the run may stutter there for ever.
+    """
     product = pending_graph(run.graph, claim.obligation, claim.premise, claim.goal)
     fair = with_fairness(product.graph, run.semantics.model)
     must_visit = None

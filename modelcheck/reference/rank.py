@@ -82,6 +82,11 @@ class RankChecker:
         return None
 
     def _for_choice(self, condition: RankObligation, state: State) -> Breach | None:
+        """Check a condition for the values in `names`; return None if it holds.
+
+        `condition.demand` is an index into `demands`, each of which says that `given` implies
+        `wanted`. The other kinds of condition apply only where the goal is pending.
+        """
         if condition.kind in ("undefined", "negative", "uncovered"):
             demand = self.demands[condition.demand]
             if self._holds(demand.given, state) and not self._holds(demand.wanted, state):
@@ -95,6 +100,11 @@ class RankChecker:
         return None
 
     def _failing_steps(self, condition: RankObligation, state: State) -> Iterator[Breach]:
+        """Yield a breach for each way in which a step of `condition.action` violates the condition.
+
+        For `disabled`, `condition.fair` names the fair action that must go on helping at
+        `condition.level`.
+        """
         ranking = self.ranking
         level = condition.level
         for step in self.semantics.successors(state):
@@ -116,7 +126,11 @@ class RankChecker:
                         yield self._breach(condition, state, step, None, taken)
 
     def _first_change(self, state: State, after: State) -> tuple[int, bool]:
-        """Return the index of the first rank component that changes, and true if it decreases."""
+        """Return the index of the first rank component that changes, and true if it decreases.
+
+        From (2, 5) to (2, 4) this is `(1, True)`: the step helps at level 2, but not at level 1. If
+        nothing changes, the index is the number of parts.
+        """
         for part, terms in enumerate(self.changes):
             no_increase, no_decrease = (self._holds(each, state, after) for each in terms)
             if not (no_increase and no_decrease):

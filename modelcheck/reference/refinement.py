@@ -99,7 +99,10 @@ def map_state(semantics: Semantics, each: Refinement, state: State) -> State:
 def _entry(
     semantics: Semantics, variable: Variable, name: str | None, term: Term, state: State
 ) -> Value:
-    """Evaluate the mapping of one abstract variable; for a group, once per member."""
+    """Evaluate the mapping of one abstract variable; for a group, once per member.
+
+    `owner.key` is the type of the group's members, and `term` calls the member `name`.
+    """
     key = variable.owner.key
     if key is None:
         return semantics.evaluate(term, state)
@@ -139,7 +142,12 @@ def violation_at_end(each: Refinement, trace: Trace) -> Reason | None:
 
 
 def _violations(graph: StateGraph, mapped: Sequence[State], abstract: Semantics) -> Targets:
-    """The nearest states and steps that the abstract model does not allow."""
+    """The nearest states and steps that the abstract model does not allow.
+
+    `mapped[n]` is the image of state n of the graph. States are numbered by ascending depth, so the
+    loop can end beyond the nearest violation. A step to an image that does not fit its types is
+    reported at that state, and not as a step.
+    """
     model = abstract.model
     targets = Targets()
     misfit = cache(partial(mapped_misfit, model))

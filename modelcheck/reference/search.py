@@ -107,6 +107,13 @@ def explore(
 
 
 class _ReferenceSearch:
+    """One search, which fills in `found`.
+
+    States are numbered as they are discovered, so a level is a range of numbers. A state is
+    expanded only if `graph.inside` is true for it. That is false if it violates the constraint, if
+    time ran out while it was checked, or if it is not among `only`, the states of the given runs.
+    """
+
     def __init__(
         self,
         found: Exploration,

@@ -7,6 +7,11 @@ An instance of an action is a choice of arguments. It is *enabled* if every `whe
 holds. Its updates then give the next state, or a runtime error, in which case the step is reported
 and not taken. A runtime error before the last guard has been decided is reported too, but that
 instance is not enabled.
+
+A state is a tuple: the variables, a counter for each fault with a budget, and the number of the
+history of calls if the model has one. A variable of an `each` group is itself a tuple with a copy
+for each member, and its `owner.key` is the type of the members (None for other variables). So
+`(5, (False, True), 1)` may be a number, a flag of each of two nodes, and one crash so far.
 """
 
 from __future__ import annotations
@@ -126,7 +131,12 @@ class Semantics:
             yield self.solved((*entries, *counters, *history))
 
     def solved(self, state: State) -> State:
-        """Return the state with the variables that `init` equations determine filled in."""
+        """Return the state with the variables that `init` equations determine filled in.
+
+        An equation is a line `variable == value`. If its value is undefined or does not fit, the
+        variable gets the least value of its type, and `is_initial` then rejects the state or
+        raises.
+        """
         for each in self.model.equations:
             variable = each.variable
             key = each.variable.owner.key
@@ -297,7 +307,14 @@ def _slots(owner: Owner, member: Value | None) -> Sequence[int] | None:
 
 
 class _Steps:
-    """The evaluators of one action: its parameters, guards and updates."""
+    """The evaluators of one action: its parameters, guards and updates.
+
+    header   for each parameter: its name, the evaluator of its domain, and the one that tests its
+             `where` and binds its pattern (None if it has neither)
+    limits   for each of `guards`, its text if it is a `limit`, and else None
+    lane     the name of the acting process or its group, unless the step's writes determine that
+    members  the members of the group `lane`; () if it is no group
+    """
 
     def __init__(self, action: Action, semantics: Semantics) -> None:
         self.action = action
