@@ -126,6 +126,7 @@ def _footer(kind: str, text: str, gutter: int, width: int) -> list[str]:
 
 
 def _block(source: Source, marks: Sequence[Mark], layout: _Layout) -> list[str]:
+    """Format the marked lines of one file. A gap of one line is shown, a longer one is `...`."""
     segments: dict[int, list[_Segment]] = {}
     shown: dict[int, ShownLine] = {}
     for mark in marks:
@@ -160,6 +161,7 @@ def _lines_of(span: Span) -> list[int]:
 
 
 def _segment(mark: Mark, number: int, source: Source, line: ShownLine) -> _Segment:
+    """Return the part of a mark on line `number`. Only the mark's last line gets its label."""
     first = mark.span.line
     last = _last_line(mark.span)
     text = source.line(number)
@@ -185,7 +187,13 @@ def _marked(line: ShownLine, segments: list[_Segment], number: int, layout: _Lay
 
 
 def _windows(line: ShownLine, segments: list[_Segment], width: int) -> list[tuple[int, int]]:
-    """Choose the column ranges of a line to show, so that every mark begins in one of them."""
+    """Choose the column ranges of a line to show, so that every mark begins in one of them.
+
+    A range `(low, high)` excludes `high`. It starts a little before the first mark that is not yet
+    shown, at a word if possible, and leaves room for `...` on each side that is cut.
+
+    `line.pieces[i]` is what is printed for character i, and `line.columns[i]` is where it starts.
+    """
     end = max([line.width, *(s.end for s in segments)])  # a mark may lie just behind the line
     if end <= width:
         return [(0, end)]
@@ -254,7 +262,14 @@ def _cut(
 
 
 def _rows(segments: list[_Segment], layout: _Layout) -> list[str]:
-    """Draw the underlines of one source line, and below them the labels that do not fit beside."""
+    """Draw the underlines of one source line, and below them the labels that do not fit beside.
+
+    Labels are placed from right to left, each in the highest row that has room:
+
+        ---   ---   ^^^ third
+        |     second
+        the first
+    """
     canvas = _Canvas()
     # Carets are drawn last: where marks overlap, the primary one is seen.
     for segment in sorted(segments, key=lambda s: (s.sign == "^", s.start - s.end)):

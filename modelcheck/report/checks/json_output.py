@@ -64,6 +64,7 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "cached": stats.cached,
         "stats": _stats(outcome),
         "limits": list(stop_texts(outcome.limits)),
+        # The first count is the total; one for each `limit` guard follows.
         "at_limits": dict(zip(model.limits, stats.at_limits[1:], strict=False)),
         "warnings": [each.headline for each in outcome.warnings],
         "actions": [{"name": name, "enabled": enabled} for name, enabled in stats.enabled],
@@ -207,6 +208,7 @@ def _origin(origin: Origin) -> dict[str, int]:
 
 
 def _listed(_: object, __: object, value: Any) -> Any:
+    """Turn tuples into lists for `attrs.asdict`, which also passes the object and the field."""
     return list(value) if isinstance(value, tuple) else value
 
 

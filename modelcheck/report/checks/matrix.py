@@ -6,6 +6,13 @@
 
 The number is that of the steps of the shortest trace. Where the columns do not fit side by side,
 each cell has a row of its own; where even that is too wide, the cells are a list.
+
+An *axis* is a parameter with a list of values. A cell's *place* has one value for each axis, such
+as `("Spark", "false", "Plain")`. A cell is `named` if the file has a check with these values; only
+then is a result expected of it. `Outcome.as_expected` is None if that is undecided.
+
+`matrix.cells` pairs each cell that was run with its outcome. `matrix.lost` has the places whose
+worker process died, and `matrix.others` the outcomes of checks that are not in the table.
 """
 
 from __future__ import annotations
@@ -30,6 +37,7 @@ _GAP = "  "
 def table(matrix: Matrix, width: int) -> str:
     """Format the verdicts of a matrix as a text table, without a trailing newline."""
     axes = [axis.name for axis in matrix.axes]
+    # In both layouts, the last column of axis values is never blanked out.
     lines = _aligned(_thinned(_across(matrix), len(axes) - 2))
     if max(map(len, lines)) > width:
         rows = [[*place, text] for place, text in _texts(matrix)]
@@ -66,6 +74,7 @@ def check_line(outcome: Outcome, columns: Columns, width: int | None) -> str:
 
 
 def _left_out(outcome: Outcome) -> str:
+    """Format the part of a check's settings that leaves out properties; "" if there is none."""
     return str(Settings(properties=outcome.check.model.settings.properties))
 
 
@@ -104,6 +113,9 @@ def nearest(outcome: Outcome) -> PropertyResult | None:
     """Return the violation with the shortest trace, preferring those that matter to the check.
 
     Livelocks come last, because their length is known only if their traces are built.
+
+    A result matters if it can make the check fail; `beside` gives the other violations. Returns
+    None if nothing is violated.
     """
     violations = [each for each in relevant_results(outcome) if each.verdict in VIOLATED] or beside(
         outcome
@@ -112,6 +124,10 @@ def nearest(outcome: Outcome) -> PropertyResult | None:
 
 
 def _violation_text(result: PropertyResult) -> str:
+    """Format a violation for a cell, without its module's name: `Agree fails, 8`, `deadlock, 3`.
+
+    Only deadlock and runtime errors have their kind as their name.
+    """
     name = result.name.rpartition(".")[2]
     text = name if result.kind == result.name else f"{name} {result.verdict.value}"
     steps = _shown_steps(result)
@@ -157,7 +173,11 @@ def _listed(matrix: Matrix, width: int) -> Iterator[str]:
 
 
 def _thinned(rows: list[list[str]], most: int) -> list[list[str]]:
-    """Blank out values that repeat the row above, in at most the first `most` columns."""
+    """Blank out values that repeat the row above, in at most the first `most` columns.
+
+    Below `a x 1`, the row `a x 2` keeps only `2` if `most` is 2, whereas `b x 2` stays whole.
+    `rows[0]` is the header, so the first two rows are compared with nothing.
+    """
     thin = []
     for above, row in zip([[], [], *rows[1:]], rows, strict=False):
         same = 0

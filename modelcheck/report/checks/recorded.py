@@ -64,6 +64,10 @@ def _printable(character: str) -> str:
 
 
 def _finding(outcome: Outcome, result: PropertyResult) -> dict[str, Any]:
+    """Convert a result to an item of `findings`, with each state reduced to what has changed.
+
+    `changes` is None for a step that a runtime error has kept from being taken.
+    """
     trace = result.trace
     entries = [] if trace is None else run_of(outcome.check.model, trace)
     before: dict[str, Any] = {}
@@ -128,6 +132,10 @@ def read(text: str) -> Recorded:
 
 
 def _run(data: Any) -> RecordedRun:
+    """Parse an item of `findings`, and rebuild its whole states from the changes.
+
+    Malformed data raises one of the built-in errors that `read` turns into Unreadable.
+    """
     entries: list[Entry] = []
     state: dict[str, Any] = {}
     for each in data["trace"]:

@@ -118,6 +118,14 @@ def _assemble(
     shown: Sequence[PropertyResult],
     entry: Callable[[], dict[str, Any]],
 ) -> Report:
+    """Build what the three kinds of report have in common.
+
+    result   gives the status and the caveats; it is `outcome` itself except in a simulation
+    verdict  the first phrase of the one-line summary
+    line     the finished result line, with the notes below it
+    shown    the results whose traces are printed
+    entry    builds the check's entry in the JSON document
+    """
     check = outcome.check
     phrases = [verdict, str(check.model.settings), *summary.remarks(outcome)]
     phrases += cause_phrases(outcome)

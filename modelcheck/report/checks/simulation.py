@@ -82,7 +82,12 @@ def _met(outcome: Outcome) -> list[str]:
 
 
 def _left_open(outcome: Outcome) -> list[str]:
-    """Return a phrase for each expectation that a simulation or bounded search left undecided."""
+    """Return a phrase for each expectation that a simulation or bounded search left undecided.
+
+    A violation that was found may still leave its expectation open. One run cannot tell `blocks`
+    from `livelocks`. A trace of 9 or more steps does not decide `fails in 9 steps`, because a
+    shorter one may exist.
+    """
     phrases: list[str] = []
     named = {each.name: each for each in outcome.results}
     for expected in wanted(outcome.check.expectations):

@@ -91,7 +91,15 @@ def as_property_result(counterexample: Counterexample) -> PropertyResult:
 def paragraphs(
     every: Sequence[Counterexample], goals: Container[str], command: str, width: int
 ) -> list[str]:
-    """Format counterexamples. The source of a line that several actions break is quoted once."""
+    """Format counterexamples. The source of a line that several actions break is quoted once.
+
+    goals    the names of the proof's goals, as opposed to its lemmas
+    command  the command line that repeats the proof; "" to leave it out
+
+    A run, or the `failed_condition` of a ranking function, is shown as a trace with the source
+    below it. A counterexample to induction has the source first. Its `failure` is None unless it is
+    about a runtime error.
+    """
     parts: list[str] = []
     quoted = set()
     for counterexample in every:

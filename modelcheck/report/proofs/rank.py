@@ -71,7 +71,12 @@ def explained(
     command: str,
     width: int,
 ) -> str:
-    """Format the source excerpt for a failed ranking-function condition, with `notes` added."""
+    """Format the source excerpt for a failed ranking-function condition, with `notes` added.
+
+    `failed.ranks` has the rank in one state, or before and after the failing step. Each is a tuple
+    with a value for each of `ranking.parts`, or None where that is undefined. `failed.binding` has
+    the name, type and value of each `forall` variable of the property's line.
+    """
     kind = failed.condition.kind
     ranking = failed.ranking
     ranks = [_shown(ranking, each) for each in failed.ranks]

@@ -76,7 +76,16 @@ def _standing(proof_result: ProofResult) -> list[object]:
 def _findings(
     proof_result: ProofResult, command: str, width: int, shown: Sequence[Counterexample] = ()
 ) -> list[str]:
-    """Return the paragraphs on what has failed, without the counterexamples that were `shown`."""
+    """Return the paragraphs on what has failed, without the counterexamples that were `shown`.
+
+    If a run violates a goal, only such runs are returned. Otherwise the order is: remarks on single
+    lines, the table of open pairs, the counterexamples, and help. The remarks come from:
+
+    lemma_text  the declaration of the lemma that `by pdr` has found
+    rejected    an instance in which an initial value does not fit its type
+    reason      why the line is unknown; left out if the whole proof was stopped for that reason
+    partial     what `by pdr` achieved before it failed
+    """
     every = counterexamples.of_proof(proof_result)
     goals = proof_result.proof.goal_names
     if false := [each for each in every if each.initial and each.name in goals]:
@@ -191,6 +200,10 @@ def is_about_errors(proof_line: Argument) -> bool:
 
 
 def _verdict_text(goal_result: GoalResult) -> str:
+    """Format the status of a line: `not inductive, 3 of 4 queries proved`.
+
+    It ends with `so far` if the proof was stopped while some queries were still `unasked`.
+    """
     queries = (
         f"{len(goal_result.queries):,} {'query' if len(goal_result.queries) == 1 else 'queries'}"
     )
