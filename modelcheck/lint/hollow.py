@@ -140,6 +140,7 @@ def _redundant_controls(outcomes: Sequence[Outcome]) -> Iterator[Diagnostic]:
     for control in outcomes:
         removed = set(control.check.model.settings.removed_rules)
         for base in outcomes:
+            # The rules that `base` removes too. It keeps those in `removed - kept`.
             kept = set(base.check.model.settings.removed_rules)
             is_base = kept < removed and _other_settings(base) == _other_settings(control)
             if is_base and (failures := _shared_failures(control, base)):

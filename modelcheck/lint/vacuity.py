@@ -122,7 +122,11 @@ def _as_far_as_seen(warning: Diagnostic) -> Diagnostic:
 
 
 def _merged_coverage(results: Sequence[PropertyResult]) -> tuple[Coverage, ...] | None:
-    """Merge each line's coverage over all checks; None if unknown or the property never holds."""
+    """Merge each line's coverage over all checks; None if unknown or the property never holds.
+
+    `results` are those of one property. Each has a `Coverage` for every line, or () if none was
+    recorded. A fact such as "triggered" is true in the merged coverage if it is in any check.
+    """
     known = [each.coverage for each in results if each.coverage]
     unknown = any(each.verdict in VIOLATED and not each.coverage for each in results)
     holds = any(each.verdict is Verdict.HOLDS for each in results)
