@@ -199,6 +199,10 @@ def elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protocol
 
 
 def _elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protocol:
+    """Type-check the declarations, then the lines of checks and the ranking functions of proofs.
+
+    No engine runs the result. What the models of the checks need of it is kept in `module.facts`.
+    """
     terms = open_elaborator(collector, uses)
     terms.rules = module.facts.rules
     defer_instances(module, terms)
@@ -209,6 +213,7 @@ def _elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protoco
     for proof in proofs:
         for goal in proof.goals:
             for ranking in rankings(protocol, goal):
+                # `alone` has what is outside the model, but counts as reading its variables.
                 protocol.alone += (*ranking.parts, ranking.pending)
     if any(each.for_proofs for each in module.variables):
         initial = (*protocol.init, *protocol.computed)
@@ -300,6 +305,7 @@ def _validate_shape(file: tree.File, collector: Collector) -> None:
 
 
 def _names_module(declared: tree.AnyDeclaration) -> bool:
+    """Return true for a `use ... as name` in lower case, which may bring state of its own."""
     return (
         isinstance(declared, tree.Use)
         and not (declared.alias or declared.template).name[0].isupper()
@@ -313,7 +319,11 @@ def _stem(path: str) -> str:
 
 @define(eq=False)
 class _Loader:
-    """Reads imports, each file once, and puts imported names in place. Keys are real paths."""
+    """Reads imports, each file once, and puts imported names in place. Keys are real paths.
+
+    `open` has the chain of files whose imports are being loaded, outermost first, so an import of
+    one of them is a cycle. A file moves to `done` when its symbol table (`Module`) is complete.
+    """
 
     collector: Collector
     read: Read

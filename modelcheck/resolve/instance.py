@@ -3,6 +3,10 @@
 A type without a written bound, such as `int`, gets an *inferred* bound, whose current size is in
 `capacities`. The `Check` that is returned can build its model again: with other such sizes
 (`resized`), and with one setting undone, to explain a violation (`baselines`).
+
+An `Instantiation` has the settings of one attempt, with its own symbol table (`module`), type
+checker (`terms`) and errors (`collector`). Its `everything()` evaluates all sorts and parameters.
+`Protocol` then elaborates the declarations with these values.
 """
 
 from __future__ import annotations
@@ -86,6 +90,7 @@ def instantiate(
     """
     overrides = overrides or Overrides()
     declared = file.table.checks[name] if isinstance(name, str) else name
+    # Elaboration adds each inferred bound that it meets to this dict, even if it then fails.
     used = {} if capacities is None else capacities
     instantiation = _instantiation(file, declared, overrides, used)
     try:
@@ -255,7 +260,11 @@ def _built(
 def _requested_for_this_design(
     file: ResolvedFile, declared: tree.Check, overrides: Overrides
 ) -> Iterator[tree.Identifier]:
-    """Yield the rules and faults whose modules the check must have."""
+    """Yield the rules and faults whose modules the check must have.
+
+    A *design* is a choice of settings that decides which `use ... if` are present. To name
+    `cache.evict` is an error in a design that has no `cache`.
+    """
     if file.table.checks.get(declared.name.name) is not declared:
         return  # a derived check, such as a baseline, copies the settings of another design
     # An override may select another design, but it excuses no mistake in the check itself.
@@ -322,6 +331,10 @@ def _budgets(
     instantiation: Instantiation,
 ) -> tuple[Budgets, list[tree.Budget] | None]:
     """Return the fault budgets that replace the file's, evaluated and as written.
+
+    If the check has `faults crash = 1, drop = 2`, the override `drop = any` gives
+    `{"crash": 1, "drop": None}`. With `only` or `none`, an override discards the check's budgets,
+    and every fault that it does not list gets 0.
 
     over  fault budgets that replace those of the check
     """

@@ -7,6 +7,10 @@ This is a polarity analysis of the syntax tree. Each expression is visited with 
 which it must move to allow more, where `true` counts as greater than `false`. Names are not
 resolved by scope. That is good enough for a heuristic: every instance that is proposed is really
 searched, and every parameter that is not found here is reported as left alone.
+
+For example, the guard `used < MAX - SPARE` is visited with `up`. The `<` passes that on to its
+right side and reverses it for `used`, and the `-` reverses it for `SPARE`. Only `MAX` is left with
+`up`.
 """
 
 from __future__ import annotations

@@ -7,6 +7,13 @@ A *place* is a variable with a path into it. In `n.log[i].term`, the variable is
 has three `Key`s: the member `n` of an `each` group, the position `i`, and the field `term`.
 `sequential.py` compares the accesses of the lines of an action, to find one that depends on a write
 above it.
+
+For example, below `when a != b`, the line `a.log[1] := b.term` has the accesses
+
+    READ     term  (b unlike a)
+    REPLACE  log   (a unlike b, literal 1)
+
+The second may overlap a read of `a.log` or `c.log[i]`, but not one of `b.log` or `c.log[2]`.
 """
 
 from __future__ import annotations
@@ -153,6 +160,7 @@ class Accesses:
 
     def reads(self, part: object, keys: Keys, origin: Origin = Origin.OWN) -> Iterator[Access]:
         """Yield the reads in a model node, each with the longest path that selects a part of it."""
+        # The walk meets `n.log[i]` before `n.log`, which must not count as a read of the whole log.
         inside: set[int] = set()
         for node in walk(part, called=False):
             if isinstance(node, core.Call):
@@ -254,7 +262,12 @@ class Accesses:
     def _of_call(
         self, called: core.Function | stmt.Effect, arguments: Sequence[core.Term], keys: Keys
     ) -> Iterator[Access]:
-        """Yield the accesses in the body of a `let` or effect, in terms of the caller's names."""
+        """Yield the accesses in the body of a `let` or effect, in terms of the caller's names.
+
+        The body is summarised once in terms of its parameters. If `clear(x)` writes `x.log`, then
+        `clear(a)` writes `a.log`. A member that the body chooses itself becomes the unknown
+        `Key()`.
+        """
         names = [name for name, _ in called.parameters]
         if id(called) not in self._summaries:
             self._seen.append(called)
@@ -303,6 +316,7 @@ def _in_caller(access: Access, given: Mapping[Hashable, Key]) -> Access:
 
 
 def _write(line: stmt.Assign | stmt.Change, keys: Keys) -> Access:
+    """Return the write of an update. Adding a number of unknown sign counts as REPLACE."""
     place = line.place
     value = line.value
     steps = (each.key if isinstance(each, stmt.AtKey) else each.name for each in place.path)

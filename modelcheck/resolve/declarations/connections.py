@@ -6,6 +6,12 @@ Clients of several kinds share a module through a union, such as
 
 A connection is yielded as a `Bind` that names the one value, or as a `Binder` that ranges over all
 matching values of a type. The caller builds the crash for that name.
+
+With a further variant `Pooled(w: Worker, i: Slot)`:
+
+    lose w          let c = Of(w)
+                    c in Connection where c is Pooled and c.w == w
+    lose janitor    let c = Janitor
 """
 
 from __future__ import annotations
@@ -52,7 +58,8 @@ def of_process(
             and len(variants) == len(shapes(key))
             and where == is_owned(value)
         ):
-            # The usual case needs no loop.
+            # The usual case needs no loop: all owned values are variants without fields, and no
+            # other value of the type can contain an owned one.
             for number in variants:
                 variant = core.Make(number, (), type=key, span=span)
                 yield Bind(_name(key, number, span), variant, span=span)
@@ -67,7 +74,11 @@ def every_value(name: str, key: Type, span: Span, where: core.Term | None = None
 
 
 def _has_shape(value: core.Term, shape: Shape, member: core.Term | None) -> core.Term:
-    """Build the condition that a value matches a shape, which is a pattern like `Pooled(_, 1)`."""
+    """Build the condition that a value matches a shape, which is a pattern like `Pooled(_, 1)`.
+
+    `Unknown.ANY` is the `_`, and `Unknown.MEMBER` the member that runs the process. The `tag` of a
+    `Known` is the index of a variant, a number, or a Boolean as 0 or 1.
+    """
     span = value.span
     if shape is Unknown.ANY:
         return core.Truth(True, span=span)

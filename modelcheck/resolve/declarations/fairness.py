@@ -3,6 +3,9 @@
 Each fair action gets a `Fairness(strong, per, among)`. `per` has the positions of the parameters
 for whose values fairness is assumed separately; a plain `fair` means all of them. `among` names the
 actions that share one assumption, which a step of any of them satisfies.
+
+For `send(n in Node, m in Msg)`, a plain `fair` has `per == (0, 1)`: no message of any node is put
+off for ever. `fair per n` has `per == (0,)`: each node sends something, but may avoid one message.
 """
 
 from __future__ import annotations
@@ -81,6 +84,7 @@ def make_process_fair(process: tree.Process, actions: list[Action], collector: C
     steps = {each.name.name for each in process.actions if not each.fault}
     among = tuple(each.name for each in actions if each.name in steps and each.fairness is None)
     _validate_alternatives(process, steps, among, collector)
+    # If each member runs the process, the member is the first parameter of every step.
     per = (0,) if process.member else ()
     fairness = Fairness(process.fairness.strong, per, among, counts_stuttering=True)
     actions[:] = (evolve(e, fairness=fairness) if e.name in among else e for e in actions)
@@ -123,6 +127,7 @@ def _reject_action(name: tree.Identifier, reason: str, advice: str, collector: C
 def _positions(
     fairness: tree.Fairness, action: str, binders: tuple[core.Binder, ...], collector: Collector
 ) -> tuple[int, ...]:
+    """Return the positions of the parameters named after `per`; report and omit unknown ones."""
     names = [binder.name for binder in binders]
     per = fairness.per or ()
     for each in per:

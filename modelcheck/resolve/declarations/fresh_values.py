@@ -1,7 +1,15 @@
 """Expands `fresh(T)` into an expression that finds a number that no variable holds.
 
+A fresh type is a record with one hidden field, its number. A model can compare such values only for
+equality, so it cannot tell a reused number from a new one. With the variables `db.ids: set of Id`
+and `n.id: Id?`, the numbers that are taken are
+
+    {0} union {<number of x> | x in db.ids} union {<number of n.id> | n in Node where n.id != none}
+
+If that is `{0, 1, 3}`, `fresh(Id)` has the number 2, or 4 in a proof whose numbers are unbounded.
+
 This happens after all actions are elaborated, because only then are the types of the processes'
-locals known. `expressions/fresh.py` says why a number can be reused.
+locals known.
 """
 
 from __future__ import annotations

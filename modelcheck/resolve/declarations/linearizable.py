@@ -1,4 +1,12 @@
-"""Elaborates sequential objects, and the claims that a protocol behaves like one."""
+"""Elaborates sequential objects, and the claims that a protocol behaves like one.
+
+An `object` has variables and atomic operations. The *claim* `linearizable reg: Register(...)` says
+that the calls which the protocol marks with `call reg.write(v) by c` could be those of this object.
+
+Each claim gets a symbol table (`Module`) of its own, called `instance`, with the arguments and the
+variables of the object. `operations` needs only the arguments, and serves to type-check the marked
+calls. `bind` adds the variables to the same table, so it must be called only once for a claim.
+"""
 
 from __future__ import annotations
 
@@ -105,6 +113,7 @@ class Objects:
         self._body(entity, instance)
 
     def _body(self, entity: ObjectEntity, instance: Module) -> SequentialObject:
+        """Declare the object's variables in `instance`, and elaborate its operations."""
         owner = Owner(entity.name, "single", span=entity.span)
         instance.owners.append(owner)
         parameters = {each.name.name: each.name.span for each in entity.declaration.parameters}

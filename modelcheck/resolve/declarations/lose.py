@@ -1,19 +1,34 @@
 """Type-checks `lose`, and expands it into resets and the `on lose` blocks of modules.
 
 `lose x` is a crash of `x`. That is a named group of variables, a module instance, or a *member*: a
-value of the *key* type of an `each` group. The class of all groups is `Owner`. The statement
+value of the *key* type of an `each` group. The statement
 
 - resets the volatile variables of `x` and restarts its processes;
 - for a member, calls each `on lose` block for its type, here called a *reaction*;
-- does the same for each *connection* of `x`: a value that contains the member, such as `Of(x)`, or
-  under which only the process of `x` calls a module. `lose only x` leaves these out.
+- does the same for each *connection* of `x`: a value that stands for `x` as a client of a module.
+
+For example, let workers and a janitor share a module that has an `on lose` block for its clients:
+
+    type Connection = Of(w: Worker) | Janitor
+    use Tickets(Client = Connection, MAX = 2) as gate
+
+    lose w          let c = Of(w)
+                    <reset the variables and processes of w>
+                    <reset the variables of c>
+                    <on lose of gate>(c)
+
+`Of(w)` is a connection of `w` because it contains `w`, which the types show. `Janitor` is one of
+the process `janitor` if only that calls `gate.acquire(Janitor)`. This takes two passes: when all
+actions are type-checked, `ownership.py` finds such values for `module.facts.connections`, and the
+actions with these crashes are elaborated again. `lose only x` leaves out both kinds of connection.
 
 Inside a module, the crash of a member is limited to the variables of that module and of those
 inside it, unless it is written `lose all x`.
 
-A group's `key` is None unless it is an `each` group. `module.instance` is the full name of a module
-instance, or "" for the protocol. `origin_of(type)` is the declaration of a union or named range,
-with the `instance` that declares it, and None for other types.
+An `Owner` is a group, whose `key` is None unless it is an `each` group. But `lose.owner` is syntax:
+the `x` of `lose x`. `module.instance` is the full name of a module instance, or "" for the
+protocol, so everything `is_within("")`. `origin_of(type)` is the declaration of a union or named
+range, with the `instance` that declares it, and None for other types.
 """
 
 from __future__ import annotations
@@ -118,7 +133,10 @@ class Losing:
     call: Callable[[EffectEntity, tree.EffectCall, Scope], tuple[list[stmt.Statement], object]]
 
     def elaborate(self, lose: tree.Lose) -> list[stmt.Statement]:
-        """Return the resets of a `lose`, followed by the calls of its `on lose` blocks."""
+        """Return the resets of a `lose`, followed by the calls of its `on lose` blocks.
+
+        Also enters the statement into `crashes`. One that would do nothing is usually an error.
+        """
         scope = self.scope
         module = self.scope.module
         owner = lose.owner
@@ -172,6 +190,9 @@ class Losing:
         for position, key in enumerate(self._keys()):
             origin = origin_of(key)
             assert origin is not None
+            # Inside the module `db`, its own named group is called `db` too. The types of the
+            # module stand beside that group, not in it, so a `lose` of the group spares their
+            # values.
             is_sibling = origin.instance == group.name and not group.is_module
             if is_within(origin.instance, group.name) and not is_sibling:
                 name = f"<part {position} {lose.span.start}>"
@@ -184,20 +205,27 @@ class Losing:
     def _owned_connections(
         self, place: Declared, lose: tree.Lose, member: core.Term | None
     ) -> Iterator[stmt.Bind | core.Binder]:
-        """Yield the connections that type checking has found in the calls of the process."""
+        """Yield the connections that the crashing process owns; none in the first pass."""
         if owned := self.scope.module.facts.connections.get(place):
             yield from connections.of_process(owned, member, self._keys(), lose.span)
 
     def _owners(self, type_: Type) -> list[Owner]:
-        """Return the `each` groups that a value of a type may be a member of."""
+        """Return the `each` groups that a value of a type may be a member of.
+
+        `is_member` demands the very same declared type. `groups_of` gives the groups with such a
+        key, or else falls back on all with a compatible one. With `each Disk` over `0..2`, a plain
+        number or a `Slot` reaches that group only by the fallback, which is restricted here.
+        """
         tables = self.scope.module.enclosing()
         owners = groups_of(type_, list(dict.fromkeys(e for table in tables for e in table.owners)))
-        # A type with an `on lose` block stands for clients of its own, even if it has no group.
+        # No fallback if there is an `on lose` block for `Slot`: the crash is then meant for that
+        # block, and not for the disk with the same number.
         if any(is_member(type_, key_of(each, self.terms)) for each in self.reactions):
             return [each for each in owners if each.key and is_member(type_, each.key)]
         if origin_of(type_) is None:
             return owners
-        # The value of one declared type is no part of a module that declares another.
+        # A plain number may reach any group, but a `Slot` must not crash a `Disk` that is declared
+        # inside some other module.
         keyed = ((each, each.key) for each in owners if each.key is not None)
         return [each for each, key in keyed if is_member(type_, key) or self._can_name(key)]
 
@@ -209,7 +237,10 @@ class Losing:
     def _crash_of_member(
         self, lose: tree.Lose, member: core.Term
     ) -> tuple[list[stmt.Statement], list[EffectEntity], list[Type]]:
-        """Return the resets and the `on lose` blocks for a member, and the types it belongs to."""
+        """Return the resets and the `on lose` blocks for a member, and the types it belongs to.
+
+        Its connections are not included. The types are its own and the keys of its groups.
+        """
         owners = self._owners(member.type)
         resets = self._resets(lose, owners, member)
         # A plain number is a member of the group whose variables it resets, if there is one.
@@ -302,6 +333,7 @@ class Losing:
     def _reject_nothing_to_lose(
         self, lose: tree.Lose, name: str, module: Module, within: str
     ) -> None:
+        """Report a `lose` without effect; `within` is the result of `_limiting_instance`."""
         # This is no error if `without` may have made all variables durable, or for `lose all` in a
         # module, which does not know the variables of the protocol that uses it.
         if self.terms.instantiated or (module.instance and not within):

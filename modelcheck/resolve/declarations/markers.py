@@ -3,6 +3,9 @@
 A history lists when each caller began an operation on an object, and what it got back. A *claim*,
 such as `linearizable reg: Register(...)`, compares it with the object's sequential specification.
 The markers are type-checked against the operations of that specification.
+
+In `call reg.write(v) by c`, the object is `reg` and the caller is `c`. A later `return x by c`
+names only the caller, so `x` may have the result type of any operation of any claim.
 """
 
 from __future__ import annotations
@@ -111,6 +114,8 @@ class Markers:
                 written.span,
                 help=("a caller is a member of a sort, a number, a Boolean or a value of a union",),
             )
+        # `declared` is the named range of a number. With `each Client` over `0..2`, `by 1` gets
+        # that name, so that it is the same caller as a `c in Client` whose value is 1.
         if not is_number(who.type) or who.type.declared is not None:
             return who
         owners = [o for o in scope.module.owners if o.key is not None and is_number(o.key)]

@@ -42,6 +42,8 @@ def messages_of(
     made: list[ViolationMessage] = []
     start = 0
     for message in declared.messages:
+        # `after` counts the property's lines above the message. It applies to those since the
+        # previous message, but may read names that any of them binds.
         covered = declared.body[: message.after]
         mentioned = {each.name for each in tree.nodes(message) if isinstance(each, tree.Name)}
         needed = (mentioned - tree.names_bound_in(message)) & tree.names_bound_in(covered)
@@ -102,7 +104,13 @@ def _ways(
 def _ways_to_have(
     e: ElaborationContext, term: tree.Term, value: bool, scope: Scope, needed: set[str]
 ) -> Iterator[_Way]:
-    """Yield the ways in which a condition can have the truth value `value`."""
+    """Yield the ways in which a condition can have the truth value `value`.
+
+    `A and (forall n in Node: P)` is false by `not A`, or by `A and (exists n in Node: not P)`. Only
+    the second way binds `n`.
+
+    needed  the names that the message reads and the property binds
+    """
 
     def given(premise: tree.Term, truth: bool, rest: tree.Term) -> Iterator[_Way]:
         """Yield the ways in which `premise` has the value `truth`, and `rest` has `value`."""

@@ -4,6 +4,15 @@ After `use Network(...) as votes` the module's state group is called `votes`, an
 are qualified, as in `votes.send`. The variables of an `each` group are added to those that the
 members already have. A module can use other modules, whose names nest: `link.wire.send`. The source
 calls a module a `ModuleUse`; `Module` is a symbol table.
+
+A `use` goes through three stages:
+
+    declare       enters the name `votes` into the table that contains the `use`
+    defer         stores a function in that table's `instances`
+    instantiate   runs when that is first called, as by a lookup of `votes.send`
+
+A table has its upper-case names in `upper`, and its groups, `let`s and effects in `lower`. The
+*members* of a template are its declarations.
 """
 
 from __future__ import annotations
@@ -152,6 +161,9 @@ class ModuleUse:
     ) -> ModuleInstance:
         """Build the module's symbol table, and add the names that it offers to the table `user`.
 
+        The result has the table, and in `placed` each declaration of this and the inner modules
+        with the table in which it is to be elaborated.
+
         alone  leave the parameters opaque, to check the template without a use
         """
         library = self.template.module
@@ -183,6 +195,8 @@ class ModuleUse:
             bind_parameters(what, parameters, given, made, user, at, terms, CONSTANT)
         declare_single_variants(made)
         placed = [(each, made) for each in self.declarations()]
+        # The parameters and the module's name for its own group stay hidden. The names of the inner
+        # modules are added below, and so are passed on to `user`.
         private = made.lower.keys() - offered
         for module_use in filter(None, map(self.inner, self.members)):
             module_use.declare(made, terms.collector)
@@ -239,6 +253,7 @@ class ModuleUse:
         group = own[0] if own else tree.Group("single", alias, (), span=alias.span)
         entity = GroupEntity(alias.name, alias.span, user, group, is_module=True)
         Declarer(user, collector).lower(entity)
+        # Unless the name was taken, the entry for `wire` gets the full name `link.wire`.
         if user.lower[alias.name] is entity:
             user.lower[alias.name] = evolve(entity, name=self.name.name)
         elif self.outer is not None:

@@ -3,6 +3,13 @@
 The updates of a step are simultaneous, so the copy gets the old value. Two places count as the same
 only if their members and keys are written alike: `a.x := 0` above `c.y := b.x` is no mistake.
 A `lose` counts as no change, because a copy below it is the way to keep a volatile value.
+
+For example:
+
+    n.term += 1
+    n.voted := n.term           a warning
+    net.sent += Vote(n.term)    a warning: the record stores the value unchanged
+    n.next := n.term + 1        none: this is no plain copy
 """
 
 from __future__ import annotations
@@ -85,6 +92,7 @@ class _OldValueChecker:
                         yield from _components(argument)
 
     def _names_stored_by(self, effect: stmt.Effect) -> set[str]:
+        """Return the names, such as parameters, whose values an effect stores unchanged."""
         if id(effect) not in self._stored_names:
             lines = walk(effect.body, called=False, terms=False)
             values = (value for line in lines for value in self._stored(line))

@@ -96,6 +96,8 @@ def with_guards_first(body: Block) -> Block:
 
     No `let` is moved, because the updates that it would pass may bind the same name.
     """
+    # The leading `when`s, and the `let`s between them, stay as they are. A `limit` is a guard that
+    # only bounds the search.
     in_place = 0
     for index, each in enumerate(body):
         if isinstance(each, stmt.Guard) and not each.limit:
@@ -127,7 +129,11 @@ def _with_limits_last(guards: Sequence[stmt.Guard]) -> list[stmt.Guard]:
 
 
 def _guards_in(block: Block) -> list[stmt.Guard]:
-    """Return the guards of a block and of its `if`s, rewritten to stand above the block."""
+    """Return the guards of a block and of its `if`s, rewritten to stand above the block.
+
+    `when g` inside `if c` becomes `when if c then g else true`. Each guard gets its own copy of the
+    `let`s that it reads.
+    """
     guards: list[stmt.Guard] = []
     for index, statement in enumerate(block):
         found: list[stmt.Guard] = []

@@ -102,7 +102,12 @@ class Properties:
     # --- steps ----------------------------------------------------------------------
 
     def _step(self, declared: tree.Step, name: str, scope: Scope) -> tuple[StepProperty, Scope]:
-        """Elaborate a step property; also return the scope of its messages."""
+        """Elaborate a step property; also return the scope of its messages.
+
+        The *events* are the actions after `on`, as in `on send(n, _), retry(n)`; None means every
+        step. All must bind the same names, here `n`. `result` gets the common type of what these
+        actions return.
+        """
         events: tuple[EventPattern, ...] | None = None
         returned = [each for types in self.returns.values() for each in types]
         if declared.events is not None:
@@ -217,6 +222,11 @@ class Properties:
     def _obligation(
         self, line: tree.Temporal, scope: Scope, outer: tuple[core.Binder, ...]
     ) -> Obligation:
+        """Elaborate one line of a liveness property; `outer` has the binders of its `forall`s.
+
+        `forall n in Node: P ~> Q` has the binder `n`, the premise `P` and the goal `Q`. A `Modal`,
+        such as `eventually Q`, has no premise.
+        """
         match line:
             case tree.ForallTemporal(binders, body):
                 with self.terms.watch() as reads:
@@ -456,6 +466,15 @@ def _bind_one(
     terms: Elaborator,
     site: ExpressionSite,
 ) -> None:
+    """Enter one argument into `instance`, among its `upper` or `lower` case names.
+
+        Client = Node          TypeParameter       a `BoundType`
+        MAX = 2                UpperParameter      a `BoundValue`, elaborated now at `site`
+        done = db.closed       ValueParameter      a `let`, elaborated when it is read
+        inside(c) = c.holds    FunctionParameter   a `let` with parameters
+
+    The body of such a `let` is resolved in `user`, and its declared types in `instance`.
+    """
     name = parameter.name.name
     span = binding.span
     match parameter, binding:

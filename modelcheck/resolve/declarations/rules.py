@@ -2,6 +2,9 @@
 
 In `fenced: when token >= store.fence`, the label `fenced` names the rule. Several lines may share a
 label, and `without fenced` removes them all. A rule of the module instance `db` is `db.fenced`.
+
+`module.facts.rules` has the position and name of each label outside modules that type checking has
+met, also in imported definitions. `module.unlisted` has the names from imports without a list.
 """
 
 from __future__ import annotations

@@ -6,6 +6,15 @@ each *member*, a value of that type, has its own copy of the variables.
 An initial value is a constant (`= 0`), a choice (`in S`), or computed from the member or from
 variables above it. A computed one is expressed as a choice of any value of the type, together with
 an `init` line `variable == value`.
+
+In `each n in Node`:
+
+    term: 0..3 = 0      Initial(value=0)
+    vote: Node = n      Initial(choice=<any Node>), and `forall n in Node: n.vote == n`
+
+The block is elaborated once with the parameters unset, and again for each check or proof
+(`terms.instantiated`). A proof may still leave some open (`terms.general`). `terms.settled(x)` says
+that all those in `x` have values, so that it can be evaluated.
 """
 
 from __future__ import annotations
@@ -70,6 +79,9 @@ CHOICE = ExpressionSite("a set of initial values", state=False)
 class StateBlock:
     """Elaborates the state variables of a protocol or object and adds them to its symbol table.
 
+    Call `groups` or `variables` first, and then `begin`. In between, `module.initial` has an empty
+    entry for each new variable, at the same position as in `module.variables`.
+
     names  what the model calls the groups and variables, where that may differ from the text
     """
 
@@ -115,7 +127,11 @@ class StateBlock:
         return self.names.get(Declared(self.module.instance, name.span), name.name)
 
     def _clash(self, declared: tree.Variable, owner: Owner) -> Span | None:
-        """Return the position of a namesake in the group, if one of the two declarers sees both."""
+        """Return the position of a namesake in the group, if one of the two declarers sees both.
+
+        A protocol or module sees its own variables, and those of the modules inside it that are not
+        private. So two modules side by side may both give a member a variable `reply`.
+        """
         instance = self.module.instance
         for other in self.module.variables:
             if other.owner is not owner or other.short_name != declared.name.name:
@@ -232,6 +248,7 @@ class StateBlock:
         )
 
     def _constant_start(self, declared: tree.Variable, type_: Type) -> Initial:
+        """Elaborate `= constant` or `in S`, and report the values that are known not to fit."""
         initial: core.Term | None = None
         choice: core.Domain | None = None
         scope = Scope(self.module, INITIAL)
@@ -335,7 +352,11 @@ class StateBlock:
         return choice
 
     def initial(self, term: tree.Term, type_: Type, scope: Scope, depth: int = 0) -> core.Term:
-        """Elaborate an initial value. For a map, one entry's value may stand for all keys."""
+        """Elaborate an initial value. For a map, one entry's value may stand for all keys.
+
+        For `map Node to map Key to int`, `0` becomes `each n in Node: each k in Key: 0`. `depth`
+        counts the maps that have been entered.
+        """
         if isinstance(type_, Map):
             value = None if _is_no_map(term) else self.terms.term(term, scope, type_)
             if (

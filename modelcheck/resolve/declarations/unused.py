@@ -1,4 +1,8 @@
-"""Warns of unused declarations."""
+"""Warns of unused declarations.
+
+Names are compared as text in the syntax tree, without regard to scopes. Variables are looked for in
+the type-checked model, where `s.n := s.n + 1` does not count as a read of `s.n`.
+"""
 
 from __future__ import annotations
 
@@ -93,6 +97,8 @@ def _unused_names(module: Module) -> Iterator[tuple[str, tree.Identifier]]:
                 yield what, name
         parts = tree.nodes((each, tree.messages(each)))
         inside = {part.name for part in parts if isinstance(part, tree.Name)}
+        # A local may be read only from outside its process, as `h.k` in a property.
+        # `observed.locals` has these as (process, control point, name).
         if isinstance(each, tree.Process):
             inside |= {
                 local for process, _, local in module.observed.locals if process == each.name.name

@@ -8,6 +8,13 @@ variable depends on what its updates read, with the guards and conditions above 
 
 The model is that of type checking, in which no branch is left out. So the result is safe for every
 setting, and does not depend on the answers themselves.
+
+For example, let an action of the module have `when log.open` and `log.count += log.step`. A
+property that reads `count` then uses `open` and `step` too. If nothing reads `count`, this action
+makes none of the three used.
+
+A `Declared` identifies a declaration by its module instance and its position. `_needs[a]` has the
+nodes on which `a` depends directly. Those of a function are added when `_reachable` first meets it.
 """
 
 from __future__ import annotations
@@ -90,6 +97,7 @@ class Usage:
         return self._reachable(self._references(line))
 
     def _is_step(self, action: str) -> bool:
+        """Return true for a step of a process, whose name can have a dot too."""
         return any(action in process.steps for process in self.protocol.module.lowered)
 
     def _observer(self, property_: Property) -> object:
@@ -188,6 +196,7 @@ class Usage:
         return written
 
     def _targets(self, update: stmt.Statement) -> set[Declared]:
+        """Return the variables that a statement writes, with `_OUTSIDE` for those of others."""
         match update:
             case stmt.Assign(place) | stmt.Change(place):
                 return {self._variable(place.variable)}

@@ -1,6 +1,11 @@
 """Type-checks binders, their domains, and the quantifiers, including `count`, `sum` and `the`.
 
 A *binder* is `x in D where P`: it gives `x` each value of the *domain* `D` that satisfies `P`.
+
+The type of a number is the interval of its possible values. With `a` in `0..2` and `b` in `1..5`,
+`x in a..b` has the type `0..5`, and a `count` over it `0..6`. A size that depends on a parameter is
+unknown until a check sets it (`e.instantiated`). `NOTHING` is the type of an expression whose error
+has been reported, and of the elements of `{}`.
 """
 
 from __future__ import annotations
@@ -168,6 +173,8 @@ def _subsets(
         return core.Subsets(e.wrong(domain.span), span=domain.span), NOTHING
     # The capacity lets the native engine store these sets as short lists.
     type_ = Set(element, count)
+    # If the set's own type allows more elements, copy it as `{x | x in D}`, which can be given the
+    # smaller type.
     if not isinstance(whole, core.Collect) and count < most_of_type(whole.type):
         whole = _collected(core.Values(whole, span=whole.span), element)
     if isinstance(whole, core.Collect):

@@ -224,7 +224,12 @@ def apply_let(
     span: Span,
     scope: Scope,
 ) -> core.Term:
-    """Type-check the arguments of a `let` and build the call of its specialised function."""
+    """Type-check the arguments of a `let` and build the call of its specialised function.
+
+    `narrowed` replaces each `int` in a parameter's type by the interval of the argument. The body
+    is elaborated once for all places of use, so whether this place may read the state or a ghost
+    variable is tested here, from the body's `reads`.
+    """
     if len(arguments) != len(entity.parameters):
         wrong_count(e, entity.name, span, entity.span, len(arguments), len(entity.parameters))
         for argument in arguments:
@@ -318,6 +323,10 @@ def function(
     """Specialise a `let` for the given argument types, with memoisation.
 
     Return the function and what its body reads, or None after an error.
+
+    The argument of a template, such as `inside(c) = c.holds`, is a `LetEntity` too. Its body is
+    resolved at the `use` (`module`) with the names written there (`renamed`), but its types in the
+    template (`signature`). For an ordinary `let` the last two are None.
     """
     key = (entity, types)
     if key in e._functions:

@@ -1,4 +1,10 @@
-"""Type-checks the expressions that build, combine and query sets, bags, sequences and maps."""
+"""Type-checks the expressions that build, combine and query sets, bags, sequences and maps.
+
+An operand is elaborated by `e.term`, for which an expected type is only a hint; by `e.wanted`,
+which enforces it; or by `e.plain`, which unwraps an option that is known to have a value. `join`
+gives a type that holds the values of two others, or None. `Nothing` is the element type of `{}`,
+and the type of the placeholder `e.wrong`, whose error has been reported already.
+"""
 
 from __future__ import annotations
 
@@ -55,6 +61,12 @@ def seq_literal(
 def _items(
     e: ElaborationContext, items: tuple[tree.Term, ...], scope: Scope, element: Type | None
 ) -> tuple[tuple[core.Term, ...], Type]:
+    """Elaborate the items of a literal; return them and their common type.
+
+    That is `1..3` for `{1, 3}`. For `{n, none}` it is `Node?`, and `n` is wrapped in an option.
+
+    element  the expected type of an item, if there is one
+    """
     elaborated: list[core.Term] = []
     type_: Type = NOTHING
     for item in items:

@@ -9,6 +9,16 @@ with everything set ("instantiated"), when types are finite and intervals exact.
 
 An expression with an error becomes a placeholder of type `Nothing`, which agrees with every type,
 so that one mistake gives one diagnostic.
+
+The ways to elaborate an operand differ in what they demand. For `x` of the type `0..3`:
+
+    term(x, scope, hint)       `x`, whatever the hint is
+    wanted(x, scope, int?)     `x` wrapped in an option; for `bool`, an error
+    number(x, scope)           `x`; for anything but a number, an error
+    condition(x, scope)        an error; for a Boolean, also the names that its patterns bind
+
+A `Scope` has the symbol table (`module`), the local `names`, the variants that enclosing tests
+leave possible (`facts`), and the kind of place (`site`), which says what may be read there.
 """
 
 from __future__ import annotations

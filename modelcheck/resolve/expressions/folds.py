@@ -5,6 +5,10 @@ elaborating the body repeatedly: first with the type of the initial value, then 
 also holds what the body returned, and so on. After k rounds the type holds every value that the
 accumulator can have after k elements. So inference ends when the type stops growing, or when there
 have been as many rounds as the domain can have elements.
+
+For `fold total = 0 for x in s: total + x`, with at most three elements in `0..2`, the types are
+`0..0`, `0..2`, `0..4` and at last `0..6`. While the parameters are unset (not `e.instantiated`), a
+bound that grows is dropped instead, which gives `int`.
 """
 
 from __future__ import annotations
@@ -210,6 +214,11 @@ def reach(e: ElaborationContext, term: tree.Reach, scope: Scope) -> core.Term:
 
     A shortest path visits no value twice. So with one round for each value of the element type,
     every reachable value is found, and its successors are evaluated.
+
+    The result is this fold, which ends as soon as a round changes nothing:
+
+        fold reached = start for round in 1..count:
+          reached union {y | x in reached, y in successors}
     """
     name = term.binder.name
     with e.watch() as reads:

@@ -1,4 +1,9 @@
-"""Type-checks arithmetic, comparisons and the other binary operators."""
+"""Type-checks arithmetic, comparisons and the other binary operators.
+
+The type of a number is its interval: for `a` in `0..3` and `b` in `1..2`, `a - b` has the type
+`-2..2`. An operand of the type `Nothing` has had its error reported. It is accepted silently, and
+the result is the placeholder `e.wrong`, which has that type too.
+"""
 
 from __future__ import annotations
 
@@ -177,6 +182,10 @@ def _not_constant(
 
 
 def _divisor(e: ElaborationContext, term: core.Term, span: Span) -> core.Term:
+    """Report a divisor that is not positive, and give a known one an exact type.
+
+    If a proof leaves its value open (`e.general`), `divisor >= 1` becomes a condition on the sizes.
+    """
     value = intervals.constant(term.type)
     if value is None and e.instantiated:
         value = e.constant_value(term)
@@ -195,7 +204,12 @@ def _divisor(e: ElaborationContext, term: core.Term, span: Span) -> core.Term:
 
 
 def compare(e: ElaborationContext, term: tree.Compare, scope: Scope) -> core.Term:
-    """Elaborate an equality or an order comparison of two values or two tuples."""
+    """Elaborate an equality or an order comparison of two values or two tuples.
+
+    `(a, b) == (c, d)` becomes `a == c and b == d`. An order becomes one lexicographic comparison of
+    numbers: for records with the fields `round` and `id`, `p < q` is
+    `(p.round, p.id) < (q.round, q.id)`.
+    """
     lefts = components(term.left)
     rights = components(term.right)
     operator = term.operator

@@ -2,6 +2,15 @@
 
 A model has no patterns. A pattern becomes a conjunction of tests, and each name that it binds
 becomes a `Let` of the matched part, around the expressions that may use it.
+
+For an optional `m`, and a variant `Vote(term, granted)`, `m is Vote(t, true)` gives
+
+    tests   m has an item, the item is a `Vote`, its `granted` is true
+    lets    t = the item's `term`
+    facts   m: PRESENT, the item: {the index of `Vote`}
+
+Each test is defined only if those before it are true. The *facts* say which variants an expression
+can have after a match, so that the code behind it may read their fields.
 """
 
 from __future__ import annotations

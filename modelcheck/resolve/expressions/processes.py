@@ -7,6 +7,14 @@ single process, or a *member*: one value of a type whose values each run the pro
 
 `h.k` is valid only if `k` has a value at every control point that the enclosing tests leave
 possible, as in `h at charge implies h.k > 0`.
+
+Control points are numbered like the variants. For a process that binds `k` in its action `pick`,
+and then has the action `charge`:
+
+    process.points["charge"]    the points at which it waits for that action
+    process.labels[point]       the reverse: the names of the actions at a point
+    process.visible[point]      the locals that have a value there: `k` at `charge`, not at `pick`
+    scope.facts[state]          the points that the enclosing tests leave; no entry means all
 """
 
 from __future__ import annotations
@@ -215,6 +223,8 @@ def state_with_local(
     for point in possible:
         for place in process.visible[point][name]:
             e.uses.add(term.field.span, place)
+        # While the file is type-checked, the read is recorded. The model of a check, which is built
+        # later, then stores the local here even if the process itself no longer needs it.
         if not (e.instantiated or e.is_for_message):
             observed = _protocol_table(scope).observed.locals
             observed.setdefault((process.name, point, name), set()).add(term.subject.span)

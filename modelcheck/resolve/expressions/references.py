@@ -8,6 +8,10 @@ A dot has several meanings, which `get` tries in this order:
     x.name         a variable of the member `x`, a field of the record `x`, or a local of a process
 
 A *member* is a value of a type that has an `each` group, and so has its own copy of the variables.
+
+`of_value` and `of_group` return the `Candidates` for a name after a dot: variables, a record, and
+processes. They are false if there is none. `e.error` and `e.wrong` return a placeholder of the type
+`Nothing`. `e.uses` records what names refer to, for the language server.
 """
 
 from __future__ import annotations
@@ -350,7 +354,15 @@ def record_groups(e: ElaborationContext, term: tree.Term, scope: Scope) -> None:
 
 
 def _module_variable(e: ElaborationContext, term: tree.Get, scope: Scope) -> core.Term | None:
-    """Elaborate `c.s3.reply`, a variable that a module gives to a member; None if it is not one."""
+    """Elaborate `c.s3.reply`, a variable that a module gives to a member; None if it is not one.
+
+    The member and the module can both have dots. For `m.sender.db.s3.reply`, the first round tries
+    `m` as the member, and gives up because `sender` is no module. In the second, `names` is
+    `db, s3, reply`, `modules` has `db` and `db.s3`, and the variable is found at `depth` 2.
+
+    For `c.s3.reply.code` the result is None. `get` then takes `code` as a field, and comes back
+    here for its subject.
+    """
     # For `c.s3.reply`, `dots` becomes [`c.s3`, `c.s3.reply`].
     dots = [term]
     while isinstance(dots[0].subject, tree.Get):
@@ -496,6 +508,7 @@ def _field(
     e.uses.add_field(term.field.span, type_)
     possible = scope.facts.get(subject, frozenset(range(len(type_.variants))))
     match subject:
+        # Compute only this field of the `let`: it may be a constant although others read the state.
         case core.Call(let, ()) if is_record(subject) and (let.module or scope.module.instance):
             return evolve(projected(e, subject, name, {}), span=term.span)
     lacking = [

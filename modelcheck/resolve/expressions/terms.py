@@ -1,4 +1,16 @@
-"""The expression type checker: dispatches each kind of syntax node to a neighbouring module."""
+"""The expression type checker: dispatches each kind of syntax node to a neighbouring module.
+
+It turns syntax (`tree`) into typed expressions (`core`). A condition becomes a `TypedCondition`.
+For `m is Vote(t) and t > 0`, that has
+
+    term        m is Vote and (let t = m.term: t > 0)
+    lets        t = m.term
+    when_true   m can only be a `Vote`
+    when_false  nothing is known
+
+The names in `lets` are not bound outside `term`. So code that depends on the condition is checked
+in the scope `after(condition, ...)`, and then gets its own bindings by `wrap(condition.lets, ...)`.
+"""
 
 from __future__ import annotations
 
@@ -48,7 +60,11 @@ from modelcheck.source import Span
 
 @define(eq=False)
 class Elaborator(ElaborationContext):
-    """Type-checks the expressions of one file, with parameters unset or set by a check or proof."""
+    """Type-checks the expressions of one file, with parameters unset or set by a check or proof.
+
+    The base class has all the state, and the helpers for errors and coercions. Its `leaves_out` is
+    true for a named rule, such as `(fenced: a >= b)`, that the check removes with `without`.
+    """
 
     def condition(self, term: tree.Term, scope: Scope) -> TypedCondition:
         """Type-check a Boolean expression, with the names and variant facts its patterns give."""
@@ -203,12 +219,14 @@ class Elaborator(ElaborationContext):
         )
 
     def _alternative(self, term: tree.Term, scope: Scope) -> TypedCondition:
+        """Elaborate an operand of `or`. A removed rule is false here, so that the other decides."""
         if self.leaves_out(bare(term), scope.module):
             self.record_removed(bare(term), "false")
             return TypedCondition(core.Truth(False, span=term.span))
         return self.condition(term, scope)
 
     def _or(self, term: tree.Or, scope: Scope) -> TypedCondition:
+        """Elaborate `a or b`. It binds only the names that both operands bind."""
         left = self._alternative(term.left, scope)
         right = self._alternative(term.right, scope.know(left.when_false))
         first = left.term.operands if isinstance(left.term, core.Or) else (left.term,)
@@ -226,7 +244,12 @@ class Elaborator(ElaborationContext):
     def _only_branch(
         self, term: tree.If, condition: TypedCondition, scope: Scope
     ) -> tree.Term | None:
-        """Return the branch that the settings choose, if the other one reads an absent module."""
+        """Return the branch that the settings choose, if the other one reads an absent module.
+
+        A module is *absent* if the condition of its `use ... if` is false. Then
+        `if CACHED then cache.size else 0` can be type-checked only without its first branch. None
+        means that both branches are elaborated as usual.
+        """
         if self.instantiated and scope.module.file is not None and scope.module.instances:
             # A constant may be needed before it is known which modules the check has.
             for name in sorted(_names_in(term) & scope.module.instances.keys()):

@@ -105,6 +105,7 @@ class Importer:
         return [each.name for each in names if each and each.name[0].islower()]
 
     def _put_upper(self, entity: UpperEntity, at: Span) -> None:
+        """Enter an upper-case name. Variants of one name share an entry."""
         table = self.module.upper
         old = table.get(entity.name)
         if isinstance(old, VariantEntity) and isinstance(entity, VariantEntity):

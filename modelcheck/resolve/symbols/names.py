@@ -9,6 +9,12 @@ properties.
 
 A name is looked up once, in the tables that enclose it in the text. From then on its entry stands
 for it, or the declaration together with its module instance: `TypeOrigin` and `Declared`.
+
+For example, after `use Store(MAX = 2) as db` there are three tables:
+
+    the protocol's file    has `db`, and `db.get` once the module is instantiated
+    the instance `db`      has `MAX` and `get`; its parent is the library, not the protocol
+    the library's file     has `Store`, and the types and `let`s beside it
 """
 
 from __future__ import annotations
@@ -250,7 +256,10 @@ class Module:
         return self.upper.get(name) or (self.parent.find_upper(name) if self.parent else None)
 
     def find_lower(self, name: str) -> LowerEntity | None:
-        """Look up a declared lower-case name in this table and its parents; None if undeclared."""
+        """Look up a declared lower-case name in this table and its parents; None if undeclared.
+
+        The first lookup of a name such as `db.rows` instantiates the module `db`.
+        """
         if found := self.lower.get(name):
             return found
         # In `db.rows`, the table that declares `db` decides, even if its `db` has no `rows`.
@@ -432,6 +441,8 @@ def declare_single_variants(module: Module) -> None:
             case TypeEntity(declaration=tree.Alias(type=tree.NamedType(name, False) as ref)):
                 old = module.find_upper(name)
                 is_type = isinstance(old, TypeEntity | SortEntity)
+                # A known name that is no type gives way too, if it only comes from a parent table
+                # or from an import without a list.
                 may_be_hidden = module.is_unlisted(name) or name not in module.upper
                 is_hidden = entity.module is module and may_be_hidden and not is_type
                 if old is None or is_hidden:

@@ -155,7 +155,12 @@ class TypeTable:
         return made
 
     def sized(self, type_: Type, owner: str, name: str) -> Type:
-        """Return the type of a variable or field with inferred bounds added where it has none."""
+        """Return the type of a variable or field with inferred bounds added where it has none.
+
+        `seq of int` gets two, which are entered into `capacities`: a capacity, and a range, for
+        which the size 8 means `-8..7`. `owner` and `name` identify them: a group and its variable,
+        or a variant and its field.
+        """
         if (capacities := self.capacities) is None:
             return type_
 
@@ -213,7 +218,11 @@ class TypeTable:
         return Option(item)
 
     def range(self, low: tree.Term, high: tree.Term, module: Module) -> Type:
-        """Resolve the range type `low..high`; its bounds are unknown while a parameter is unset."""
+        """Resolve the range type `low..high`; its bounds are unknown while a parameter is unset.
+
+        `0..MAX` is `INT` while the file is type-checked, `Range(0, 2)` in a check with `MAX = 2`,
+        and an `Int` with both bounds as expressions in a proof for any `MAX`.
+        """
         lowest = self.constant(low, module)
         highest = self.constant(high, module)
         if lowest is not None and highest is not None:
@@ -367,6 +376,12 @@ class TypeTable:
                 return 1
 
     def _elaborate(self, entity: TypeEntity) -> Type:
+        """Build the type of a declaration.
+
+        `type T = A` is a union with one variant if the symbol table has made `A` a variant of `T`.
+        A range remembers its declaration, which tells `Disk = 0..2` from `Slot = 0..2`. A fresh
+        type is a record with one hidden number.
+        """
         declaration = entity.declaration
         match declaration:
             case tree.Alias():

@@ -8,6 +8,13 @@ all jump therefore become its `else` block:
     store.last := found          else
                                    store.last := found
                                    <proceed>
+
+A *jump* is `break`, `continue`, `goto` or `return`. `<proceed>` is the generated jump `Proceed`, to
+the statement after the action. `validate_jumps` must have passed before `with_exits` is called.
+
+There are two levels of syntax. Between actions, `if` is a `Branch` and `for` a `ForLoop`, and they
+can span several steps. Inside an action they are `IfStatement` and `For`. The `branches` of an `if`
+are pairs of a condition and a block, and `otherwise` is its `else` block or None.
 """
 
 from __future__ import annotations
@@ -60,7 +67,10 @@ def validate_jumps(declaration: tree.Process | tree.Procedure, collector: Collec
 
 @define(eq=False)
 class _Validator:
-    """Collects the jumps and the possible targets of `goto`, each with the loops around it."""
+    """Collects the jumps and the possible targets of `goto`, each with the loops around it.
+
+    `block` must have visited the whole body before `target` is called: a `goto` may lead forward.
+    """
 
     declaration: tree.Process | tree.Procedure
     collector: Collector
@@ -71,6 +81,8 @@ class _Validator:
         """Visit the statements of a block."""
         for statement in block:
             for name in first_actions(statement):
+                # The first action of a `loop` is met twice. The first time counts, with only the
+                # outer loops, so that a `goto` from outside may lead to it.
                 self._targets.setdefault(name, loops)
             if isinstance(statement, tree.Action):
                 self._action(statement.body)
@@ -95,6 +107,10 @@ class _Validator:
             )
 
     def _action(self, block: _Block) -> None:
+        """Report the jumps in a block of an action that `with_exits` could not put last.
+
+        Nor may a jump be in a named rule (`line.rule`), a labelled line that a check can remove.
+        """
         for position, line in enumerate(block):
             jump = next(iter(_jumps_in(line)), None)
             if jump is None:
@@ -144,6 +160,7 @@ class _Validator:
                 self._return(value, jump.span)
 
     def _goto(self, action: tree.Identifier, loops: _Loops) -> None:
+        """Report a `goto` that has no target or enters a loop. `goto end` ends the process."""
         around = self._targets.get(action.name)
         if action.name == END:
             if isinstance(self.declaration, tree.Procedure):
@@ -210,11 +227,16 @@ def with_exits(action: tree.Action, declaration: tree.Process | tree.Procedure) 
     """Rewrite a valid action so that its last line ends every path with a jump."""
 
     def ended(block: Sequence[tree.Statement], *, binds_locals: bool) -> _Block:
+        """Rewrite a block from its first line with a jump, which is that jump or an `if`.
+
+        binds_locals  true for lines that were written at the top level of the action
+        """
         position = next((n for n, line in enumerate(block) if _jumps_in(line)), len(block))
         above = tuple(_kept(line) if binds_locals else line for line in block[:position])
         match block[position:]:
             case [tree.IfStatement(branches, otherwise) as line, *below]:
                 branches = tuple((test, ended(body, binds_locals=False)) for test, body in branches)
+                # A valid `if` with a jump never has both an `else` and lines below it.
                 otherwise = ended(otherwise or below, binds_locals=binds_locals and not otherwise)
                 return *above, evolve(line, branches=branches, otherwise=otherwise)
             case [tree.Return() as line]:
@@ -227,6 +249,7 @@ def with_exits(action: tree.Action, declaration: tree.Process | tree.Procedure) 
 
 
 def _kept(line: tree.Statement) -> tree.Statement:
+    """Mark a `let` as binding a local, so that it still does if it moves into an `else`."""
     if not isinstance(line, tree.LocalLet):
         return line
     return KeptLet(line.name, line.value, line.type, rule=line.rule, span=line.span)

@@ -1,6 +1,16 @@
 """Lowers the processes of a file: validates them, and replaces `for` loops and procedure calls.
 
 This needs no types, so it runs once, when the file's names are declared.
+
+The first pass (`_Lowering`) rewrites each process and procedure by itself:
+
+    an action          the same, with a jump at the end of every path
+    a `for` loop       a `while` loop, with a local such as `remaining_k` if it needs one
+    return v           let <result of f> = v, and a plain `return`
+    let x = f(a)       a `LoweredCall` of `f`, with let x = <result of f>
+
+The second (`Inliner`) gives each call a copy of the procedure's body. A *local* is a name that a
+process binds and can still read in later steps.
 """
 
 from __future__ import annotations
@@ -57,6 +67,7 @@ def lower_processes(module: Module, collector: Collector) -> None:
     collector.raise_if_errors()
 
     procedures = {each.name.name: each for each in lowered if isinstance(each, tree.Procedure)}
+    # Each procedure also becomes a process by itself, to be type-checked even if nothing calls it.
     for name, procedure in procedures.items():
         alone = tree.Process(procedure.name, None, (), (), span=procedure.span)
         inliner = Inliner(alone, procedures, lowering.fresh, module.unlisted, collector)
