@@ -7,6 +7,13 @@ runtime errors at once, because compiling the model costs more than a small sear
 A check contributes nothing but its sizes and fault budgets. What is searched is an instance of the
 proof itself, with its options, axioms and limits, and budgets are only ever lowered. So every run
 that the search finds is a run that the proof claims to cover.
+
+A *line* of a goal or lemma is one of its conjuncts, numbered from 0. An *instance* is a `Proof`
+whose open sizes have values. `task.instances(sizes)` builds one, or gives None.
+
+For example, a proof of the goal `Safe` with a lemma `Inv` of two lines searches `Node = 2` for
+violations of `Safe`, `Inv#0` and `Inv#1`. A run that violates the last becomes `found["Inv", 1]`,
+and later searches leave that line out.
 """
 
 from __future__ import annotations
@@ -57,6 +64,11 @@ class Violations:
 
     No finished search is repeated. If the options say `suggest`, every method raises FalseGoal as
     soon as a goal is violated.
+
+    The prover calls `search_expected` before it asks the solver, and `search_briefly` when a query
+    fails. `search_instances` and `search_checks` cost more, and explain a proof that has failed.
+    `options.suggest` asks for such explanations. Tests of the encoding switch it off, so that a
+    search cannot answer in place of the solver.
 
     checks    the sizes and budgets of the file's checks, the most promising first
     found     a run for each false line, by the name of its goal or lemma and its index
@@ -111,6 +123,7 @@ class Violations:
         if check := next((each for each in checks if self.task.instances(each.sizes)), None):
             self._search(check.sizes, check.budgets, _FIRST)
         else:
+            # Without a suitable check, take the last of the small instances, if there is any.
             for sizes, _ in list(scopes(self.task.proof, self.task.instances, SMALL))[-1:]:
                 self._search(sizes, {}, _FIRST)
 
@@ -186,8 +199,13 @@ class Violations:
         if outcome is not None and outcome.stats.distinct and not only:
             pairs = zip(model.actions, instance.model.actions, strict=True)
             has_all_faults = all(one.at_most == other.at_most for one, other in pairs)
+            # `outcome.complete` only says that the search ran out of states. To show that a state
+            # is unreachable, it must also have met no inferred bound and no error in a property
+            # (`is_exhaustive`), and have allowed all the faults that the proof does.
             complete = is_exhaustive(outcome) and has_all_faults and not instance.sampled
             self.searched.append(Searched(shown_sizes, outcome.stats.distinct, complete))
+            # Less is needed to make a repetition useless: no test of everything gets larger limits
+            # than `LIMITS`. A brief search that was cut off may be repeated with those.
             if (outcome.complete or limits is LIMITS) and not instance.sampled:
                 self._finished.append(key)
         try:
@@ -199,7 +217,12 @@ class Violations:
         return outcome
 
     def _by_line(self, model: Model, only: Sequence[str]) -> tuple[Model, _Lines]:
-        """Make each line of a lemma a property, because a search reports one run for each."""
+        """Make each line of a lemma a property, because a search reports one run for each.
+
+        Returns the model to search, and what its properties stand for. A goal stays whole, and a
+        line that is known to be false is left out.
+        """
+        # An argument is `A by induction using L`, and its `claims` are its goals and lemmas.
         claims = (each.name for line in self.task.proof.arguments for each in line.claims)
         properties: list[Invariant | StepProperty] = []
         lines: dict[str, tuple[str, int | None]] = {}
@@ -214,6 +237,8 @@ class Violations:
                 if (name, index) not in self.found:
                     properties.append(evolve(claim, name=f"{name}#{index}", parts=(part,)))
                     lines[properties[-1].name] = name, index
+        # A `Claim` is something else: a property such as `linearizable`. It stays because the state
+        # has a history of calls only with it.
         of_history = (each for each in model.properties if isinstance(each, Claim))
         return evolve(model, properties=(*properties, *of_history)), lines
 
@@ -235,6 +260,8 @@ def _runs(
         name, line = lines.get(run.name, (run.name, None))
         false.add(name)
         yield evolve(run, model=model, name=name, line=run.line if line is None else line)
+    # A goal or lemma also fails where it cannot be evaluated, as `first(log)` for an empty log. The
+    # search reports that as a runtime error whose `reason` names the property.
     for error in (outcome[kind] for kind in ERROR_KINDS):
         if not isinstance(error.reason, Where) or error.reason.name not in lines:
             continue

@@ -6,6 +6,17 @@ the file constructs, such as `Event(id)` in the starter `outbox`. The free names
 *holes*, which the vocabulary fills with operands.
 
 A comparison of the size of a set is a `Threshold`, and becomes a quantifier like `majority`.
+
+An *atom* is a condition from which candidate lemmas are built, an *operand* is a value in one, and
+the *vocabulary* lists both. For example, `when n.log[i] > n.term + 1` gives the pattern
+
+    term    ?0.log[?1] > ?0.term + 1
+    holes   n, i
+    guards  1 <= ?1, ?1 <= len(?0.log)
+    weight  1
+
+The *weight* is 0 for what a lemma is most likely to need: keys, and the simple conditions of
+properties. It is 1 for the rest. Names that a pattern binds itself become `$0`, `$1` and so on.
 """
 
 from __future__ import annotations
@@ -120,7 +131,11 @@ def _without_limits(body: Sequence[stmt.Statement]) -> tuple[stmt.Statement, ...
 
 
 def _is_new(node: object, keys: Sequence[Type]) -> bool:
-    """Return true for a constructed key, and for a condition that is no ordinary atom."""
+    """Return true for a constructed key, and for a condition that is no ordinary atom.
+
+    `a.term < b.term` only relates two paths, so the vocabulary has it anyway. `a.term < 3` and
+    `a.term == b.term + 1` are new.
+    """
     match node:
         case core.Make(_, arguments):
             return bool(arguments) and node.type in keys
@@ -163,7 +178,7 @@ class _Abstraction:
         self._nodes = count()
 
     def pattern(self, term: Term, weight: int) -> Pattern:
-        """Raises _Unusable."""
+        """Build the pattern. Raises _Unusable, also if a guard reads a name such as `$0`."""
         copy = self._copy(term, {})
         guards = tuple(dict.fromkeys(_conditions(copy, frozenset(), strict=True)))
         is_inner = any(each.name.startswith("$") for each in free_names(core.And(guards)))
@@ -172,6 +187,10 @@ class _Abstraction:
         return Pattern(copy, tuple(self._holes), guards, weight)
 
     def _copy(self, node: Any, scope: Mapping[str, Term]) -> Any:
+        """Copy a node with holes for its free names and for the locals of processes.
+
+        scope  what replaces each name that the expression binds: `$0`, or the value of a `let`
+        """
         if isinstance(node, Variable | Type):
             return node
         if isinstance(node, _UNPRINTABLE) or (
@@ -260,6 +279,7 @@ def _conditions(node: Any, known: frozenset[Term], *, strict: bool) -> Iterator[
     match node:
         case core.Item(option) if core.IsPresent(option) not in known:
             yield core.IsPresent(option)
+        # Some variant lacks the field. Unless one that has it was tested for, demand the first.
         case core.Get(subject) if None in node.places:
             variants = [
                 core.IsVariant(subject, n) for n, at in enumerate(node.places) if at is not None
@@ -299,6 +319,10 @@ def thresholds(proof: Proof) -> list[Threshold]:
 
 
 def _threshold(comparison: core.Compare | core.Equal) -> Threshold | None:
+    """Turn `size(n.votes) >= QUORUM` into the type of the voters and `COUNT >= QUORUM`.
+
+    Returns None unless exactly one size is compared, and the rest reads no state or bound name.
+    """
     counted: list[Type] = []
     size = Name(COUNT, type=INT)
 
