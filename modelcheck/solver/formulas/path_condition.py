@@ -3,6 +3,17 @@
 Evaluation goes from left to right and ends at the first error. So the condition of an error is that
 its place is reached, that the error occurs there, and that none occurred before. These conditions
 are built only where an error is possible.
+
+For example, `a and first(s) > 0 and first(t) > 0` is evaluated like this:
+
+    with going_on():
+        settle(a)                       path: a
+        fail("undefined", empty(s))     failed: a and empty(s), called F below
+        settle(first(s) > 0)            path: a, first(s) > 0
+        fail("undefined", empty(t))     failed: F or (a and first(s) > 0 and not F and empty(t))
+
+An `Expr` is a Z3 formula, or a Python constant if its value is known. `both` and `every` build
+conjunctions, and `either` and `some` disjunctions.
 """
 
 from __future__ import annotations
@@ -35,6 +46,12 @@ FailureKind: TypeAlias = ErrorKind | Literal["inferred bound"]
 @define(eq=False)
 class PathCondition:
     """Tracks when a symbolic evaluation reaches the current point, and when it has failed.
+
+    An element *settles* a quantifier if it decides the result, as a false body does for `forall`. A
+    quantifier of the solver has no order, so it is unknown whether evaluation would end there
+    before it meets an undefined element. `strict` then records too many errors, and its absence too
+    few. `assumed` is set for the premises of a query, where too many errors would exclude real
+    states. Only the callers read it.
 
     path    the conditions that hold at the current point, innermost last
     failed  for each kind of error, the condition under which it has occurred
@@ -147,6 +164,9 @@ class PathCondition:
         """Open a block that is evaluated for all values of the variables in the domain.
 
         If no value settles the evaluation early, its failures are exact and can be `recorded`.
+
+        The errors of the block mention the variables, so they are held back. At its end, each is
+        recorded under the outer path as "some value in the domain has this error".
         """
         self.bound += variables
         self._domains += (domain,)

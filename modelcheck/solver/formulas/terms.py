@@ -3,6 +3,14 @@
 Connectives, `if` and quantifiers short-circuit as the language specifies, so an expression is
 undefined under the same conditions as in the other engines. These conditions are recorded in the
 frame's `PathCondition`.
+
+A symbolic value (`Sym`) of a number or Boolean is a Z3 term, or a Python constant if it is known.
+That of a union is `Tagged`: a tag, and the fields of each variant, or None for a variant that it
+certainly is not. An option is a union with `none` as variant 0.
+
+`frame.value` and `frame.truth` evaluate an operand, and `frame.reach` is the path condition. So
+`if c then first(s) else 0` evaluates both branches, merges their values by `c`, and records the
+error `undefined` for `c and empty(s)`.
 """
 
 from __future__ import annotations
@@ -164,6 +172,11 @@ def _read(term: Read, frame: Frame) -> Sym:
 
 
 def _call(term: Call, frame: Frame) -> Sym:
+    """Inline a call, and record the errors of arguments and a result that do not fit their types.
+
+    Results are reused for `fresh(T)`, and for a *shared* function: one whose nested calls would
+    multiply the work.
+    """
     function = term.function
     inside = called(function.parameters, term.arguments, frame)
     body = partial(converted, function.result, function.body)
@@ -191,6 +204,7 @@ def _make(term: Make, frame: Frame) -> Sym:
 
 
 def _replace(term: Replace, frame: Frame) -> Sym:
+    """Evaluate a `with`: keep the tag, and replace the fields in each variant that is possible."""
     old = _tagged(term.subject, frame)
     union = term.type
     assert isinstance(union, Union)
@@ -226,6 +240,7 @@ def _connective(term: Not | And | Or | Implies | If, frame: Frame) -> Sym:
                 for each in operands:
                     value = frame.truth(each)
                     values.append(value)
+                    # Only a Python constant ends the loop: False in an `and`, True in an `or`.
                     if value is (not conjunction):
                         break
                     reach.settle(value if conjunction else negated(value))
@@ -250,7 +265,10 @@ def _connective(term: Not | And | Or | Implies | If, frame: Frame) -> Sym:
 
 
 def _compare(operator: str, lefts: list[Any], rights: list[Any]) -> Expr:
-    """Build the lexicographic comparison of two lists of numbers."""
+    """Build the lexicographic comparison of two lists of numbers.
+
+    It is built from the right: `(a, b) <= (c, d)` is `a < c or (a == c and b <= d)`.
+    """
     if operator in (">", ">="):
         lefts, rights = rights, lefts
     result: Expr = operator in ("<=", ">=")
