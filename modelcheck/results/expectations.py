@@ -4,6 +4,13 @@ A comparison has three answers: True if the expectation is met, False if it is n
 search has left that undecided. A check that expects no failure also expects everything that it
 does not list to hold. One that expects a failure is only about what it lists, unless it says
 `holds` as well.
+
+For a file with the invariants `A` and `B`:
+
+    expected          A fails, B holds    both fail    A fails, B undecided
+    holds             False               False        False
+    A fails           True                True         True
+    A fails, holds    True                False        None
 """
 
 from __future__ import annotations

@@ -6,6 +6,13 @@ an open demand, until all are met, and then back to the entry state.
 
 Nearly all the work is in the searches for these nearest steps. `fair_loop` makes them in Python,
 and `native/graph/loop_search.py` in the kernel.
+
+A loop *starves* a fairness instance if it never takes it, although it is enabled in all states of
+the loop (weak fairness) or in some (strong fairness).
+
+For example, let the weakly fair `send` lead from the entry state 0 to 1, and `drop` lead back.
+Stuttering in 0 starves `send`, so the next loop is 0, 1, 0. If a strongly fair `retry` is enabled
+in 1, that is starved now, and a third round builds a loop that takes it too.
 """
 
 from __future__ import annotations
@@ -147,6 +154,7 @@ def _starved_by(
 
 
 def _tour(component: Component[E], entry: int, demands: Demands) -> list[tuple[E, int | None]]:
+    """Build a loop through `entry` that meets all demands, always going to the nearest open one."""
     open_ = _left_after(component, demands, entry, None)
     loop: list[tuple[E, int | None]] = []
     here = entry
@@ -215,6 +223,7 @@ class _Subgraph:
 
 
 def _path_to(arrived: dict[int, tuple[int, Taken]], start: int, end: int) -> list[Taken]:
+    """Return the steps from `start` to `end`; `arrived` has each state's predecessor and step."""
     path: list[Taken] = []
     while end != start:
         end, taken = arrived[end]

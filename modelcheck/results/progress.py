@@ -125,6 +125,18 @@ A smaller search takes less than a second, so it may as well finish and decide e
 class Watch:
     """Decides between levels whether a search can end early, and adds violations to its progress.
 
+    An engine makes one for each search, and uses it in this order:
+
+        for each level:
+            expand it, and report through `progress` or `report_search`
+            stop if `is_over(steps)`
+            stop if `has_failed()` and there are `STATES_OF_A_FAILED_CHECK` states
+        ask `refined` why the remaining properties are undecided
+
+    For example, a check that expects only `A` to fail is over with the level that violates `A`. If
+    it expects everything to hold, that level makes `has_failed` true instead, and the engine goes
+    on to decide the other properties while the search is small.
+
     keep_going  continue even when all expectations of the check are decided
     until       if given, end when each of these properties is decided, instead of when the
                 expectations are
@@ -151,7 +163,8 @@ class Watch:
         self._check = check
         self._keep_going = keep_going
         self._until = until
-        # Each module with a `summary` needs a verdict, whatever happens to the others.
+        # A module with a `summary` gets a verdict of its own in the report, so the failure of
+        # another must not end the search.
         wants_all = keep_going or bool(check.model.summaries)
         self._stops_at_failure = stop_at_failure and not (wants_all or until)
         self._progress = progress
@@ -172,7 +185,11 @@ class Watch:
         return self._stops_at_failure and bool(self._violated)
 
     def refined(self, reason: Reason | None) -> Reason | None:
-        """Return why the search has left properties undecided, given the result of `why_open`."""
+        """Replace ENDED_EARLY by CHECK_FAILED if an unexpected violation cut the search short.
+
+        reason  why properties are undecided: None after a complete search, `Stopped` at a limit,
+                and otherwise ENDED_EARLY
+        """
         is_decided = self.is_enough(lambda name: self._steps(name) is not None)
         if reason is UndecidedReason.ENDED_EARLY and self.has_failed() and not is_decided:
             return UndecidedReason.CHECK_FAILED
@@ -197,6 +214,8 @@ class Watch:
         if self._progress is not None and self._report(so_far):
             return True
         if (met := self._met()) and not (self._keep_going or self._until):
+            # A random run need not be a shortest one, so its length is not compared here. Hence
+            # `should_hold`, which is true if a violation of any length fails the check.
             has_failed = self._stops_at_failure and any(should_hold(self._check, n) for n in met)
             self.is_decided_by_runs |= has_failed or all_decided(
                 self._check, lambda name: name in met or self._steps(name) is not None
@@ -206,10 +225,15 @@ class Watch:
     def is_over(self, steps: Callable[[str], int | None]) -> bool:
         """Return true if the search can end after the level that it has just finished.
 
+        It also stores `steps` and the violations so far, which all other methods rely on. A
+        violation is unexpected unless the check `foresees` it: it expects one, of this length if it
+        gives a length, or does not depend on that property.
+
         steps  given the name of a property, `deadlock` or a runtime error, returns the number of
                steps to its violation or witness; None if none was seen
         """
-        # A `range` or `capacity` error may only mean that an inferred bound is too small.
+        # A type such as `int` is searched with an inferred bound, which is a guess. A `range` or
+        # `capacity` error may only mean that the search must be repeated with a larger one.
         if any(steps(each.kind) is not None for each in self._check.model.inferred):
             return True
         self._steps = steps
