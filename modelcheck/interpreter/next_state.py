@@ -10,6 +10,13 @@ order of execution; then a value out of bounds, in the order of each place's fir
 
 A state is nested tuples: indexed by variable, in an `each` group then by member, and then by key,
 position or field. A union value is `(variant, field, ...)`, so its field i has the index i + 1.
+
+For example, with `x` at 1 and `s` at `{a}`:
+
+    x += 2, x -= 1      x is 2, also if its type is `0..2`
+    s += a, s -= a      s is {a}, in either order
+    x := 2, x := 2      x is 2
+    x := 2, x += 1      two-writes
 """
 
 from __future__ import annotations
@@ -108,7 +115,11 @@ def _resolve(base: Sequence[Any], write: Write) -> tuple[_Target, Type]:
 def _enter(
     type_: Type, value: Any, at: object, step: PathSegment, span: Span | None
 ) -> tuple[int, Type]:
-    """Follow one step of a path into a value; return the tuple index and the type there."""
+    """Follow one step of a path into a value; return the tuple index and the type there.
+
+    at    the step as the model has it, which for a field has its type
+    step  the same step, evaluated
+    """
     if isinstance(step, str):
         assert isinstance(type_, Union) and isinstance(at, AtField)
         variant = type_.variants[value[0]]
@@ -187,7 +198,11 @@ def _agree(outer: Write, inner: Write) -> bool:
 
 
 def _combined(old: Any, group: list[Write]) -> Any:
-    """The value of a place after all writes to it."""
+    """The value of a place after all writes to it.
+
+    The writes have passed `_check_combinable`: all assign the same value, or none assigns. The
+    value of a change is a collection for a set or bag, but one element for a sequence.
+    """
     if group[0].operator == ":=":
         return group[0].value
     added = [write.value for write in group if write.operator == "+="]
@@ -216,6 +231,7 @@ def _position(ascending: list[Any], element: Value) -> int | None:
 
 
 def _check_bounds(type_: Type, value: Any, group: list[Write]) -> None:
+    """Raise Failed if `value`, the result of the writes to one place, does not fit `type_`."""
     write = group[0]
     assert write.fits is not None
     if write.operator != ":=" and isinstance(type_, Set | Bag | Seq):

@@ -2,6 +2,20 @@
 
 Executing a block evaluates its expressions in the old state, in source order, and collects the
 writes without applying them. `interpreter/next_state.py` turns them into the next state.
+
+Each statement is compiled once to an `Execution`: a function that reads a `Frame` (the old state
+and the bound names) and appends to a `Written`. With `n` bound to the first node, whose term is 2,
+these are the writes:
+
+    statement                  operator   member   path                        value
+    n.term += 1                +=         0        ()                          1
+    n.log[1].term := n.term    :=         0        ((1, <its type>), "term")   2
+
+`of(term)` compiles an expression to a function of the frame. A runtime error raises `Failed`.
+
+An `owner` is a group of variables. For `each Node`, its `key` is the type `Node`, an `index` is the
+expression `n`, the *member* is its value, and the *slot* is the position of that among the values
+of the key. All four are None for a named group.
 """
 
 from __future__ import annotations
@@ -38,6 +52,9 @@ from modelcheck.model.types import Sort
 class Statements:
     """Compiles a model's statements to Python closures that collect a step's writes.
 
+    A *claim* is a property such as `linearizable`. It is about the history that the statements
+    `call`, `return` and `abandon` record.
+
     tracker   tracks the histories of calls and returns; None if they are not needed
     returned  the positions of the claims on whose objects an operation has returned
     """
@@ -59,12 +76,14 @@ class Statements:
         return execute
 
     def _effect(self, effect: Effect) -> Execution:
+        """Compile an effect's body once. The cache keeps the effect, so its `id` is not reused."""
         known = self._effects.get(id(effect))
         if known is None:
             known = self._effects[id(effect)] = (effect, self.block(effect.body))
         return known[1]
 
     def _build(self, statement: Statement) -> Execution:
+        """Compile one statement. `Bind` is `let`, `Choice` is `if`, and `Repeat` is `for`."""
         of = self._evaluators.of
         match statement:
             case Guard():
@@ -95,12 +114,14 @@ class Statements:
         body = self.block(statement.body)
 
         def repeat(frame: Frame, written: Written) -> None:
+            # Each iteration binds the names of the loop in `frame`.
             for _ in walk(frame):
                 body(frame, written)
 
         return repeat
 
     def _invoke(self, statement: Invoke) -> Execution:
+        """Compile the call of an effect, whose body gets a new frame with only its parameters."""
         body = self._effect(statement.effect)
         bind = argument_binder(statement.effect, statement.arguments, self._evaluators.of)
         return lambda frame, written: body(Frame(frame.state, bind(frame)), written)
@@ -125,6 +146,7 @@ def guard_evaluator(statement: Statement, evaluators: Evaluators) -> Evaluator:
 
 
 def _lose(statement: Lose, of: Of) -> Execution:
+    """Compile a `lose`. It is only recorded here, and is applied before all writes of the step."""
     owner = statement.owner
     index = None if statement.index is None else of(statement.index)
     index_type = None if statement.index is None else statement.index.type
@@ -142,6 +164,10 @@ def _lose(statement: Lose, of: Of) -> Execution:
 
 
 def _write(statement: Assign | Change, of: Of) -> Execution:
+    """Compile `:=`, `+=` or `-=`. It evaluates the member, then the keys, then the value.
+
+    Whether the path exists and the result `fits` its type is tested when the writes are applied.
+    """
     operator = statement.operator if isinstance(statement, Change) else ":="
     place = statement.place
     span = statement.span

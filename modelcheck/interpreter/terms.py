@@ -113,6 +113,8 @@ class Evaluators:
             if frame.calls is None:
                 frame.calls = {}
             calls = frame.calls
+            # The names are just the arguments. The state need not be in the key, because the table
+            # lasts only as long as the outermost shared call.
             key = (body, *frame.names.values())
             outcome = calls.get(key)
             if outcome is None:
@@ -265,6 +267,7 @@ def _make(term: Make, of: Of) -> Evaluator:
 
 
 def _get(term: Get, of: Of) -> Evaluator:
+    """Compile `x.field`; `term.places` has the field's position in each variant, or None."""
     subject = of(term.subject)
     union = term.subject.type
     name = term.field
@@ -283,6 +286,11 @@ def _get(term: Get, of: Of) -> Evaluator:
 
 
 def _replace(term: Replace, of: Of) -> Evaluator:
+    """Compile a `with`, which copies a union value and replaces some of its fields.
+
+    `changes` has, for each variant and each replaced field, the index in the tuple and an evaluator
+    that checks the new value against the field's type; or None if the variant lacks the field.
+    """
     subject = of(term.subject)
     union = term.type
     assert isinstance(union, Union)
