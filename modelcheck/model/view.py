@@ -43,6 +43,7 @@ class View:
     summary  what it means that all its properties hold; None if it gets no verdict of its own
     changes  the other values of its settings, among which `matrix` looks for a repair
     assumptions  those of its modules that apply
+    input    in a pipeline, the stage before it; None if there is none, or if that is ambiguous
     """
 
     name: str
@@ -51,6 +52,7 @@ class View:
     summary: str | None = None
     changes: tuple[Change, ...] = ()
     assumptions: tuple[Assumption, ...] = ()
+    input: str | None = None
 
 
 def outermost(name: str) -> str:

@@ -61,7 +61,7 @@ from modelcheck.resolve.declarations.sequential import validate_order
 from modelcheck.resolve.declarations.state import StateBlock
 from modelcheck.resolve.declarations.state_names import state_names
 from modelcheck.resolve.declarations.statements import ACTION, BodyWrites, Statements
-from modelcheck.resolve.declarations.views import add_view
+from modelcheck.resolve.declarations.views import add_view, link_stages
 from modelcheck.resolve.expressions.binders import bind
 from modelcheck.resolve.expressions.calls import function_alone
 from modelcheck.resolve.expressions.terms import Elaborator
@@ -246,6 +246,7 @@ class Protocol:
         if self.terms.makes_fresh_values:
             validate_fresh_values(self.actions, self.collector)
         self._elaborate_properties(placed)
+        link_stages(self._views, self.module.declarations)
         for instance, made in assumptions_in_force(self.module, placed, self.actions, self.terms):
             self.assumptions.append(made)
             if view := self._views.get(instance.partition(".")[0]):
