@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterator, Sequence
 
 from attrs import asdict, evolve
 
+from modelcheck.browse.diagram import diagram_document, shown_document
 from modelcheck.browse.page import Document
 from modelcheck.browse.stepping import ManualStepper
 from modelcheck.diagnose.proof_variables import with_proof_variables
@@ -134,9 +135,8 @@ def run_document(
         "deciding": picture.deciding and asdict(picture.deciding),
         "removed": [_removed(rule) for rule in sorted(check.removed, key=lambda r: r.span.start)],
         "loop": picture.loop,
-        "lanes": [asdict(lane) for lane in picture.lanes],
-        "messages": [asdict(each) | {"arrives": each.arrives} for each in picture.messages],
-        "operations": [asdict(each) for each in picture.operations],
+        "diagram": diagram_document(picture),
+        "shown": shown_document(model, trace, picture),
         "remarks": picture.remarks(),
         "variables": [_variable(lane, slot, slot in selected) for lane, slot in slots],
         "steps": steps,
@@ -182,14 +182,12 @@ def _steps(
 
     states  those of the trace, with the values of `proof` variables
     """
-    derived = {lane.name for lane in picture.lanes if lane.is_derived}
     slots = [evolve(slot, field_names=True) for slot in slots]
     before: State | None = None
     for row in picture.rows:
         number = row.number
         entry = asdict(row, filter=lambda field, _: field.name not in ("cells", "named"))
         entry |= {"label": row.label, "values": []}
-        entry["derived"] = {lane: text for lane, text in row.named.items() if lane in derived}
         if number:
             step = trace.steps[number - 1]
             entry |= {"action": step.action.name, "name": step_name(step)}

@@ -1,6 +1,6 @@
 "use strict";
 // The page shows a document (see documents.py and static_report.py).
-// Text becomes text nodes. Only `showMatrix` parses markup, and only what svg.py has escaped.
+// Text becomes text nodes. Only `drawing` and `showMatrix` parse markup, and only what Python has escaped.
 
 let data; // the document that is shown
 let live; // its additions by the server; undefined in a saved page
@@ -53,9 +53,7 @@ const description = () => h("div", { id: "about" },
 let at = 0; // index of the selected step
 let exploring = false; // whether the next steps are shown
 const opened = new Set(["source", "state"]); // the sections that are expanded; they stay so from step to step
-const INITIAL_VALUES = "initial values";
-const READS = "reads";
-const HIDDEN_AT_FIRST = [INITIAL_VALUES, READS, "proof variables", "private variables", "other variables"];
+const HIDDEN_AT_FIRST = ["proof variables", "private variables", "other variables"];
 /** The names of the hidden lanes, variables, and sets of them. */
 const hidden = new Set(HIDDEN_AT_FIRST);
 
@@ -123,159 +121,53 @@ function decidingCard({ step, headline, detail, file, line }) {
     faults());
 }
 
-// --- the picture: a table with a column for each lane, and arrows on top of it ---
+// --- the picture: a line of text for each step, below the lanes that layout.py has placed ---
 
-/** What a step shows in each lane, as a map from the lane's name to elements. */
-function cellsOf(step) {
-  const cells = new Map();
-  const add = (lane, classes, text) => cells.set(lane, [...(cells.get(lane) ?? []), h(`div.${classes}`, breakable(text))]);
-  const { number } = step;
-  if (number === 0 && last() > 0 && hidden.has(INITIAL_VALUES)) return cells;
-  for (const each of data.operations) {
-    if (number === each.ended) add(each.lane, each.placed ? "call" : "call.bad", `${each.text}: ${each.answer || "done"}`);
-    else if (number === each.called) add(each.lane, "call", each.text);
-  }
-  for (const call of step.calls) add(step.actor, "call", call);
-  const sent = data.messages.filter((each) => number > 0 && each.sent === number && !each.is_call);
-  const travels = sent.length > 0 || data.messages.some((each) => each.ended === number);
-  const channels = data.lanes.filter((lane) => lane.kind === "channel").map((lane) => lane.name);
-  for (const [index, , change] of step.values) {
-    const variable = data.variables[index];
-    // A message is shown as an arrow, and not again as a change of its channel.
-    if (isShown(variable) && !(travels && channels.includes(variable.lane))) add(variable.lane, number ? "change" : "soft", change);
-  }
-  for (const [lane, text] of Object.entries(step.derived)) for (const line of text.split("; ")) add(lane, "change", line);
-  for (const read of step.reads) if (!hidden.has(READS) || read.changed || isDeciding(step)) add(read.lane, "soft", read.text);
-  for (const sender of new Set(sent.map((each) => each.sender))) {
-    const texts = new Set(sent.filter((each) => each.sender === sender).map((each) => each.text));
-    for (const text of texts) add(sender, "sends", `sends ${text}`);
-  }
-  return cells;
+/** An `svg` element around markup from the document's `svgs`. */
+function drawing(markup, viewBox) {
+  const svg = document.createElementNS("http://www.w3.org/2000/svg", "svg");
+  if (viewBox) svg.setAttribute("viewBox", viewBox);
+  svg.innerHTML = markup;
+  return svg;
 }
 
-/** The lanes in which something happens. */
-function activeLanes(rows) {
-  const active = new Set(data.steps.map((step) => step.actor));
-  for (const cells of rows.slice(last() > 0 ? 1 : 0)) for (const lane of cells.keys()) active.add(lane);
-  for (const each of data.messages) if (each.arrives) active.add(each.sender).add(each.receiver);
-  const names = new Set([...data.lanes.map((lane) => lane.name), ...data.variables.filter(isShown).map((each) => each.lane)]);
-  const always = data.lanes.filter((lane) => ["expression", "module"].includes(lane.kind)).map((lane) => lane.name);
-  return [...names].filter((name) => (active.has(name) || always.includes(name)) && !hidden.has(name));
+/** What a step did, without the variables that the reader has hidden, and with those asked for. */
+function facts(index) {
+  const sets = new Map(data.variables.map((each) => [each.id, each.hidden]));
+  const usual = data.diagram.rows[index].phrases
+    .filter(([, , , lane, id]) => !hidden.has(lane) && !hidden.has(id) && sets.get(id) !== "proof variables");
+  const requested = data.steps[index].values
+    .map(([position, , change]) => [data.variables[position], change])
+    .filter(([variable]) => variable.hidden && isShown(variable))
+    .map(([{ lane }, change]) => [`${lane}.`, change, "soft"]);
+  return [...usual, ...requested].map(([prefix, text, style]) => h("span.fact", prefix && h("span.soft", prefix), h(`span.${style}`, text)));
 }
 
-function pictureRow(step, index, cells, lanes) {
-  const marks = [
-    isDeciding(step) && h("span.mark", data.deciding.is_exit ? "way out is missing here" : "deciding step"),
-    isViolation(step) && h("span.mark.hollow", "violation"),
-    loops() && step.number === data.loop + 1 && h("span.mark.hollow", "loop starts"),
-    data.loop !== null && index === last() && h("span.mark.hollow", loops() ? `repeats from step ${data.loop + 1}` : "stays here forever"),
-  ];
-  const cell = (lane, column) => {
-    const changes = cells.get(lane);
-    const reads = changes?.every((each) => each.matches(".soft"));
-    const dot = lane === step.actor ? (step.fault ? "strikes" : "acts") : changes && step.number ? (reads ? "reads" : "changes") : "";
-    const td = h(`td.${dot}.${step.down.includes(lane) ? "down" : ""}`, dot && h(`i.${dot}`), changes);
-    td.dataset.lane = lane;
-    td.style.setProperty("--column", column + 2);
-    return td;
-  };
-  const name = [step.number ? breakable(step.label) : "initial state", !lanes.includes(step.actor) && cells.get(step.actor)?.filter((each) => each.matches(".call"))];
-  const classes = [isDeciding(step) && "deciding", isViolation(step) && "violation", loops() && step.number > data.loop && "loop"];
-  const row = h(`tr.row.${classes.filter(Boolean).join(".")}`, { onclick: () => move(index) },
-    h("th", h("span.number", `${step.number}`), h(step.fault ? "span.label.fault" : "span.label", name), marks.some(Boolean) && h("div.marks", marks)),
-    lanes.map(cell));
-  row.dataset.step = step.number;
-  const missing = index > 0 ? step.number - data.steps[index - 1].number - 1 : 0;
-  return [missing > 0 && h("tr", h("td.gap.soft", { colSpan: lanes.length + 1 }, `${missing} steps are left out`)), row];
+function pictureRow({ name, arguments: given, styles, tags }, index) {
+  const { number, label } = data.steps[index];
+  const row = h(`div.row.${styles.join(".")}`, { onclick: () => move(index) },
+    h("span.number", `${number}`),
+    h(number ? "span.label" : "span.label.soft", { title: label }, name, given && h("span.soft", given)),
+    h("span.facts", facts(index)),
+    tags.map((tag) => h(tag === "deciding step" ? "span.mark.filled" : "span.mark", tag)));
+  row.dataset.step = number;
+  const fold = data.diagram.folds[number + 1];
+  return [row, fold && h("div.gap.soft", fold)];
 }
 
 function drawPicture() {
-  const rows = data.steps.map(cellsOf);
-  const lanes = activeLanes(rows);
-  const table = h("table",
-    h("thead", h("tr", h("th.soft", "step"), lanes.map((lane) => h("th.head", hider(lane))))),
-    h("tbody", data.steps.map((step, index) => pictureRow(step, index, rows[index], lanes))));
-  const arrows = document.createElementNS("http://www.w3.org/2000/svg", "svg");
-  fill(one("#run"), arrows, table);
-  // The last lane has no neighbour over which its text could run, so it gets the most room.
-  const columns = lanes.slice(0, -1).map((lane) => `minmax(${7.3 * Math.min(18, Math.max(4, lane.length)) + 24}px, 0.6fr)`);
-  table.style.setProperty("--columns", `minmax(220px, 2.6fr) ${columns.join(" ")} minmax(170px, 3fr)`);
-  table.style.setProperty("--lines", `${"auto ".repeat(lanes.length)}1fr`);
-  fitPicture();
-  const known = new Set([INITIAL_VALUES, ...data.lanes.map((lane) => lane.name), ...data.variables.flatMap((each) => [each.hidden, each.lane, each.id])]);
-  if (data.steps.some((step) => step.reads.length)) known.add(READS);
+  const { pixels, rows, svgs } = data.diagram;
+  for (const [name, value] of Object.entries(pixels)) one("#run").style.setProperty(`--${name}`, `${value}px`);
+  fill(one("#run"),
+    h("div.heads", drawing(svgs.heads, `0 ${-pixels.heads} ${pixels.right} ${pixels.heads}`)),
+    h("div.rows", rows.map(pictureRow), drawing(svgs.lanes)));
+  const known = new Set(data.variables.flatMap((each) => [each.hidden, each.lane, each.id]));
   const chip = (name) => h("button.chip", { onclick: () => toggle(name), ariaPressed: `${!hidden.has(name)}` }, name);
   // What is hidden at first can be shown, and hidden again.
   const chips = [...new Set([...HIDDEN_AT_FIRST, ...hidden])].filter((name) => known.has(name)).map(chip);
-  const symbol = (kind, text) => one(`#run td.${kind}`) && h("span", h(`i.${kind}`), text);
   fill(one("#legend"),
-    chips.length && h("span", "Also show ", chips),
-    symbol("acts", "takes the step"), symbol("changes", "changes with it"), symbol("reads", "is read"), symbol("strikes", "fault"));
-}
-
-/** The lanes of a step stand side by side if they fit and that is no longer. Otherwise each has a line of its own. */
-function fitPicture() {
-  const [run, pane] = [one("#run"), one("#trace")];
-  const scrolled = pane.scrollTop;
-  run.className = "staggered";
-  const height = run.offsetHeight;
-  run.className = "";
-  if (run.offsetWidth > pane.clientWidth || run.offsetHeight > height) run.className = "staggered";
-  pane.scrollTop = scrolled;
-  drawArrows();
-}
-
-onresize = () => data.kind === "run" && fitPicture();
-
-const LIFELINE = 22; // the distance from the left edge of a cell to its lane's line; as in page.css
-const DOT = 13; // and from the top of the cell to the centre of its dot
-const TRACKS = [10, 14, 18]; // the distances to the left of a lane at which arrows run down
-
-/** An arrow runs down beside its sender, and then across between two rows. So it crosses no text. */
-function drawArrows() {
-  const svg = one("#run svg");
-  const origin = one("#run").getBoundingClientRect();
-  const x = new Map(all("#run .head").map((head) => [head.textContent, head.getBoundingClientRect().left - origin.left + LIFELINE]));
-  const top = new Map(all("#run .row").map((row) => [+row.dataset.step, row.getBoundingClientRect().top - origin.top]));
-  const dot = (step, lane) => {
-    const cell = [...one(`#run [data-step="${step}"]`).cells].find((each) => each.dataset.lane === lane);
-    return (cell.firstChild ? cell.getBoundingClientRect().top - origin.top : top.get(step)) + DOT;
-  };
-  const path = (classes, d, tooltip, steps) => {
-    const element = svg.appendChild(document.createElementNS(svg.namespaceURI, "path"));
-    element.setAttribute("class", classes);
-    element.setAttribute("d", d);
-    element.dataset.steps = steps.join(" ");
-    element.appendChild(document.createElementNS(svg.namespaceURI, "title")).textContent = tooltip;
-  };
-  const busyUntil = new Map(); // by the x of a track, the last step that uses it
-  svg.replaceChildren();
-  for (const { text, sender, sent, receiver, ended, fate, arrives } of data.messages) {
-    if (!(arrives || fate === "lost") || sender === receiver || !x.has(sender) || !x.has(receiver)) continue;
-    if (!top.has(sent) || !top.has(ended)) continue;
-    const [from, to] = [x.get(sender), x.get(receiver)];
-    const tracks = TRACKS.map((distance) => from - distance);
-    const track = tracks.find((each) => (busyUntil.get(each) ?? 0) <= sent) ?? tracks.at(-1);
-    busyUntil.set(track, ended);
-    const [start, level, side] = [dot(sent, sender), ended === sent ? dot(sent, sender) + 11 : top.get(ended) + 1, Math.sign(to - from)];
-    const end = to - side * (fate === "lost" ? 24 : 2);
-    const line = `M${from - 4},${start} H${track + 3} q-3,0 -3,3 V${level - 4} q0,4 ${4 * side},4 H${end}`;
-    const tips = {
-      received: `M${end},${level} l${-9 * side},-4 v8 z`,
-      ignored: `M${end},${level - 6} v12`,
-      lost: `M${end - 4},${level - 4} l8,8 m0,-8 l-8,8`,
-    };
-    const tooltip = `${text}: sent in step ${sent}, ${fate} in step ${ended}`;
-    const kind = `${fate} ${data.deciding?.step === ended && !data.deciding.is_exit ? "deciding" : ""}`;
-    path(`message ${kind}`, line, tooltip, [sent, ended]);
-    path(`tip ${kind}`, tips[fate], tooltip, [sent, ended]);
-  }
-  for (const { lane, text, called, ended, placed } of data.operations) {
-    if (!x.has(lane) || !top.has(called)) continue;
-    const end = top.has(ended) ? `V${top.get(ended) + DOT} h6` : `V${origin.height}`; // a pending one stays open
-    path(placed ? "operation" : "operation deciding", `M${x.get(lane) - 8},${top.get(called) + DOT} h-6 ${end}`, text, [called, ended]);
-  }
-  markSelected();
+    svgs.legend.map(([symbol, words]) => h("span.run", drawing(symbol, "-13 -9 26 18"), h("span.soft", words))),
+    chips.length && h("span", "Also show ", chips));
 }
 
 function markSelected() {
@@ -288,7 +180,7 @@ function markSelected() {
 function revealRow(share) {
   const pane = one("#trace");
   const [view, row] = [pane, one("#run .row.on")].map((each) => each.getBoundingClientRect());
-  const above = row.top - view.top - one("#run thead").offsetHeight - 8;
+  const above = row.top - view.top - one("#run .heads").offsetHeight - 8;
   const below = row.bottom - view.top - pane.clientHeight + 8;
   if (share === undefined) pane.scrollTop += above < 0 ? above : Math.max(0, Math.min(above, below));
   else pane.scrollTop += Math.min(above, below + (1 - share) * pane.clientHeight);
@@ -384,7 +276,16 @@ function state() {
   const table = (members) => h("div.scrolls", h("table.state",
     h("tr", members.length > 1 && h("th"), members.map(([{ lane }]) => h("th", { colSpan: members.length > 1 ? 1 : 2 }, hider(lane)))),
     members[0].map(({ id, name }, row) => h("tr", h("td.soft", hider(id, name)), members.map((variables) => cell(variables[row]))))));
-  return [...groups.values()].map(table);
+  return [stages(), [...groups.values()].map(table)];
+}
+
+/** The values that modules `show` in place of their variables: in a pipeline, where the events are. */
+function stages() {
+  const row = ({ lane, name, texts }, i) => {
+    const isChanged = at > 0 && at < texts.length && texts[at] !== texts[at - 1];
+    return h("tr", h("th", lane !== data.shown[i - 1]?.lane && lane), h("td.soft", name), h(isChanged ? "td.changed" : "td", texts[at] ?? texts.at(-1)));
+  };
+  return data.shown.length && h("table.state", { id: "stages" }, data.shown.map(row));
 }
 
 function details() {
@@ -395,14 +296,15 @@ function details() {
   const lines = sourceOfStep(step);
   return [
     h("nav",
-      h("h2", step.number ? [`Step ${step.number} `, h(step.fault ? "code.fault" : "code", breakable(step.text))] : "Initial state"),
+      h("h2", step.number ? [`Step ${step.number} `, h(step.fault ? "code.fault" : "code", breakable(step.label))] : "Initial state"),
       h("button", { onclick: () => move(at - 1), ariaLabel: "Previous step", title: "Previous step (←)", disabled: at === 0 }, "←"),
       h("button", { onclick: () => move(next()), ariaLabel: "Next step", title: "Next step (→)", disabled: next() === at }, "→")),
+    at > 0 && h("div.run", { id: "did" }, facts(at)),
     showsProperty && message && h("div.finding", doc && h("p.soft", prose(doc)), violatedLines(data.finding), notes.map((note) => h("p.soft", prose(note)))),
     showsProperty && fairness.map((clause) => h("p.fairness.soft", clause)),
     data.remarks.filter(([steps]) => steps.includes(step.number)).map(([, text]) => h("p.remark.soft", prose(text))),
-    lines.some(Boolean) && fold("source", "Source", () => lines),
     fold("state", step.taken ? "State after this step" : "State before this step, which has a runtime error", state),
+    lines.some(Boolean) && fold("source", "Source", () => lines),
     used.length && fold("used", "Definitions that the action uses", () => used.map((each) => source(each))),
     fold("file", "Whole file", () => source([data.file, 1, data.sources[data.file].length], {}, action)),
   ];
@@ -517,7 +419,7 @@ function showRun() {
       live && h("button", { id: "settings", onclick: settings }, "Settings")),
     live && controls(),
     h("div", { id: "summary" }, whatFailed(), data.deciding && decidingCard(data.deciding)),
-    h("div", { id: "picture" }, h("div", { id: "trace" }, description(), h("div", { id: "run" })), h("footer", { id: "legend" })),
+    h("div", { id: "picture" }, h("div", { id: "trace" }, h("div.run", { id: "run" }), description()), h("footer", { id: "legend" })),
     h("aside",
       h("section", { id: "next" },
         h("h2", "Next steps ", h("span.soft", { id: "count" })),

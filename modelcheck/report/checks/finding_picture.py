@@ -9,7 +9,18 @@ from attrs import evolve
 
 from modelcheck.diagnose.blame import quoted
 from modelcheck.diagnose.timeline import Timeline
-from modelcheck.model.model import Check, Model
+from modelcheck.model.model import (
+    AlwaysPossible,
+    Check,
+    Invariant,
+    Liveness,
+    Model,
+    Reachable,
+    StepProperty,
+)
+from modelcheck.model.terms import Read
+from modelcheck.model.view import outermost
+from modelcheck.model.visit import walk
 from modelcheck.report.checks import words
 from modelcheck.report.reasons import reason_text
 from modelcheck.report.snippet import Mark
@@ -54,6 +65,14 @@ def picture_of_finding(
     known = {lane.name for lane in picture.lanes}
     stateless = () if only else dict.fromkeys(o.lane for o in operations if o.lane not in known)
     lanes = (*(Column(name, "owner") for name in stateless), *picture.lanes)
+    if summary := picture.summary:
+        summary = evolve(
+            summary,
+            lanes=dict.fromkeys(stateless, "") | summary.lanes,
+            focus=_variables_of(model, result.name),
+            blocked_at=result.steps if result.is_blocked else None,
+        )
+        picture = evolve(picture, summary=summary)
     finding = _finding(model, result)
     deciding = deciding_of(check, result)
     return evolve(picture, lanes=lanes, operations=operations, finding=finding, deciding=deciding)
@@ -75,6 +94,20 @@ def picture_of_history(line: Timeline, finding: Finding) -> Picture:
     operations = tuple(_operations(evolve(line, intervals=tuple(by_row))))
     lanes = tuple(Column(name, "owner") for name in dict.fromkeys(o.lane for o in operations))
     return Picture(lanes, tuple(rows), None, {}, operations=operations, finding=finding)
+
+
+def _variables_of(model: Model, name: str) -> frozenset[str]:
+    """Return the full names of the variables that a property reads, or that its stage shows."""
+    for view in model.views:
+        if view.name == outermost(name) and view.name in model.collapsed:
+            return frozenset(f"{view.name}.{shown}" for shown, _ in view.shown)
+    found = model.find_property(name)
+    lines: tuple[object, ...] = ()
+    if isinstance(found, Liveness):
+        lines = tuple((each.premise, each.goal) for each in found.obligations)
+    elif isinstance(found, Invariant | StepProperty | Reachable | AlwaysPossible):
+        lines = found.parts
+    return frozenset(each.variable.full_name for each in walk(lines) if isinstance(each, Read))
 
 
 def _operations(line: Timeline) -> Iterator[Operation]:

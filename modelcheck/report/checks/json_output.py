@@ -188,11 +188,7 @@ def _property_result(check: Check, result: PropertyResult) -> dict[str, Any]:
         "loop": None if trace is None else trace.loop,
         **_operations(model, result),
         "loop_fairness": [_loop_fairness(each) for each in result.loop_fairness],
-        "picture": None
-        if trace is None
-        else if_time_allows(
-            lambda: asdict(picture_of_finding(check, result), value_serializer=_listed)
-        ),
+        "picture": None if trace is None else if_time_allows(lambda: _picture(check, result)),
         **({} if result.origin is None else {"found_in": _origin(result.origin)}),
     }
 
@@ -205,6 +201,14 @@ def _origin(origin: Origin) -> dict[str, int]:
         "seed": origin.seed,
         "most_steps": origin.most_steps,
     }
+
+
+def _picture(check: Check, result: PropertyResult) -> dict[str, Any]:
+    return asdict(
+        picture_of_finding(check, result),
+        filter=lambda field, _: field.name != "summary",
+        value_serializer=_listed,
+    )
 
 
 def _listed(_: object, __: object, value: Any) -> Any:

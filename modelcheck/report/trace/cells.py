@@ -423,11 +423,18 @@ def named_step(step: Step, field_names: bool) -> str:
     binders = step.action.binders
     if len(step.arguments) < len(binders) or not binders:
         return step_name(step)
-    shown = (
-        (f"{name}=" if _needs_name(binder.type) else "") + show(binder.type, value, field_names)
-        for binder, name, value in zip(binders, _labels(binders), step.arguments, strict=True)
-    )
-    return visible(f"{step.action.name}({', '.join(shown)})")
+    shown = named_arguments(step, field_names=field_names)
+    return f"{step.action.name}({', '.join(shown)})"
+
+
+def named_arguments(step: Step, *, field_names: bool) -> list[str]:
+    """Format each argument of a step as `named_step` does."""
+    binders = step.action.binders
+    shown = []
+    for binder, name, value in zip(binders, _labels(binders), step.arguments, strict=True):
+        prefix = f"{name}=" if _needs_name(binder.type) else ""
+        shown.append(visible(prefix + show(binder.type, value, field_names)))
+    return shown
 
 
 def signature(action: Action) -> str:

@@ -30,7 +30,7 @@ def test_a_random_run_shows_exactly_the_public_variables(seed: int) -> None:
     trace = Trace((start,), ())
     while len(trace.steps) < STEPS and (enabled := list(stepper.enabled(trace.states[-1]))):
         trace = extended(trace, random.choice(enabled))
-    picture = picture_of(model, trace)
+    picture = picture_of(model, trace, summarised=True)
     shown = {
         name for line in picture.rows[0].named.values() for name in re.findall(r"([\w.]+)=", line)
     }

@@ -110,7 +110,7 @@ def test_one_leaves_the_run_shows_a_term_and_runs_another_instance(tab, address)
     tab.click("#settings")
     tab.fill("[name=show]", "size(network.writes)")
     tab.keyboard.press("Enter")
-    tab.wait_for_selector("#run .head:has-text('size(network.writes)')")
+    tab.wait_for_selector("#run .fact:has-text('size(network.writes)')")
     assert tab.locator("#run .row").count() == 6
     tab.select_option("header select[title=Check]", "fenced")
     tab.wait_for_selector("h1:has-text('fenced: holds')")

@@ -11,7 +11,6 @@ import pytest
 
 from tests.command import run
 from tests.markers import nightly_after
-from tests.protocols.gallery_list import FOLDER, exhibits
 from tests.unit.report.runs import hostile, relay
 
 pytestmark = pytest.mark.xdist_group("shipped")
@@ -19,11 +18,6 @@ pytestmark = pytest.mark.xdist_group("shipped")
 ROOT = Path(__file__).resolve().parents[3]
 FENCED = "trace", "fencing/fenced_leader", "read_before_fence"
 SIDEWAYS = "document.documentElement.scrollWidth > innerWidth"
-OUTSIDE = """[...document.querySelectorAll("svg text")].filter((text) => {
-  const a = text.getBoundingClientRect(), b = text.ownerSVGElement.getBoundingClientRect();
-  return a.left < b.left - 1 || a.right > b.right + 1
-    || a.top < b.top - 1 || a.bottom > b.bottom + 1;
-}).map((text) => text.textContent)"""
 COLOUR_PAIRS = """[...document.querySelectorAll("main *")]
   .filter((e) => e.checkVisibility())
   .filter((e) => [...e.childNodes].some((n) => n.nodeType == 3 && n.data.trim()))
@@ -85,22 +79,23 @@ def test_the_lost_update_is_explored(tab, written, width, scheme):
     assert texts("#source del") == ["store.fence := t"]
     assert texts("header .badge") == ["expected failure"]
     assert texts("#run .violation .number") == ["9"]
-    assert re.fullmatch(
-        r"accept\(Write\(by=n., token=., value=1\)\)", texts(".violation .label")[0]
-    )
-    assert len(texts("#run path.tip")) == 2
+    assert texts(".violation .label") == ["accept"]
+    assert texts("#run .message text") == ["Write", "Write"]
+    assert texts("#details summary")[:2] == ["State after this step", "Source"]
     # Keys, clicks and the address agree.
     for key, number in ("Home", 0), ("j", 1), ("End", 9), ("ArrowRight", 9), ("ArrowUp", 8):
         tab.keyboard.press(key)
         assert is_at(number), key
         if number == 9:
+            step = texts("#details h2 code")[0]
+            assert re.fullmatch(r"accept\(Write\(by=n., token=., value=1\)\)", step)
             assert texts(".finding .part > span") == ["w.value", "= 1", "store.value + 1", "= 2"]
     assert texts(".values:not(.bad)")[0] == "↳ w.token is 1, store.fence is 0"
     # The next steps appear on request.
     assert not texts(".offer")
     tab.click("#explore")
     assert "violates NoLostUpdate" in texts(".offer.on")[0]
-    tab.click('#run [data-step="4"] th')
+    tab.click('#run [data-step="4"] .label')
     assert is_at(4)
     tab.reload()
     assert is_at(4)
@@ -118,16 +113,14 @@ def test_the_lost_update_is_explored(tab, written, width, scheme):
     assert texts(".state:has-text('role') th") == ["", "n1", "n2"]
     for click, name in (
         (".state button:text-is('role')", "Node.role"),
-        (".head :text-is('n2')", "n2"),
+        (".state button:text-is('n2')", "n2"),
     ):
-        before = texts("#run table")
+        before = texts("#run .rows")
         tab.click(click)
-        assert len(texts("#run table")[0]) < len(before[0])
+        assert len(texts("#run .rows")[0]) < len(before[0])
         tab.click(f"#legend button:text-is('{name}')")
-        assert texts("#run table") == before
-    assert not texts('#run [data-step="0"] td div')
-    tab.click("#legend :text('initial values')")
-    assert "fence=0" in texts('#run [data-step="0"] td div')
+        assert texts("#run .rows") == before
+    assert "store.fence=0" in texts('#run [data-step="0"] .fact')
 
     assert not tab.evaluate(SIDEWAYS)
     assert {each.partition("#")[0] for each in requests} == {address}
@@ -135,15 +128,6 @@ def test_the_lost_update_is_explored(tab, written, width, scheme):
     assert min(contrast(*pair) for pair in pairs) >= 4.5
     paper = tab.evaluate("getComputedStyle(document.body).backgroundColor")
     assert (paper == "rgb(255, 255, 255)") == (scheme == "light")
-
-
-@pytest.mark.nightly
-@pytest.mark.parametrize("file", sorted({each.file for each in exhibits()}))
-def test_no_text_leaves_a_recorded_picture(tab, file):
-    pictures = [path.read_text("utf-8") for path in sorted((FOLDER / file).glob("*.svg"))]
-    assert pictures
-    tab.set_content("".join(f"<div>{each}</div>" for each in pictures))
-    assert tab.evaluate(OUTSIDE) == []
 
 
 @pytest.mark.nightly

@@ -57,7 +57,7 @@ def test_ten_steps_take_one_key_each_and_no_scrolling(tab, root, query, width):
         assert tab.evaluate("new URLSearchParams(location.search).get('then')").endswith(chosen)
         assert tab.text_content("#details h2").startswith(f"Step {number} {chosen.split('(')[0]}")
         assert tab.locator("#steps").bounding_box() == place
-        for selector in "#details h2", "#run .row.on", "#run thead":
+        for selector in "#details h2", "#run .row.on", "#run .heads":
             assert tab.locator(selector).evaluate(IS_IN_VIEW), (number, selector)
         assert not tab.evaluate(PAGE_SCROLLS)
 
@@ -88,7 +88,8 @@ def test_keys_that_are_pressed_while_a_step_loads_are_not_lost(tab, root):
     tab.evaluate("""[..."2121"].forEach((key) =>
       document.activeElement.dispatchEvent(new KeyboardEvent("keydown", {key, bubbles: true})))""")
     wait_for_step(tab, 4)
-    assert tab.locator("#run .label").all_text_contents()[1:] == ["roll(p2)", "roll(p1)"] * 2
+    steps = [each.get_attribute("title") for each in tab.locator("#run .label").all()]
+    assert steps[1:] == ["roll(p2)", "roll(p1)"] * 2
     assert "No step is enabled" in tab.text_content("#steps:focus")
 
 

@@ -27,12 +27,13 @@ from modelcheck.report.trace.picture.messages import messages_of
 from modelcheck.report.trace.picture.readings import readings_of
 from modelcheck.report.trace.picture.requests import requests_and_replies
 from modelcheck.report.trace.picture.run import Run
+from modelcheck.report.trace.picture.summarise import summary_of
 from modelcheck.results.trace import Trace
 from modelcheck.text import visible
 
 MOST_STEPS = 1000
 LONGEST_WITH_NAMES = 72
-"""The most characters that field names may give a text: about three lines of a lane in SVG."""
+"""The most characters that field names may give a text in Mermaid and JSON."""
 
 
 def picture_of(
@@ -45,6 +46,7 @@ def picture_of(
     most: int = MOST_STEPS,
     field_names: bool = False,
     proof_variables: bool = True,
+    summarised: bool = False,
 ) -> Picture:
     """Build the `Picture` of a trace, without a verdict. Cost: at worst the square of `most`.
 
@@ -57,6 +59,8 @@ def picture_of(
               whether cells, messages and reads show the field names of records; steps never do
     proof_variables
               whether the values of `proof` variables are computed and shown
+    summarised
+              whether it gets a `summary`, which only the diagram needs
     """
     if proof_variables:
         model, trace = with_proof_variables(model, trace)
@@ -98,6 +102,9 @@ def picture_of(
         return picture
     run = Run(model, trace)
     picture = _with_causes(picture, run, trace, field_names)
+    if summarised:
+        summary = summary_of(picture, run, trace, full=full, only=only)
+        picture = evolve(picture, summary=evolve(summary, records=_records(model)))
     return picture if only else _with_stateless_lanes(picture, run)
 
 
@@ -116,7 +123,9 @@ def drawn_picture_of(
     lists them. With `field_names` they have them however long they get, also in the names of steps.
     The other options are those of `picture_of`. Cost: up to two calls of it.
     """
-    build = partial(picture_of, model, trace, abstract=abstract, full=full, only=only)
+    build = partial(
+        picture_of, model, trace, abstract=abstract, full=full, only=only, summarised=True
+    )
     picture = build(field_names=field_names)
     if picture.fields and not field_names:
         named = build(field_names=True)
@@ -211,6 +220,11 @@ def _fields(model: Model, rows: Sequence[Row], named_in_cells: bool) -> tuple[st
     in_steps = _applied_names(text for row in rows for text in (row.text, *row.calls))
     in_cells = _applied_names(text for row in rows for text in row.named.values())
     occur = in_steps - in_cells if named_in_cells else in_steps | in_cells
+    return tuple(each for each in _records(model) if each.partition("(")[0] in occur)
+
+
+def _records(model: Model) -> tuple[str, ...]:
+    """List the variants with several fields, with their field names."""
     types = [each.type for each in model.variables]
     types += [binder.type for action in model.actions for binder in action.binders]
     results = (each.shown_result for each in walk(model.actions) if isinstance(each, Effect))
@@ -221,7 +235,7 @@ def _fields(model: Model, rows: Sequence[Row], named_in_cells: bool) -> tuple[st
     return tuple(
         f"{variant.name}({', '.join(field.name for field in variant.fields)})"
         for variant in {variant.name: variant for variant in variants}.values()
-        if variant.name in occur and len(variant.fields) > 1
+        if len(variant.fields) > 1
     )
 
 

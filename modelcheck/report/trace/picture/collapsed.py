@@ -47,22 +47,34 @@ def add_cells(rows: Sequence[Row], view: View, trace: Trace) -> None:
             row.named[view.name] = "; ".join(cell)
 
 
-def _changes(name: str, term: Term, states: Sequence[State], repeats_last: bool) -> Iterator[str]:
-    """Yield for each state the text of a shown value; "" if it is as before, or has no value."""
+def shown_values(term: Term, states: Sequence[State]) -> list[Value | None]:
+    """Return a shown value in each state. Where it has none, that is the one before, or None."""
     evaluator = Evaluators().of(term)
-    before: Value | None = None
-    for number, state in enumerate(states, 1):
-        type_ = term.type
-        value = before
+    values: list[Value | None] = []
+    latest: Value | None = None
+    for state in states:
         with suppress(Failed):
             value = evaluator(Frame(state, {}))
-            if isinstance(type_, Option) and isinstance(value, tuple):
-                type_ = type_.item
-                value = value[0] if value else before
+            if isinstance(term.type, Option) and isinstance(value, tuple):
+                value = value[0] if value else latest
+            latest = value
+        values.append(latest)
+    return values
+
+
+def shown_text(term: Term, value: Value) -> str:
+    """Format one of the `shown_values` of an expression."""
+    return visible(_plain(term.type.item if isinstance(term.type, Option) else term.type, value))
+
+
+def _changes(name: str, term: Term, states: Sequence[State], repeats_last: bool) -> Iterator[str]:
+    """Yield for each state the text of a shown value; "" if it is as before, or has no value."""
+    before: Value | None = None
+    for number, value in enumerate(shown_values(term, states), 1):
         is_whole = before is None or (repeats_last and number == len(states))
         has_changed = before is not None and value != before
         if value is not None and (has_changed or (is_whole and value)):
-            yield visible(f"{name} {_plain(type_, value)}")
+            yield f"{name} {shown_text(term, value)}"
         else:
             yield ""
         before = value

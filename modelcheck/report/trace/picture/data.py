@@ -11,6 +11,7 @@ from typing import Literal, TypeAlias
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.report.trace.cells import Cell
+from modelcheck.report.trace.picture.activity import TraceSummary
 
 Fate: TypeAlias = Literal["received", "ignored", "lost", "cleared", "in flight"]
 
@@ -186,6 +187,7 @@ class Picture:
     initial  by lane the initial values of only those variables that the run changes
     fields   the records that occur, with the names of their fields: "Write(by, token, value)"
     arguments  the actions whose numbers the rows show without names, with those: "put(key, size)"
+    summary  what the diagram shows of each step, if the trace was analysed for it; not in JSON
     """
 
     lanes: tuple[Column, ...]
@@ -198,6 +200,7 @@ class Picture:
     operations: tuple[Operation, ...] = ()
     finding: Finding | None = None
     deciding: Deciding | None = None
+    summary: TraceSummary | None = None
 
     @property
     def last(self) -> int:

@@ -1,163 +1,190 @@
-"""Computes the positions and texts of the rows and lanes of an SVG picture, in pixels.
+"""Computes the positions of the rows and lanes of the diagram, for both the SVG and the page.
 
-All text is monospaced, so nothing has to be measured.
+Each step has one line, in three columns: its name, the lanes, and what it did. All of this text is
+monospaced, so nothing has to be measured. Units are pixels, and the first row begins at y = 0.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import groupby
-from typing import TypeAlias
+from itertools import accumulate, groupby, pairwise, product
 
-from modelcheck.report.trace.picture.data import Column, Picture, Row
-from modelcheck.text import plural, truncated, wrap_call, wrap_values
+from rich.cells import cell_len
+
+from modelcheck.report.trace.picture.captions import called_name
+from modelcheck.report.trace.picture.data import Message, Picture
+from modelcheck.report.trace.picture.geometry import Point
+from modelcheck.report.trace.picture.row_text import row_text
+from modelcheck.report.trace.picture.summarise import plain_summary
+from modelcheck.text import clipped, plural
 
 LETTER = 7.25
-LINE = 15
-PAD = 16
-LABELS = PAD + 36
+"""The width of a character of the rows, and `SMALL_LETTER` of the labels; see svg.css."""
+SMALL_LETTER = 6.35
+NAMES = 52
 """The x coordinate at which the names of the steps begin."""
+HEADS = 46
+"""The height of the lanes' headings."""
+LONGEST_LABEL = 20
 
-_MOST_LINES = 8  # of one text in a cell
+_LONGEST_HEAD = 24
+_LABEL_MARGIN = 34  # beside a label, for a dot and an arrowhead
+_FEW_LANES = 7  # with more, other arrangements are not tried
+_NEAR = 7.5  # an arrow that passes a marker at less than this distance seems to touch it
+_ROOMY = 12  # a trace with at most this many rows has taller ones
 _FOLD_FROM = 40  # a trace with more steps is folded
 _QUIET = 6  # the fewest steps in a fold
 _CONTEXT = 2  # steps that are kept on each side of an event
 
-Point: TypeAlias = tuple[float, float]
-"""An (x, y) position in pixels."""
-
-Line: TypeAlias = tuple[str, str]
-"""A line of text and its CSS classes."""
-
 
 class Layout:
-    """The pixel positions of a picture's rows and lanes, with values wrapped at `letters` columns.
+    """The positions and texts of a diagram. With `fold`, quiet stretches take one line each.
 
-    named   whether every value has its variable's name; if not, some names are in the headings
-    rows    the rows that are shown
-    folds   the y coordinate and the text of each stretch of hidden rows
-    x, y    the coordinates by lane and by step; all steps of a fold have the fold's y
-    height  of each row that is shown, by step
-    right   the right edge of the last lane's text
-    bottom  the lower edge of the last row
+    texts     of the rows that are shown, by step
+    folds     the text of each stretch of hidden rows, by its first step
+    pitch     the height of a row
+    x, y      the centres by lane and by step; all steps of a fold have the fold's y
+    messages  those that are drawn
+    right     the x coordinate at which the third column begins
+    bottom    the lower edge of the last row
     """
 
-    def __init__(self, picture: Picture, letters: int, *, fold: bool, named: bool) -> None:
+    def __init__(self, picture: Picture, *, fold: bool) -> None:
         self.picture = picture
-        self.named = named
-        self._letters = letters
-        self.lanes = picture.involved()
+        self.summary = picture.summary or plain_summary(picture)
         hidden = _quiet(picture) if fold else set()
-        self.rows = [row for row in picture.rows if row.number not in hidden]
-        self.labels = {row.number: self._label(row) for row in self.rows}
-        self.cells = {row.number: self._cells(row) for row in self.rows}
+        rows = [row for row in picture.rows if row.number not in hidden]
+        self.texts = {row.number: row_text(picture, self.summary, row) for row in rows}
+        self.pitch = 32 if len(rows) <= _ROOMY else 26
         self.y: dict[int, float] = {}
-        self.height: dict[int, float] = {}
-        self.folds: list[tuple[float, str]] = []
+        self.folds: dict[int, str] = {}
         self.bottom = self._place_rows()
+        self._delivering = {each.sent for each in picture.messages if each.arrives}
+        self.messages = [each for each in picture.messages if self._is_drawn(each)]
         self.x: dict[str, float] = {}
         self.right = self._place_lanes()
 
-    def head(self, lane: Column) -> tuple[str, str]:
-        """Return a lane's two heading lines: its name, and the names of its variables."""
-        variables = "" if self.named and lane.kind != "module" else ", ".join(lane.variables)
-        return truncated(lane.name, 40), truncated(variables, 40)
+    def head(self, lane: str) -> tuple[str, str]:
+        """Return the two lines of a lane's heading: its name, and its sort or template."""
+        return clipped(lane, _LONGEST_HEAD), clipped(self.summary.lanes[lane], _LONGEST_HEAD)
 
-    def is_obstructed(self, start: Point, end: Point, steps: range) -> bool:
-        """Return true if a downward line runs through a dot or a text in the rows of `steps`."""
-        (start_x, start_y) = start
-        (end_x, end_y) = end
-        slope = (end_x - start_x) / max(end_y - start_y, 1)
-        for row in (each for each in self.rows if each.number in steps):
-            for name, lines in self.cells[row.number].items():
-                if not lines and name != row.actor:
-                    continue
-                top = self.y[row.number] - 8
-                bottom = top + LINE * max(len(lines), 1)
-                left, right = sorted(start_x + slope * (y - start_y) for y in (top, bottom))
-                letters = max((len(text) for text, _ in lines), default=0)
-                if left < self.x[name] + 13 + LETTER * letters and right > self.x[name] - 9:
-                    return True
-        return False
+    def label(self, message: Message) -> str:
+        """Return the text on the arrow of a message."""
+        return self.summary.labels.get(message.text) or called_name(message.text)
+
+    def _is_drawn(self, message: Message) -> bool:
+        lanes = self.summary.lanes
+        if message.sender not in lanes or message.sender == message.receiver:
+            return False
+        if message.arrives or message.fate == "lost":
+            is_visible = message.sent in self.texts or message.ended in self.texts
+            return is_visible and (message.receiver in lanes or message.fate == "lost")
+        # The stub of a message that never arrives would lie on another arrow of its step.
+        is_alone = message.sent not in self._delivering
+        is_under_way = message.receiver in lanes or message.fate == "in flight"
+        return is_alone and is_under_way and message.sent > 0 and message.sent in self.texts
 
     def _place_rows(self) -> float:
-        pitch = 32 if len(self.rows) <= 15 else 28
-        texts = {row.number: row.text.partition("(")[0] for row in self.picture.rows}
-        y = 16.0
+        steps = self.summary.steps
+        y = self.pitch / 2
         before = -1
-        for row in self.rows:
-            if missing := range(before + 1, row.number):
-                actions = ", ".join(dict.fromkeys(texts[n] for n in missing if n in texts))
-                label = f"... {plural(len(missing), 'step')}: {actions or 'left out'}"
-                self.folds.append((y, truncated(label, 60)))
+        for number in self.texts:
+            if missing := range(before + 1, number):
+                names = (steps[each].name.partition("(")[0] for each in missing if each in steps)
+                actions = ", ".join(dict.fromkeys(names)) or "left out"
+                self.folds[missing[0]] = f"... {plural(len(missing), 'step')}: {actions}"
                 self.y |= dict.fromkeys(missing, y)
-                y += pitch
-            self.y[row.number] = y
-            before = row.number
-            lines = map(len, self.cells[row.number].values())
-            most = max([len(self.labels[row.number]), *lines])
-            self.height[row.number] = max(pitch, LINE * most + 13)
-            y += self.height[row.number]
-        return y - 14
+                y += self.pitch
+            self.y[number] = y
+            before = number
+            y += self.pitch
+        return y - self.pitch / 2
+
+    def _links(self) -> Iterator[tuple[str, str, str]]:
+        """Yield the two lanes and the label of each line between lanes."""
+        for message in self.messages:
+            if message.sender and message.receiver and message.arrives:
+                yield message.sender, message.receiver, self.label(message)
+        for number in self.texts:
+            for each in self.summary.steps[number].contacts:
+                yield each.source, each.target, each.label
+
+    def _lanes(self) -> list[str]:
+        """Return the lanes in which something is drawn, and all stages of a pipeline."""
+        used = {lane for number in self.texts for lane in self.summary.steps[number].markers}
+        used.update(lane for source, target, _ in self._links() for lane in (source, target))
+        used.update(end for each in self.messages for end in (each.sender, each.receiver) if end)
+        used.update(each.lane for each in self.picture.operations)
+        used.update(each.name for each in self.picture.lanes if each.kind == "module")
+        return [lane for lane in self.summary.lanes if lane in used]
 
     def _place_lanes(self) -> float:
-        x = LABELS + LETTER * max(len(t) for each in self.labels.values() for t in each) + 30
-        for lane in self.lanes:
-            texts = [text for row in self.cells.values() for text, _ in row.get(lane.name, ())]
-            self.x[lane.name] = x
-            x += 36 + LETTER * max([*map(len, texts), *(len(t) - 2 for t in self.head(lane))])
-        return x - 22
+        names = (cell_len(each.name + each.arguments) for each in self.texts.values())
+        x = NAMES + LETTER * max(names)
+        lanes = self._lanes()
+        if not lanes:
+            return x + 24
+        gaps = self._gaps(lanes)
+        is_small = len(lanes) <= _FEW_LANES and self.picture.last <= _FOLD_FROM
+        if is_small and self._near_misses(lanes, gaps):
+            lanes, gaps = min(self._arrangements(lanes), key=lambda each: self._near_misses(*each))
+        x += max(36, self._half_width(lanes[0]) - 12)
+        for lane, gap in zip(lanes, [0, *gaps], strict=True):
+            x = round(x + gap)
+            self.x[lane] = x
+        return round(x + max(40, self._half_width(lanes[-1]) - 12))
 
-    def _label(self, row: Row) -> list[str]:
-        """Return the lines of a step's name, and of its calls if its actor has no lane for them."""
-        has_lane = any(lane.name == row.actor for lane in self.lanes)
-        texts = (row.label,) if has_lane else (row.label, *row.calls)
-        return [line for text in texts for line in self._wrapped(text, 28)]
+    def _arrangements(self, lanes: list[str]) -> Iterator[tuple[list[str], list[float]]]:
+        """Yield orders of the lanes with their gaps, beginning with the model's own order.
 
-    def _cells(self, row: Row) -> dict[str, list[Line]]:
-        cells: dict[str, list[Line]] = {lane.name: [] for lane in self.lanes}
-        for lane, text, classes in self._texts(row):
-            if lane in cells and text:
-                cells[lane] += [(line, classes) for line in self._wrapped(text, self._letters)]
-        return cells
+        The others move one lane that is no member of a sort, or widen one gap, or do both.
+        """
+        orders = [lanes]
+        for lane in (each for each in lanes if each not in self.summary.ordered):
+            rest = [each for each in lanes if each != lane]
+            orders += ([*rest[:at], lane, *rest[at:]] for at in range(len(lanes)))
+        usual = [(order, self._gaps(order)) for order in orders]
+        yield from usual
+        for extra, (order, gaps) in product((30, 60, 100), usual):
+            for at in range(len(gaps)):
+                yield order, [*gaps[:at], gaps[at] + extra, *gaps[at + 1 :]]
 
-    def _texts(self, row: Row) -> Iterator[tuple[str | None, str, str]]:
-        """Yield the texts of a row as (lane, text, CSS classes)."""
-        picture = self.picture
-        number = row.number
-        for each in picture.operations:
-            if number == each.ended:
-                answer = f"{each.text}: {each.answer or 'done'}"
-                yield each.lane, answer, "head" if each.placed else "head bad"
-            elif number == each.called:
-                yield each.lane, each.text, "head"
-        for call in row.calls:
-            yield from ((row.actor, line, "head") for line in wrap_call(call, self._letters, " "))
-        sent = [m for m in picture.messages if m.sent == number and number and not m.is_call]
-        travels = sent or any(m.ended == number for m in picture.messages)
-        for lane in self.lanes:
-            text = ", ".join(row.cells.get(lane.name, ()))
-            if lane.kind == "module":
-                yield from ((lane.name, line, "") for line in row.cells.get(lane.name, ()))
-            elif self.named and lane.variables:
-                yield lane.name, row.named.get(lane.name, ""), "" if number else "soft"
-            elif number == 0:
-                initial = picture.initial.get(lane.name, "") if picture.last else text
-                yield lane.name, initial, "soft"
-            elif lane.kind != "channel" or not travels:
-                yield lane.name, text, ""
-        for read in row.reads:
-            yield read.lane, read.text, "soft"
-        by_sender: dict[str | None, dict[str, None]] = {}
-        for m in sent:
-            by_sender.setdefault(m.sender, {})[m.text] = None
-        for sender, texts in by_sender.items():
-            yield sender, "sends " + ", ".join(texts), "fault" if row.fault else "soft"
+    def _near_misses(self, lanes: list[str], gaps: list[float]) -> int:
+        """Count the markers that a message runs through, so that it would seem to be relayed."""
+        x = dict(zip(lanes, accumulate(gaps, initial=0.0), strict=True))
+        count = 0
+        for each in self.messages:
+            if each.sender and each.receiver and each.ended and each.arrives:
+                start = Point(x[each.sender], self.y[each.sent])
+                end = Point(x[each.receiver], self.y[each.ended])
+                for number in range(each.sent + 1, each.ended):
+                    marked = x.keys() & self.summary.steps[number].marked
+                    for lane in marked - {each.sender, each.receiver}:
+                        count += Point(x[lane], self.y[number]).distance_to(start, end) < _NEAR
+        return count
 
-    def _wrapped(self, text: str, letters: int) -> list[str]:
-        text = truncated(text, _MOST_LINES * letters)
-        longest = min(32, max(map(len, text.split()), default=0) + 1)  # a word stays whole
-        return [line.rstrip() for line in wrap_values(text, max(letters, longest), " ")]
+    def _gaps(self, lanes: list[str]) -> list[float]:
+        """Return the distances between lanes: enough for their headings, and for each label."""
+        least = max(56, min(110, 300 / len(lanes)))
+        gaps = [
+            max(least, self._half_width(left) + self._half_width(right) + 8)
+            for left, right in pairwise(lanes)
+        ]
+        needs = []
+        for source, target, label in dict.fromkeys(self._links()):
+            if label and source in lanes and target in lanes:
+                spanned = range(*sorted((lanes.index(source), lanes.index(target))))
+                width = SMALL_LETTER * min(len(label), LONGEST_LABEL) + _LABEL_MARGIN
+                needs.append((spanned, width))
+        # Short arrows come first: a long one can use a gap that they have widened.
+        for spanned, width in sorted(needs, key=lambda need: len(need[0])):
+            widest = max(spanned, key=gaps.__getitem__)
+            gaps[widest] = max(gaps[widest], width)
+        return gaps
+
+    def _half_width(self, lane: str) -> float:
+        name, sort = self.head(lane)
+        return max(LETTER * cell_len(name) + 16, SMALL_LETTER * cell_len(sort)) / 2
 
 
 def _quiet(picture: Picture) -> set[int]:

@@ -79,7 +79,7 @@ def _arrows(run: Run, field_names: bool) -> Iterator[tuple[Message, Content]]:
         return Message(text, run.acts[flight.sent].actor if flight.sent else None, flight.sent)
 
     for number, state in enumerate(run.states):
-        now = Counter(_contents(run, state))
+        now = Counter(contents(run, state))
         sends = not now.keys() <= flying.keys()
         for content, flights in flying.items():
             act = run.acts[number]
@@ -142,14 +142,15 @@ def _addressed(run: Run, arrow: Message, content: Content, on_behalf: bool) -> M
         elif len(touched) == 1:
             receiver = touched[0]
     before, after = (
-        Counter(_contents(run, s)) for s in run.states[arrow.ended - 1 : arrow.ended + 1]
+        Counter(contents(run, s)) for s in run.states[arrow.ended - 1 : arrow.ended + 1]
     )
     has_effect = any(lane != sender or lane == receiver for lane in act.written) or after - before
     fate: Fate = "received" if has_effect else "ignored"
     return evolve(arrow, sender=sender, receiver=receiver, fate=fate)
 
 
-def _contents(run: Run, state: State) -> Iterator[Content]:
+def contents(run: Run, state: State) -> Iterator[Content]:
+    """Yield the messages in the public channels of a state."""
     for each in run.model.variables:
         if each.owner.kind == "channel" and not (each.ghost or each.private):
             yield from _inside(run, Mailbox(each.position), each.type, state[each.position], ())

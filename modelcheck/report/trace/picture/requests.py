@@ -16,7 +16,7 @@ from attrs import evolve
 from modelcheck.model.values import State, Value, show
 from modelcheck.report.trace.cells import Slot
 from modelcheck.report.trace.picture.data import Message
-from modelcheck.report.trace.picture.outboxes import element_type, request_holders
+from modelcheck.report.trace.picture.outboxes import element_type
 from modelcheck.report.trace.picture.run import Act, Run
 from modelcheck.text import visible
 
@@ -35,8 +35,7 @@ class _Held(NamedTuple):
 
 def requests_and_replies(run: Run) -> list[Message]:
     """Return the arrows of the requests that a trace sends through modules, and of the replies."""
-    holders = request_holders(run.model)
-    slots = [slot for slot in run.private if slot.variable in holders]
+    slots = [slot for slot in run.private if slot.variable in run.request_holders]
     requests = list(_requests(run, slots))
     return [*(arrow for arrow, _ in requests), *_replies(run, requests, slots)]
 

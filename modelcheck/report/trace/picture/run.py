@@ -17,7 +17,7 @@ from modelcheck.model.types import Option, Range, Set, Type, Union
 from modelcheck.model.values import State, Value, cardinality, key_positions
 from modelcheck.model.visit import walk
 from modelcheck.report.trace.cells import Slot, merged_lanes
-from modelcheck.report.trace.picture.outboxes import is_outbox
+from modelcheck.report.trace.picture.outboxes import is_outbox, request_holders
 from modelcheck.results.trace import Step, Trace
 
 
@@ -76,6 +76,7 @@ class Run:
         self.groups = {head: s.variable.owner.name for head, s in firsts if s.member is not None}
         self.lanes = {lane.head: lane for lane in self.owners}
         self.private = [slot for lane in every for slot in lane.slots if slot.variable.private]
+        self.request_holders = request_holders(model)
         tests = (n.condition for n in walk(model.actions) if isinstance(n, Guard | Choice))
         self._tested = {n.variable for n in walk(tuple(tests)) if isinstance(n, Read)}
         observer = Observer()
@@ -95,6 +96,10 @@ class Run:
         owner = slot.variable.owner.name
         return self._heads.get((owner, slot.member), owner)
 
+    def process_lane(self, step: Step) -> str:
+        """Return the heading of the lane of a step's process."""
+        return self._head(step.process.owner, step.process.member)
+
     def may_send(self, act: Act, lane: str) -> bool:
         """Return false for a lane that a step does not write, although it writes another one.
 
@@ -113,7 +118,7 @@ class Run:
         for step, made in zip(steps, calls, strict=False):
             if step.action.group is None:
                 continue
-            process = self._head(step.process.owner, step.process.member)
+            process = self.process_lane(step)
             for call in made:
                 for client in self._clients(call.arguments[:1]):
                     users.setdefault(client, set()).add(process)
@@ -189,15 +194,15 @@ class Run:
         evicted: list[str] = []
         for head in (each for each in act.changed if each not in self.groups):
             for slot in self.lanes[head].slots:
-                old = self._held(slot, before)
-                new = self._held(slot, after)
+                old = self.held(slot, before)
+                new = self.held(slot, after)
                 evicted += [each for each in old if each not in new]
                 if not isinstance(slot.variable.type, Set):  # `failed := s`
                     evicted += [each for each in named if each in new and each not in old]
         victims = evicted + [each for each in named if act.changed or each in act.guard_reads]
         return next(iter(victims), None)
 
-    def _held(self, slot: Slot, state: State) -> list[str]:
+    def held(self, slot: Slot, state: State) -> list[str]:
         """The members that a variable names."""
         type_ = slot.variable.type
         value = slot.value(state)
@@ -213,7 +218,7 @@ class Run:
     def _actor(self, act: Act, step: Step, after: State) -> str:
         """Guess which of the lanes that a step touches is its actor; earlier signs weigh more."""
         action = step.action
-        process = self._head(step.process.owner, step.process.member)
+        process = self.process_lane(step)
         if action.control_guard is not None:
             return process
         module = action.name.rpartition(".")[0]

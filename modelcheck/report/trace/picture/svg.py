@@ -1,18 +1,20 @@
-"""Renders a trace's picture as SVG. Time runs down; rows are numbered as in the text table."""
+"""Renders a trace's picture as an SVG document: the verdict, the diagram, and the notes below."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
+import re
+from collections.abc import Sequence
 from html import escape
 from importlib.resources import files
-from itertools import groupby, pairwise
-from math import hypot
 from typing import Literal, TypeAlias
 
 from rich.cells import cell_len
 
-from modelcheck.report.trace.picture.data import Finding, Message, Picture, Row, SourceLine
-from modelcheck.report.trace.picture.layout import LABELS, LETTER, LINE, PAD, Layout, Line, Point
+from modelcheck.report.trace.picture import diagram, shapes
+from modelcheck.report.trace.picture.data import Finding, Picture, Row, SourceLine
+from modelcheck.report.trace.picture.geometry import Point
+from modelcheck.report.trace.picture.layout import HEADS, LETTER, NAMES, Layout
+from modelcheck.report.trace.picture.row_text import SEPARATOR, Phrase, cut, length
 from modelcheck.text import truncated, visible, wrap
 
 Theme: TypeAlias = Literal["auto", "light", "dark"]
@@ -20,23 +22,30 @@ Theme: TypeAlias = Literal["auto", "light", "dark"]
 COLOURS = {
     "paper": ("#ffffff", "#0d1117"),
     "shade": ("#f3f6f9", "#161c24"),
+    "stripe": ("#f8fafc", "#11161d"),
     "tint": ("#fdeeee", "#2b1518"),
     "rule": ("#c9d1d9", "#3d444d"),
     "ink": ("#1f2328", "#e6edf3"),
     "soft": ("#59636e", "#9198a1"),
     "bad": ("#c4162a", "#ff7b72"),
-    "fault": ("#8a4b00", "#e0a458"),
+    "fault": ("#a35200", "#e0a458"),
+    "good": ("#17702f", "#56d364"),
+    "accent": ("#0b62c4", "#79b8ff"),
+    "violet": ("#7a3fd1", "#c8a4ff"),
 }
 """The (light, dark) colours by name. Red is only for the deciding step and the violation."""
 
-_WIDEST = 1040  # pixels, unless the narrowest layout needs more
-_HEADS = 38  # the height of the lanes' names
+_NARROWEST = 680
+_WIDEST = 1000  # pixels, unless the lanes leave the rows less than `_FEWEST_COLUMNS`
+_FEWEST_COLUMNS = 52
+_PLAIN_COLUMNS = 120  # for the rows of a history or a race, which no other view has in full
+_PAD = 20
+_LINE = 19
 
-_LAYOUTS = ((34, True), (26, True), (20, True), (26, False), (20, False), (15, False))
-"""The layouts to try until one fits: the columns of a lane's text, and whether values are named."""
-
-_TRACKS = (17, 22)
-"""The distances to the left of a lane, in pixels, at which an arrow can run down past all text."""
+# Proportional text cannot be measured here. These widths of a character suit a wide font.
+_PROSE_LETTER = 7.8
+_TITLE_LETTER = 11.8
+_KEY_LETTER = 6.2
 
 
 def style(theme: Theme = "auto") -> str:
@@ -54,370 +63,222 @@ def style(theme: Theme = "auto") -> str:
 def svg(picture: Picture, subtitle: str, theme: Theme | None = "auto", *, fold: bool = True) -> str:
     """Render a trace's picture, with its verdict and legend, as an SVG document.
 
-    If `theme` is None, no style sheet is included: the surrounding page must provide it.
+    theme  if None, no style sheet is included: the surrounding page must provide it
+    fold   whether quiet stretches of a long trace are folded, and long rows are cut
     """
-    assert picture.finding is not None
-    drawing = _Drawing(picture, fold)
-    opening = drawing.opening()
-    top = -_HEADS - 64 - 16 * len(opening)
-    drawing.text(PAD, top + 30, truncated(picture.finding.title, 90), "title", 1.25)
-    drawing.text(PAD, top + 49, truncated(visible(subtitle), 120), "soft")
-    for number, (line, classes) in enumerate(opening):
-        drawing.text(PAD, top + 56 + 16 * number, line, classes)
-    drawing.heads()
-    drawing.run()
-    bottom = drawing.legend(drawing.finding(picture.finding))
+    finding = picture.finding
+    assert finding is not None
+    document = _Document(Layout(picture, fold=fold), cuts_rows=fold)
+    document.add_heading(finding, subtitle)
+    document.add_diagram()
+    document.add_finding(finding)
+    document.add_legend()
     steps = "; ".join(f"{row.number} {truncated(row.text, 80)}" for row in picture.rows[1:])
-    about = f"<title>{escape(picture.finding.title)}</title><desc>{escape(steps)}</desc>"
+    about = f"<title>{escape(finding.title)}</title><desc>{escape(steps)}</desc>"
     sheet = "" if theme is None else f"\n<style>{style(theme)}</style>"
-    return drawing.element(top, bottom, about + sheet)
+    return document.markup(about + sheet)
 
 
-class _Drawing:
-    """An SVG under construction, with elements in painting order; the first row is at y = 0."""
+class _Document:
+    """An SVG that is written from top to bottom. Its width is fixed first."""
 
-    def __init__(self, picture: Picture, fold: bool) -> None:
-        for letters, named in _LAYOUTS:
-            self.at = Layout(picture, letters, fold=fold, named=named)
-            if self.at.right <= _WIDEST:
-                break
-        self.picture = picture
-        self.out = list[str]()
-        self._busy_until: dict[float, int] = {}  # by the x of a track, the last step that uses it
-        loop_arrow = 34 if picture.loops else 0
-        self.width = max(self.at.right + PAD + loop_arrow, 520)
-        self._faults = {row.number for row in picture.rows if row.fault}
-        self._breaks = picture.finding and picture.finding.violated and not picture.loops
+    def __init__(self, layout: Layout, *, cuts_rows: bool) -> None:
+        self._layout = layout
+        self._picture = layout.picture
+        self._out = list[str]()
+        self._y: float = _PAD
+        self._phrases: dict[int, Sequence[Phrase]] = {
+            number: self._cut(number) if cuts_rows else text.phrases
+            for number, text in layout.texts.items()
+        }
+        self._width = self._needed_width()
 
-    def element(self, top: float, bottom: float, first: str) -> str:
-        """Return everything drawn as one `svg` element, which begins with the markup `first`."""
-        size = f'width="{self.width:.0f}" height="{bottom - top:.0f}"'
-        box = f'viewBox="0 {top:.0f} {self.width:.0f} {bottom - top:.0f}"'
-        head = (
-            f'<svg xmlns="http://www.w3.org/2000/svg" class="run" role="img" {box} {size}>{first}'
+    def markup(self, first: str) -> str:
+        """Return the whole `svg` element, which begins with the markup `first`."""
+        width = self._width
+        height = round(self._y + _PAD / 2)
+        paper = shapes.element(
+            "rect", "paper", x=0.5, y=0.5, width=width - 1, height=height - 1, rx=8
         )
-        paper = f'<rect y="{top:.0f}" {size} class="paper"/>'
-        return "\n".join([head, paper, *self.out, "</svg>\n"])
+        size = f'viewBox="0 0 {width} {height}" width="{width}" height="{height}"'
+        head = f'<svg xmlns="http://www.w3.org/2000/svg" class="run" role="img" {size}>{first}'
+        return "\n".join([head, paper, *filter(None, self._out), "</svg>\n"])
 
-    # --- shapes ---
+    def _cut(self, number: int) -> list[Phrase]:
+        text = self._layout.texts[number]
+        free = _WIDEST - _PAD - self._layout.right - sum(map(_tag_width, text.tags))
+        fewest = _FEWEST_COLUMNS if self._picture.summary else _PLAIN_COLUMNS
+        is_aside = number == 0 and self._picture.last > 0  # it should not widen the picture
+        return cut(text.phrases, fewest if is_aside else max(fewest, int(free / LETTER)))
 
-    def _add(self, tag: str, classes: str, inside: str = "", **values: float | str) -> None:
-        attributes = "".join(
-            f' {name.replace("_", "-")}="{v if isinstance(v, str) else round(v)}"'
-            for name, v in {**values, "class": classes.strip()}.items()
-            if v != ""
-        )
-        self.out.append(
-            f"<{tag}{attributes}>{escape(inside)}</{tag}>" if inside else f"<{tag}{attributes}/>"
-        )
-
-    def text(self, x: float, y: float, text: str, classes: str = "", size: float = 1) -> None:
-        """Draw a text at (x, y), and widen the picture if the text does not fit."""
-        if text:
-            self._add("text", classes, text, x=x, y=y)
-            self.width = max(self.width, x + size * LETTER * cell_len(text) + PAD / 2)
-
-    def _path(self, classes: str, *points: tuple[float, float]) -> None:
-        self._add(
-            "path",
-            classes,
-            d="M" + " ".join(f"{x:.1f},{y:.1f}" for x, y in points).replace(".0", ""),
-        )
-
-    def _arrow(
-        self, start: tuple[float, float], end: tuple[float, float], colour: str, bar: bool = False
-    ) -> None:
-        (x, y) = end
-        length = hypot(end[0] - start[0], end[1] - start[1])
-        dx = (x - start[0]) / length
-        dy = (y - start[1]) / length
-        base_x = x - 9 * dx
-        base_y = y - 9 * dy
-        half = 7 if bar else 4
-        sides = (base_x - half * dy, base_y + half * dx), (base_x + half * dy, base_y - half * dx)
-        self._path(f"line {colour}", start, (base_x, base_y))
-        if bar:
-            self._path(f"line bar {colour}", *sides)
-        else:
-            self._path(f"tip {colour or 'soft'}", end, *sides)
-
-    def _cross(self, x: float, y: float, colour: str = "") -> None:
-        for side in (-4, 4):
-            self._path(f"line {colour}", (x - 4, y - side), (x + 4, y + side))
-
-    def _fault(self, x: float, y: float) -> None:
-        self._path("fault", (x, y - 9), (x + 9, y), (x, y + 9), (x - 9, y))
-        self._add("text", "badge paper", "!", x=x, y=y + 4)
-
-    # --- the run ---
-
-    def opening(self) -> list[Line]:
-        """Return the wrapped lines of the opening sentences, after an empty one; [] if none."""
-        letters = min(120, max(80, int((self.width - 2 * PAD) / LETTER)))
-        deciding = self.picture.deciding
-        lines = [
-            (line, "head bad" if deciding and sentence == deciding.headline else "")
-            for sentence in self.picture.opening()
-            for line in wrap(truncated(sentence, 600), letters)
-        ]
-        return [("", ""), *lines] if lines else []
-
-    def heads(self) -> None:
-        """Draw the heading of each lane: its name and the names of its variables."""
-        for lane in self.at.lanes:
-            name, variables = self.at.head(lane)
-            self.text(self.at.x[lane.name] - 4, -21, name, "head")
-            self.text(self.at.x[lane.name] - 4, -6, variables, "soft")
-
-    def run(self) -> None:
-        """Draw the body of the picture: lanes, messages, rows, folds and the loop arrow."""
-        at = self.at
-        picture = self.picture
-        derived = [
-            at.x[lane.name] - 14 for lane in at.lanes if lane.kind in ("abstract", "expression")
-        ]
-        if derived:
-            self._add(
-                "rect", "level", x=derived[0], width=at.right + 8 - derived[0], height=at.bottom
-            )
-        if self._breaks:
-            top = at.y[picture.last] - 14
-            self._add("rect", "broken", y=top, width="100%", height=at.bottom - top)
-        self._deciding_step()
-        for name in at.x:
-            self._lane(name)
-        for message in picture.messages:
-            if message.sender in at.x:
-                self._message(message, at.x[message.sender])
-        for row in at.rows:
-            self._row(row)
-        for y, text in at.folds:
-            self._add("rect", "level", y=y - 10, width="100%", height=20)
-            self.text(LABELS, y + 4, text, "soft")
-        if picture.loops:
-            x = at.right + 20
-            top = at.y[(picture.loop or 0) + 1] - 10
-            end = at.y[picture.last] + 8
-            self._path("line bad loop", (x - 14, end), (x, end), (x, top))
-            self._arrow((x, top), (x - 16, top), "bad")
-            turned = f"translate({x + 15:.0f} {(top + end) / 2 + 29:.0f}) rotate(-90)"
-            self._add("text", "bad", "forever", transform=turned)
-
-    def _deciding_step(self) -> None:
-        """Tint the row of the deciding step, or draw a line where a step is missing."""
-        deciding = self.picture.deciding
-        if deciding is None or deciding.step not in self.at.height:
-            return
-        top = self.at.y[deciding.step] - 14
-        height = self.at.height[deciding.step]
-        if deciding.is_exit:
-            self._path("line bad dashed", (PAD, top + height), (self.at.right, top + height))
-        else:
-            self._add("rect", "broken", y=top, width="100%", height=height)
-            self._add("rect", "bad", y=top, width=5, height=height)
-
-    def _lane(self, name: str) -> None:
-        at = self.at
-        x = self.at.x[name]
-        stretches = groupby(at.rows, lambda row: name in row.down)
-        starts = [(at.y[next(rows).number], down) for down, rows in stretches]
-        ends = [*(y for y, _ in starts[1:]), at.bottom]
-        for (top, down), end in zip(starts, ends, strict=True):
-            self._path("line down" if down else "line lane", (x, top), (x, end))
-        for each in self.picture.operations:
-            if each.lane == name:
-                top = at.y[each.called] - 4
-                end = at.y[each.ended] + 4 if each.ended else at.bottom
-                bracket = (x - 7, top), (x - 13, top), (x - 13, end), (x - 7, end)
-                # The bracket of a pending operation stays open at the bottom.
-                points = bracket if each.ended else bracket[:3]
-                self._path("line" if each.placed else "line bad", *points)
-
-    def _message(self, message: Message, x: float) -> None:
-        """Draw a message arrow, from below the sending row's text to above the receiving row's."""
-        at = self.at
-        sent = message.sent
-        ended = message.ended
-        goal = at.x.get(message.receiver or "", x + 60)
-        arrives = message.arrives and message.receiver in at.x
-        hidden = sent not in at.cells and (not arrives or ended not in at.cells)
-        if hidden or goal == x or (sent == 0 and not arrives):
-            return
-        cells = at.cells.get(sent, {})
-        crossed = [len(cells[n]) for n in cells if min(x, goal) <= at.x[n] < max(x, goal)]
-        start = x, at.y[sent] + 9 + LINE * (max([1, *crossed]) - 1)
-        colour = "fault" if sent in self._faults else ""
-        tooltip = f"{message.text}: sent in step {sent}, {message.fate}"
-        tooltip += f" in step {ended}" if ended else ""
-        self.out.append(f'<g class="message"><title>{escape(truncated(tooltip, 200))}</title>')
-        if ended and arrives:
-            *bends, end = self._route(start, (goal, at.y[ended] - 9), sent, ended)
-            if len(bends) > 1:
-                self._path(f"line {colour}", *bends)
-            self._arrow(bends[-1], end, colour, bar=message.fate == "ignored")
-        elif ended and message.fate == "lost":
-            short = goal + (-24 if goal > x else 24), at.y[ended] - 10
-            self._path("line dashed", start, short)
-            self._cross(*short, "fault")
-        else:
-            self._path(
-                f"line dashed {colour}", start, (x + (28 if goal > x else -28), start[1] + 7)
-            )
-        self.out.append("</g>")
-
-    def _route(self, start: Point, end: Point, sent: int, ended: int) -> list[Point]:
-        """Return the points of a message's arrow: a straight line, or a detour around text.
-
-        A detour crosses lanes between two rows, and runs down a track beside the rightmost of its
-        two lanes. If other arrows occupy all tracks there, the line stays straight.
-        """
-        (x, top) = start
-        (goal, bottom) = end
-        tracks = (max(x, goal) - distance for distance in _TRACKS)
-        track = next((each for each in tracks if self._busy_until.get(each, 0) <= sent), None)
-        if track is None or not self.at.is_obstructed(start, end, range(sent + 1, ended)):
-            return [start, end]
-        self._busy_until[track] = ended
-        above = bottom - (14 if goal > x else 7)
-        return [start, (track, top + 7), (track, above), end]
-
-    def _row(self, row: Row) -> None:
-        at = self.at
-        number = row.number
-        y = self.at.y[row.number]
-        is_blamed = number == self.picture.blamed
-        halo = " tinted" if is_blamed or (self._breaks and number == self.picture.last) else ""
-        colour = "fault" if row.fault else ""
-        if is_blamed:
-            colour = "head bad"
-        self.out.append('<g class="row">')
-        self.text(
-            LABELS - LETTER * len(f"{number} "), y + 4, str(number), (colour or "soft") + halo
-        )
-        for i, line in enumerate(at.labels[number]):
-            self.text(LABELS, y + 4 + LINE * i, line, f"label {colour}{halo}")
-        reads = {read.lane for read in row.reads}
-        changed = {e.name for e in at.lanes if number and e.name in row.cells and e.can_act}
-        touched = [x for name, x in at.x.items() if name in (*changed, *reads, row.actor)]
-        for (name, x), (_, end) in pairwise(at.x.items()):  # a line joins them, around the text
-            if touched and touched[0] <= x < touched[-1]:
-                written = [18 + LETTER * len(text) for text, _ in at.cells[number][name][:1]]
-                self._path("line lane", (x + sum(written), y), (end, y))
-        for name, x in at.x.items():
-            if row.fault and name == row.actor:
-                self._fault(x, y)
-            elif name in reads:
-                self._add("circle", "ring", cx=x, cy=y, r=4)
-            elif x in touched:
-                self._add("circle", "dot", cx=x, cy=y, r=5 if name == row.actor else "3.5")
-            for i, (line, classes) in enumerate(at.cells[number][name]):
-                self.text(x + 13, y + 4 + LINE * i, line, classes + halo)
-        self.out.append("</g>")
-
-    # --- below the run ---
-
-    def finding(self, finding: Finding) -> float:
-        """Draw the violated source lines with their values, and the notes; return the bottom y."""
-        y = self.at.bottom + 8
-        if self.picture.loop == self.picture.last:
-            y = self._paragraph(y, "The run stays in this state forever.", "bad") + 4
-        y = self._paragraph(y, finding.doc, "soft") + 4
-        if finding.lines:
-            self._cross(LABELS - 14, y + 12, "bad")
+    def _needed_width(self) -> int:
+        layout = self._layout
+        finding = self._picture.finding
+        assert finding is not None
+        edges = [_NARROWEST, _PAD + _TITLE_LETTER * cell_len(truncated(finding.title, 90))]
+        for number, phrases in self._phrases.items():
+            tags = sum(map(_tag_width, layout.texts[number].tags))
+            edges.append(layout.right + LETTER * length(phrases) + tags)
+        if layout.folds:
+            edges.append(layout.right + LETTER * _FEWEST_COLUMNS)
         for line in finding.lines:
-            y = self._source(y + 16, line)
-        if any("'" in text for line in finding.lines for text, _ in line.pieces):
-            y = self._paragraph(y, "The mark ' means: the value after the last step.", "soft")
-        for note in (*finding.notes, *finding.fairness):
-            y = self._paragraph(y, note.replace("`", ""), "")
-        for _, remark in self.picture.remarks()[:6]:
-            y = self._paragraph(y, remark.replace("`", ""), "soft")
-        return y + 4
+            for x, text, value in _pieces(line):
+                edges.append(x + LETTER * max(cell_len(text), cell_len(value or "")))
+        return round(max(edges) + _PAD)
 
-    def _source(self, y: float, line: SourceLine) -> float:
-        x = float(LABELS)
+    def _paragraph(self, text: str, classes: str = "") -> None:
+        """Add wrapped prose, in which `this` is code."""
+        if not text:
+            return
+        backticks = 0
+        for line in wrap(truncated(text, 600), int((self._width - 2 * _PAD) / _PROSE_LETTER)):
+            parts = enumerate(line.split("`"), backticks)
+            markup = "".join(shapes.span("code", e) if n % 2 else escape(e) for n, e in parts)
+            backticks += line.count("`")
+            self._out.append(
+                shapes.element("text", f"prose {classes}", markup, x=_PAD, y=self._y + 14)
+            )
+            self._y += _LINE
+
+    def add_heading(self, finding: Finding, subtitle: str) -> None:
+        """Add the verdict, the property's message and the deciding step."""
+        self._out.append(shapes.text("title", _PAD, self._y + 10, truncated(finding.title, 90)))
+        self._y += 22
+        self._paragraph(visible(subtitle), "soft")
+        self._y += 8
+        self._paragraph(finding.message, "strong")
+        if deciding := self._picture.deciding:
+            self._paragraph(deciding.headline, "strong bad")
+            self._paragraph(deciding.detail)
+
+    def add_diagram(self) -> None:
+        """Add the rows, and the lanes on top of them."""
+        layout = self._layout
+        has_sorts = any(layout.summary.lanes[lane] for lane in layout.x)
+        self._y += HEADS + (10 if has_sorts else -4)
+        parts = [self._row(row) for row in self._picture.rows if row.number in layout.texts]
+        for number, text in layout.folds.items():
+            y = layout.y[number]
+            parts.append(shapes.text("number", NAMES - 12, y, "⋮"))
+            parts.append(shapes.text("soft", layout.right, y, truncated(text, _FEWEST_COLUMNS)))
+        parts += [*diagram.lanes(layout), *diagram.heads(layout)]
+        markup = "\n".join(filter(None, parts))
+        self._out.append(shapes.element("g", "", markup, transform=f"translate(0 {self._y})"))
+        self._y += layout.bottom + 14
+
+    def _row(self, row: Row) -> str:
+        layout = self._layout
+        text = layout.texts[row.number]
+        y = layout.y[row.number]
+        name = escape(text.name) + shapes.span("soft", text.arguments)
+        facts = SEPARATOR.join(
+            shapes.span("soft", each.prefix) + shapes.span(each.style, each.text)
+            for each in self._phrases[row.number]
+        )
+        parts = [
+            shapes.tooltip("\n".join([row.label, *(e.prefix + e.text for e in text.phrases)])),
+            self._background(row.number),
+            shapes.text("number", NAMES - 12, y, str(row.number)),
+            shapes.element("text", "label" if row.number else "soft", name, x=NAMES, y=y + 4),
+            facts and shapes.element("text", "facts", facts, x=layout.right, y=y + 4),
+        ]
+        x = self._width - 4 - sum(map(_tag_width, text.tags))
+        for tag in text.tags:
+            width = _tag_width(tag) - 6
+            plate = shapes.element("rect", "", x=x, y=y - 8.5, width=width, height=17, rx=8.5)
+            words = shapes.text("", x + width / 2, y - 0.5, tag)
+            classes = "pill filled" if tag == "deciding step" else "pill"
+            parts.append(shapes.element("g", classes, plate + words))
+            x += _tag_width(tag)
+        return shapes.element("g", " ".join(["row", *text.styles]), "".join(parts))
+
+    def _background(self, number: int) -> str:
+        styles = self._layout.texts[number].styles
+        height = self._layout.pitch
+        top = self._layout.y[number] - height / 2
+        is_tinted = "deciding" in styles or "violation" in styles
+        markup = ""
+        if is_tinted or number % 2:
+            classes = "tint" if is_tinted else "stripe"
+            markup = shapes.element(
+                "rect", classes, x=1, y=top, width=self._width - 2, height=height
+            )
+        if "deciding" in styles:
+            markup += shapes.element("rect", "solid bad", y=top, width=4, height=height)
+        if "exit" in styles:
+            # The line leaves out the lanes, where it would look like an arrow.
+            y = top + height - 1
+            markup += shapes.path(
+                "shaft dashed bad", Point(self._layout.right, y), Point(self._width, y)
+            )
+        return markup
+
+    def add_finding(self, finding: Finding) -> None:
+        """Add the violated source lines with their values, and the notes."""
+        self._paragraph(finding.doc, "soft")
+        for line in finding.lines:
+            self._source(line)
+        if any("'" in text for line in finding.lines for text, _ in line.pieces):
+            self._paragraph("The mark ' means: the value after the last step.", "soft")
+        for note in (*finding.notes, *finding.fairness):
+            self._paragraph(note)
+        for _, remark in self._picture.remarks()[:6]:
+            self._paragraph(remark, "soft")
+
+    def _source(self, line: SourceLine) -> None:
+        y = self._y + 14
         filled = list[float]()  # how far each line of values is written
-        for whole, value in line.pieces:
-            text = truncated(whole, 100)
-            end = x + LETTER * len(text)
-            self.text(x, y, text)
+        for x, text, value in _pieces(line):
+            self._out.append(shapes.text("", x, y, text))
             if value is not None:
-                self._path("line bad", (x, y + 5), (end, y + 5))
+                end = x + LETTER * cell_len(text)
+                self._out.append(shapes.path("shaft bad", Point(x, y + 9), Point(end, y + 9)))
             if value:
                 free = next((i for i, until in enumerate(filled) if until < x), len(filled))
-                filled[free : free + 1] = [x + LETTER * (len(value) + 1)]
-                self.text(x, y + 19 + LINE * free, value, "bad")
-            x = end
-        return y + LINE * len(filled) + 10
+                filled[free : free + 1] = [x + LETTER * (cell_len(value) + 1)]
+                self._out.append(shapes.text("bad", x, y + _LINE * (free + 1), value))
+        self._y = y + _LINE * len(filled) + 12
 
-    def _paragraph(self, y: float, text: str, classes: str) -> float:
-        letters = min(120, int((self.width - LABELS - PAD) / LETTER))
-        if text:
-            for line in wrap(truncated(text, 600), letters, "  "):
-                y += 16
-                self.text(LABELS, y, line, classes)
-        return y
+    def add_legend(self) -> None:
+        """Add the idle lanes, the fields of records that are shown without, and the symbols."""
+        picture = self._picture
+        active = {*self._layout.x, *(lane for row in picture.rows[1:] for lane in row.cells)}
+        idle = (each for each in picture.lanes if each.kind == "owner" and each.name not in active)
+        self._paragraph(picture.unchanged(idle), "soft")
+        shown = " ".join(each.text for phrases in self._phrases.values() for each in phrases)
+        unnamed = set(re.findall(r"\b(\w+)\((?!\w*[=…])", shown))
+        if records := [e for e in self._layout.summary.records if e.partition("(")[0] in unnamed]:
+            self._paragraph(f"record fields: `{', '.join(records)}`", "soft")
+        symbols = list(diagram.legend(self._layout))
+        if not symbols:
+            return
+        self._y += 10.5
+        self._out.append(shapes.path("rule", Point(0, self._y), Point(self._width, self._y)))
+        self._y += 17.5
+        x = _PAD
+        for symbol, words in symbols:
+            width = round(_KEY_LETTER * len(words)) + 54
+            if x + width > self._width:
+                x = _PAD
+                self._y += 22
+            self._out.append(
+                shapes.element("g", "", symbol, transform=f"translate({x + 13} {self._y})")
+            )
+            self._out.append(shapes.text("key soft", x + 31, self._y, words))
+            x += width
+        self._y += 8
 
-    def legend(self, y: float) -> float:
-        """Draw the legend of the symbols that occur in the picture; return the bottom y."""
-        picture = self.picture
-        x = self.width
-        reads = any(row.reads for row in picture.rows)
-        fates = {m.fate for m in picture.messages if m.arrives or m.sent}
 
-        def arrow(bar: bool = False) -> None:
-            tip = 16 if bar else 10
-            self._arrow((x - 9, y), (x + tip, y), "", bar)
+def _tag_width(tag: str) -> float:
+    return _KEY_LETTER * len(tag) + 16
 
-        def dot_on_line() -> None:
-            self._path("line lane", (x - 12, y), (x + 4, y))
-            self._add("circle", "dot", cx=x + 4, cy=y, r="3.5")
 
-        owners = {lane.name for lane in self.at.lanes if lane.can_act}
-        joined = any((owners & row.cells.keys()) - {row.actor} for row in self.at.rows[1:])
-        marks: list[tuple[object, str, Callable[[], None]]] = [
-            (picture.last, "takes the step", lambda: self._add("circle", "dot", cx=x, cy=y, r=5)),
-            (
-                joined,
-                "changes in the same step",
-                dot_on_line,
-            ),
-            (self._faults, "fault", lambda: self._fault(x, y)),
-            (reads, "read", lambda: self._add("circle", "ring", cx=x, cy=y, r=4)),
-            (fates, "message", arrow),
-            ("ignored" in fates, "no effect", lambda: arrow(bar=True)),
-            ("lost" in fates, "lost", lambda: self._cross(x, y, "fault")),
-            (
-                fates & {"in flight", "cleared"},
-                "not received",
-                lambda: self._path("line dashed", (x - 9, y), (x + 9, y)),
-            ),
-            (
-                picture.blamed is not None,
-                "deciding step",
-                lambda: self._add("rect", "bad", x=x - 2, y=y - 7, width=5, height=14),
-            ),
-            (
-                picture.deciding and picture.deciding.is_exit,
-                "a step is missing here",
-                lambda: self._path("line bad dashed", (x - 9, y), (x + 9, y)),
-            ),
-            (
-                self._breaks,
-                "violation",
-                lambda: self._add("rect", "broken", x=x - 9, y=y - 7, width=18, height=14),
-            ),
-        ]
-        for occurs, words, draw in marks:
-            if occurs:
-                if x + LETTER * len(words) + 2 * PAD > self.width:
-                    x, y = LABELS + 9, y + 20
-                draw()
-                self.text(x + 14, y + 4, words, "soft")
-                x += LETTER * len(words) + 42
-        fields = f"record fields: {', '.join(picture.fields)}" if picture.fields else ""
-        idle = (
-            each for each in picture.lanes if each.kind == "owner" and each.name not in self.at.x
-        )
-        y = self._paragraph(y + 8, picture.unchanged(idle), "soft")
-        return self._paragraph(y, fields, "soft") + PAD
+def _pieces(line: SourceLine) -> list[tuple[float, str, str | None]]:
+    """Return the x coordinate, the text and the value of each piece of a source line."""
+    pieces = []
+    x: float = _PAD
+    for whole, value in line.pieces:
+        text = truncated(whole, 100)
+        pieces.append((x, text, value))
+        x += LETTER * cell_len(text)
+    return pieces

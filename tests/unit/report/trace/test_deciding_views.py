@@ -60,12 +60,19 @@ def test_the_terminal_begins_with_it_and_marks_its_row():
     assert "\x1b[1;31m>2  sell" in paint(shown)
 
 
+def prose(line: ElementTree.Element) -> str:
+    """The text of a line of an SVG, with its code in backticks."""
+    return (line.text or "") + "".join(f"`{code.text}`{code.tail or ''}" for code in line)
+
+
 def test_the_svg_begins_with_it_and_only_its_step_is_red():
     output("trace", "unguarded", "--svg", "run.svg")
     texts = ElementTree.parse("run.svg").findall(".//{*}text")
-    assert [each.text for each in texts[2:4]] == [HEADLINE, DETAIL]
-    red = [each.text for each in texts if "bad" in each.get("class", "").split()]
-    assert red == [HEADLINE, "2", "sell", "= 2"]
+    assert [prose(each) for each in texts[2:4]] == [HEADLINE, DETAIL]
+    red = [prose(each) for each in texts if "bad" in each.get("class", "").split()]
+    assert red == [HEADLINE, "= 2"]
+    (row,) = ElementTree.parse("run.svg").findall(".//{*}g[@class='row deciding']")
+    assert [each.text for each in row.findall("{*}text")[:2]] == ["2", "sell"]
 
 
 def test_the_message_of_the_property_comes_before_it():
@@ -73,7 +80,7 @@ def test_the_message_of_the_property_comes_before_it():
     Path("stock.model").write_text(text, "utf-8")
     output("trace", "unguarded", "--svg", "run.svg")
     texts = ElementTree.parse("run.svg").findall(".//{*}text")
-    assert [each.text for each in texts[2:4]] == ["2 are paid", HEADLINE]
+    assert [prose(each) for each in texts[2:4]] == ["2 are paid", HEADLINE]
     assert ": 2 are paid<br>Step 2" in output("trace", "unguarded", "--format", "mermaid")
 
 

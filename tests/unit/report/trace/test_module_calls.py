@@ -40,7 +40,7 @@ def trace(steps: str) -> Trace:
 
 
 def picture(steps: str) -> Picture:
-    return picture_of(check().model, trace(steps))
+    return picture_of(check().model, trace(steps), summarised=True)
 
 
 def arrows(steps: str) -> list[tuple[object, ...]]:
@@ -153,3 +153,9 @@ def test_a_wrapped_call_keeps_the_arrow_with_its_result() -> None:
         "db.insert(k1, Paid)",
         " -> Written",
     ]
+
+
+def test_a_call_is_a_level_arrow_unless_it_travels_as_a_message() -> None:
+    steps = picture(f"{PAYS}; upload; s3.serve(Uploader); finish").summary.steps
+    drawn = [(n, e.source, e.target, e.label) for n, step in steps.items() for e in step.contacts]
+    assert drawn == [(1, "h1", "mutex", "acquire")]

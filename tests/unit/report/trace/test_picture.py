@@ -206,7 +206,10 @@ def test_every_key_of_the_json_is_documented():
     assert picture["rows"][6]["reads"][0]["variable"] == "value"
     page = (ROOT / "docs/reference/json.md").read_text("utf-8").partition("## The picture")[2]
     classes = (c for c in vars(data).values() if getattr(c, "__module__", "") == data.__name__)
-    assert [f.name for c in classes for f in attrs.fields(c) if f"`{f.name}`" not in page] == []
+    assert [f.name for c in classes for f in attrs.fields(c) if f"`{f.name}`" not in page] == [
+        "summary"
+    ]
+    assert "summary" not in picture
 
 
 @pytest.mark.slow
@@ -237,7 +240,7 @@ def test_every_trace_of_a_generated_model_is_drawn(seed):
 @pytest.mark.parametrize(("steps", "rows"), [(40, 41), (41, 12), (1001, 12)])
 def test_a_long_quiet_stretch_is_folded(steps, rows):
     drawn = svg(found_in(of_text(relay(steps, 3))), "")
-    assert drawn.count('class="row"') == rows
+    assert drawn.count('class="row') == rows
     assert (f"... {steps + 1 - rows} steps: carry" in drawn) == (steps > 40)
 
 
@@ -245,14 +248,14 @@ def test_a_refinement_shows_both_levels():
     check = loader.load(corpus.PAXOS)["quorum_of_one"]
     found = plain_search(check, until=["Consensus"])["Consensus"]
     drawn = svg(picture_of_finding(check, found), "")
-    assert ">a1<" in drawn and ">Consensus:outcome<" in drawn
+    assert ">a1<" in drawn and ">Consensus:outcome.<" in drawn
 
 
 @pytest.mark.slow
 def test_a_hostile_model_gives_a_picture_and_a_diagram():
     picture = found_in(of_text(hostile()))
     tags = {e.tag.partition("}")[2] for e in ElementTree.fromstring(svg(picture, "<b>")).iter()}
-    assert tags <= {"svg", "title", "desc", "style", "g", "rect", "path", "circle", "text"}
+    assert tags <= {"svg", "title", "desc", "style", "g", "rect", "path", "circle", "text", "tspan"}
     diagram = mermaid(picture)
     assert len(diagram) <= LONGEST and "360 steps left out" in diagram
     assert set(re.findall(r"<\w+", diagram)) == {"<br"}

@@ -10,6 +10,7 @@ from modelcheck.loading import loader
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.trace.picture.build import LONGEST_WITH_NAMES
 from modelcheck.report.trace.picture.data import Picture
+from modelcheck.report.trace.picture.facts import LONGEST_NAMED
 from modelcheck.report.trace.picture.mermaid import mermaid
 from modelcheck.report.trace.picture.svg import svg
 from tests.searching import plain_search
@@ -51,7 +52,7 @@ def picture_with(field: str) -> Picture:
 
 def test_a_message_shows_its_field_names_and_needs_no_legend() -> None:
     picture = picture_with("value")
-    assert "sends Put(key=1, value=2)" in re.findall(r">([^<]*)</text>", svg(picture, ""))
+    assert "sends Put(key=1, value=2)" in re.findall(r">([^<]*)</tspan>", svg(picture, ""))
     assert "p0->>p1: Put(key=1, value=2)\n" in mermaid(picture)
     assert "fields:" not in svg(picture, "") + mermaid(picture)
 
@@ -62,5 +63,12 @@ def test_names_that_are_too_long_go_into_the_legend(letters: int, fits: bool) ->
     picture = picture_with(field)
     (message,) = picture.messages
     assert message.text == (f"Put(key=1, {field}=2)" if fits else "Put(1, 2)")
-    assert ("fields:" in svg(picture, "")) is not fits
     assert (f"fields:<br>Put(key, {field})" in mermaid(picture)) is not fits
+
+
+@pytest.mark.parametrize("excess", [0, 1])
+def test_a_row_of_the_svg_has_less_space_for_names(excess: int) -> None:
+    field = "v" * (LONGEST_NAMED - len("Put(key=1, =2)") + excess)
+    drawn = svg(picture_with(field), "")
+    assert (">sends Put(1, 2)<" in drawn) is bool(excess)
+    assert (f">Put(key, {field})<" in drawn) is bool(excess)

@@ -1,0 +1,124 @@
+"""Chooses the text of each row of the diagram: the step's name, its facts and its tags."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import get_args
+
+from attrs import evolve
+from rich.cells import cell_len
+
+from modelcheck.lazy_attrs import frozen
+from modelcheck.report.trace.picture.activity import FactKind, RowFact, TraceSummary
+from modelcheck.report.trace.picture.data import Picture, Row
+from modelcheck.text import clipped
+
+SEPARATOR = "  "
+_LONGEST_NAME = 34
+_LONGEST_WITH_ARGUMENTS = 26
+_SHORTEST_CUT = 18  # a fact is left out if less of it fits
+
+
+@frozen
+class Phrase:
+    """A fact as a row shows it.
+
+    prefix  `store.` for a value of another lane than the one that acts; else ""
+    style   a CSS class: the kind of the fact, or `focus` for a variable of the property
+    """
+
+    prefix: str
+    text: str
+    style: str
+    lane: str = ""
+    variable: str = ""
+
+
+@frozen
+class RowText:
+    """The text of a row. `styles` are its CSS classes, and `tags` stand at its right end."""
+
+    name: str
+    arguments: str
+    phrases: tuple[Phrase, ...]
+    styles: tuple[str, ...]
+    tags: tuple[str, ...]
+
+
+def row_text(picture: Picture, summary: TraceSummary, row: Row) -> RowText:
+    """Return the text of a row, with all its facts; the property's variables come early."""
+    activity = summary.steps[row.number]
+    is_shared = any(each.kind == "joint" for each in activity.contacts)
+    own = None if is_shared else row.actor
+
+    def rank(fact: RowFact) -> tuple[int, bool]:
+        is_focus = fact.variable in summary.focus
+        return get_args(FactKind).index("change" if is_focus else fact.kind), not is_focus
+
+    def phrase(fact: RowFact) -> Phrase:
+        prefix = "" if fact.lane in ("", own) else f"{fact.lane}."
+        style = "focus" if fact.variable in summary.focus else fact.kind
+        return Phrase(prefix, fact.text, style if row.number else "soft", fact.lane, fact.variable)
+
+    facts = sorted([*_operations(picture, row.number), *activity.facts], key=rank)
+    fits = len(activity.name + activity.arguments) <= _LONGEST_WITH_ARGUMENTS
+    marks = list(_marks(picture, summary, row))
+    return RowText(
+        clipped(activity.name, _LONGEST_NAME),
+        activity.arguments if fits else "",
+        tuple(map(phrase, facts)),
+        tuple(style for style, _ in marks if style),
+        tuple(tag for _, tag in marks if tag),
+    )
+
+
+def length(phrases: Sequence[Phrase]) -> int:
+    """Return the number of columns that phrases take on one line."""
+    return cell_len(SEPARATOR.join(each.prefix + each.text for each in phrases))
+
+
+def cut(phrases: Sequence[Phrase], columns: int) -> list[Phrase]:
+    """Shorten phrases to about `columns`, and end them with the number of those left out."""
+    if length(phrases) <= columns:
+        return list(phrases)
+    kept = []
+    free = columns - len(f"{SEPARATOR}+9 more") * (len(phrases) > 1)
+    for each in phrases:
+        if length([each]) > free:
+            if kept and free - len(each.prefix) < _SHORTEST_CUT:
+                continue  # a later, shorter one may fit
+            prefix = clipped(each.prefix, _LONGEST_NAME)
+            text = each.text[: max(free - len(prefix) - 1, 8)]
+            kept.append(evolve(each, prefix=prefix, text=f"{text}…"))
+            break
+        kept.append(each)
+        free -= length([each]) + len(SEPARATOR)
+    if left_out := len(phrases) - len(kept):
+        kept.append(Phrase("", f"+{left_out} more", "soft"))
+    return kept
+
+
+def _operations(picture: Picture, number: int) -> Iterator[RowFact]:
+    for each in picture.operations:
+        if number == each.ended:
+            text = f"{each.text}: {each.answer or 'done'}"
+            yield RowFact("call" if each.placed else "misplaced", text)
+        elif number == each.called:
+            yield RowFact("call", each.text)
+
+
+def _marks(picture: Picture, summary: TraceSummary, row: Row) -> Iterator[tuple[str, str]]:
+    """Yield what is special about a row, as pairs of a CSS class and a tag; either may be ""."""
+    number = row.number
+    if row.fault:
+        yield "faulty", ""
+    if picture.deciding and picture.deciding.step == number:
+        if picture.deciding.is_exit:
+            yield "exit", "next step is missing"
+        else:
+            yield "deciding", "deciding step"
+    violated_at = picture.last if summary.blocked_at is None else summary.blocked_at
+    if picture.finding and picture.finding.violated and number == violated_at and not picture.loops:
+        yield "violation", "" if picture.loop == number else "violation"
+    if picture.loop is not None and number == picture.last:
+        yield "", f"repeats from step {picture.loop + 1}" if picture.loops else "stays forever"

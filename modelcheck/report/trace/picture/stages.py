@@ -1,0 +1,85 @@
+"""Follows the events of a pipeline from stage to stage, by the values that the stages `show`.
+
+The names below are those of the library in specs/pipeline. Other modules get no arrows.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from modelcheck.model.model import Model
+from modelcheck.model.statements import Effect
+from modelcheck.model.view import outermost
+from modelcheck.model.visit import walk
+from modelcheck.report.trace.picture.activity import Condition, LaneContact
+from modelcheck.report.trace.picture.collapsed import shown_values
+from modelcheck.results.trace import Step, Trace
+
+_ARRIVED = ("sent", "log", "open", "aborted", "read", "rows")
+"""The shown lists that together hold the events which have arrived at a stage."""
+
+_JUMPS = {"skip", "roll_back"}
+"""The effects that move a processor's offset, so that events count as read which never arrived."""
+
+
+class Stages:
+    """The shown values of the collapsed modules in each state of a trace."""
+
+    def __init__(self, model: Model, trace: Trace) -> None:
+        self._steps = trace.steps
+        self._views = [each for each in model.views if each.name in model.collapsed]
+        self._values = {
+            view.name: {name: shown_values(shown, trace.states) for name, shown in view.shown}
+            for view in self._views
+        }
+
+    def flows(self, number: int) -> Iterator[LaneContact]:
+        """Yield an arrow into each stage at which events arrive in a step; 0 is the start."""
+        for view in self._views:
+            if view.input is None:
+                continue
+            events = self._events(view.name, number)
+            if number:
+                for old in self._events(view.name, number - 1):
+                    if old in events:
+                        events.remove(old)
+                if "read" in self._values[view.name] and _jumps(self._steps[number - 1], view.name):
+                    continue
+            if len(events) == 1:
+                yield LaneContact("flow", view.input, view.name, f"event {events[0]}", events[0])
+            elif events:
+                label = f"events {','.join(map(str, events))}"
+                yield LaneContact("flow", view.input, view.name, label)
+            elif number and self._is_overwritten(view.name, number):
+                yield LaneContact("flow", view.input, view.name)
+
+    def conditions(self, number: int) -> dict[str, Condition]:
+        """Return the stages that have a zombie after a step."""
+        return {
+            stage: "has-zombie"
+            for stage, values in self._values.items()
+            if "zombies" in values and values["zombies"][number]
+        }
+
+    def _is_overwritten(self, stage: str, number: int) -> bool:
+        """Return true if a step leaves a sink with the same events, but with other values."""
+        shown = self._values[stage]
+        changed = {name for name, values in shown.items() if values[number] != values[number - 1]}
+        return "rows" in shown and bool(changed) and "rows" not in changed
+
+    def _events(self, stage: str, number: int) -> list[int]:
+        events = list[int]()
+        for name, values in self._values[stage].items():
+            value = values[number]
+            if name in _ARRIVED and isinstance(value, tuple):
+                events.extend(each for each in value if isinstance(each, int))
+        return events
+
+
+def _jumps(step: Step, stage: str) -> bool:
+    """Return true if a step may move the offset of a processor without reading."""
+    action = step.action
+    if outermost(action.name) != stage:
+        return False
+    effects = {each.name for each in walk(action.body, terms=False) if isinstance(each, Effect)}
+    return "process" not in effects and (action.fault or not effects.isdisjoint(_JUMPS))

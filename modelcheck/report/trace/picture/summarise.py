@@ -1,0 +1,163 @@
+"""Computes the `TraceSummary` of a trace: what the diagram shows of each step."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+
+from attrs import evolve
+
+from modelcheck.report.trace.cells import named_arguments, shown_lanes
+from modelcheck.report.trace.picture import facts
+from modelcheck.report.trace.picture.activity import (
+    LaneContact,
+    Marker,
+    RowFact,
+    StepActivity,
+    TraceSummary,
+)
+from modelcheck.report.trace.picture.captions import captions_of
+from modelcheck.report.trace.picture.contacts import contacts_of
+from modelcheck.report.trace.picture.data import Message, Picture, Row
+from modelcheck.report.trace.picture.lifecycle import conditions_of, is_crash, markers_of
+from modelcheck.report.trace.picture.run import Run
+from modelcheck.report.trace.picture.stages import Stages
+from modelcheck.results.trace import Step, Trace
+
+
+def summary_of(
+    picture: Picture, run: Run, trace: Trace, *, full: bool, only: Collection[str]
+) -> TraceSummary:
+    """Summarise a trace whose messages are known. The options are those of `picture_of`."""
+    summariser = _Summariser(picture, run, trace, full=full, only=only)
+    steps = {row.number: summariser.activity(row) for row in picture.rows}
+    lanes = {each.name: each.variables[0] for each in picture.lanes if each.kind == "module"}
+    for head in summariser.heads:
+        sort = run.groups.get(head, "")
+        lanes.setdefault(head, "" if head.startswith(f"{sort} ") else sort)
+    labels = {text: caption.label for text, caption in summariser.captions.items()}
+    return TraceSummary(steps, lanes, labels, frozenset([*run.groups, *run.model.collapsed]))
+
+
+def plain_summary(picture: Picture) -> TraceSummary:
+    """Summarise a picture by its cells alone: a history, a race, or a trace too long to analyse."""
+    lanes = {each.name: "" for each in picture.lanes if each.can_act}
+    steps = {}
+    for row in picture.rows:
+        shown = [RowFact("call", call) for call in row.calls]
+        for lane, text in row.named.items():
+            if lane not in lanes:
+                shown.append(RowFact("change", f"{lane}: {text}"))
+            elif text:
+                shown.append(RowFact("change", text, lane))
+        marked = [row.actor] if row.actor else [lane for lane in row.cells if row.number]
+        marker: Marker = "fault" if row.fault else "step"
+        steps[row.number] = StepActivity(row.text, "", tuple(shown), dict.fromkeys(marked, marker))
+    return TraceSummary(steps, lanes, records=picture.fields)
+
+
+class _Summariser:
+    """The analyses of one trace, from which the activity of each row is put together."""
+
+    def __init__(
+        self, picture: Picture, run: Run, trace: Trace, *, full: bool, only: Collection[str]
+    ) -> None:
+        self.captions = captions_of(run)
+        selected = {each.name for each in picture.lanes}
+        self.heads = [each for each in run.heads if not only or each in selected]
+        self._picture = picture
+        self._run = run
+        self._trace = trace
+        self._is_full = full or picture.last == 0
+        self._lanes = shown_lanes(run.model, only=only)
+        self._stages = Stages(run.model, trace)
+        self._conditions = conditions_of(run)
+
+    def activity(self, row: Row) -> StepActivity:
+        """Return what the diagram shows of a row."""
+        number = row.number
+        if not row.taken:
+            return StepActivity(row.text, facts=(RowFact("misplaced", "(not taken)"),))
+        messages = [m for m in self._picture.messages if number and number in (m.sent, m.ended)]
+        activity = StepActivity(
+            "initial state",
+            facts=(*self._derived(row), *self._values(row, messages)),
+            contacts=tuple(self._stages.flows(number)),
+            conditions=self._conditions[number] | self._stages.conditions(number),
+        )
+        if number == 0:
+            return activity
+        step = self._trace.steps[number - 1]
+        if row.actor is not None and row.actor in self._run.model.collapsed:
+            return self._of_stage(activity, row, step, row.actor)
+        contacts = contacts_of(self._run, number, step, messages)
+        # A write that changes nothing is only drawn if the row says what it wrote.
+        explained = {fact.lane for fact in activity.facts if fact.kind == "change"}
+        contacts = [e for e in contacts if e.kind == "read" or e.label or e.target in explained]
+        markers = markers_of(self._run, number, step)
+        if any(m.ended == number and m.fate == "lost" and m.sender for m in messages):
+            # The cross at the end of the message is this step, so its channel needs no lane.
+            markers = {lane: kind for lane, kind in markers.items() if lane in self._run.lanes}
+        return evolve(
+            activity,
+            name=step.action.name,
+            arguments=self._arguments(row, step),
+            facts=(*activity.facts, *self._traffic(row, messages, contacts)),
+            markers=markers,
+            contacts=(*activity.contacts, *contacts),
+        )
+
+    def _of_stage(self, activity: StepActivity, row: Row, step: Step, stage: str) -> StepActivity:
+        marker: Marker = "fault" if row.fault else "step"
+        return evolve(
+            activity, name=row.text, markers={stage: "crash" if is_crash(step) else marker}
+        )
+
+    def _derived(self, row: Row) -> Iterator[RowFact]:
+        for lane in (each for each in self._picture.lanes if each.name in row.cells):
+            if lane.kind == "module":
+                for line in row.cells[lane.name]:
+                    name, _, value = line.partition(" ")
+                    text = f"{name}={value.replace(', ', ',')}"
+                    yield RowFact("change", text, lane.name, f"{lane.name}.{name}")
+            elif lane.kind == "expression":
+                yield RowFact("derived", f"{lane.name} = {row.named[lane.name]}")
+            elif lane.kind == "abstract":
+                yield RowFact("derived", row.named[lane.name], lane.name)
+
+    def _values(self, row: Row, messages: Sequence[Message]) -> Iterator[RowFact]:
+        if self._is_full:
+            return facts.values(self._lanes, self._run.states[row.number])
+        if row.number == 0:
+            return facts.initial_values(self._run, self._lanes)
+        # A message is an arrow, and is not shown again as a change of its channel.
+        has_arrow = any(m.sent == row.number or m.fate != "cleared" for m in messages)
+        lanes = [each for each in self._lanes if not (each.channel and has_arrow)]
+        return facts.changes(self._run, lanes, row.number)
+
+    def _traffic(
+        self, row: Row, messages: Sequence[Message], contacts: Sequence[LaneContact]
+    ) -> Iterator[RowFact]:
+        """Yield what a step calls, sends, loses and reads."""
+        yield from (RowFact("call", call) for call in row.calls)
+        texts = []
+        for each in messages:
+            payload = self.captions[each.text].payload if each.text in self.captions else each.text
+            if each.sent == row.number and not each.is_call:
+                texts.append(f"sends {payload}")
+            elif each.ended == row.number and each.fate == "lost":
+                texts.append(f"loses {payload}")
+        yield from (RowFact("sends", text) for text in dict.fromkeys(texts))
+        drawn = {each.source for each in contacts if each.kind == "read"}
+        for read in row.reads:
+            if read.lane in drawn or read.changed:
+                yield RowFact("read", f"reads {read.lane}.{read.text}")
+
+    def _arguments(self, row: Row, step: Step) -> str:
+        """Format the arguments other than the actor, whose lane shows it, and records."""
+        texts = named_arguments(step, field_names=False)
+        pairs = zip(step.action.binders, step.arguments, strict=True)
+        members = [self._run.members(binder.type, value) for binder, value in pairs]
+        if row.actor and row.actor in self.heads and [row.actor] in members:
+            del texts[members.index([row.actor])]
+        shown = [each for each in texts if "(" not in each]
+        return f"({', '.join(shown)})" if shown else ""

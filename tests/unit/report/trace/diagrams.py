@@ -1,0 +1,115 @@
+"""Small models, and the pictures and pages of runs that are taken in them by hand."""
+
+from __future__ import annotations
+
+from functools import cache
+
+from modelcheck.browse.documents import run_document
+from modelcheck.browse.page import Document
+from modelcheck.browse.stepping import ManualStepper, extended
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
+from modelcheck.report.trace.cells import step_name
+from modelcheck.report.trace.picture.build import drawn_picture_of
+from modelcheck.report.trace.picture.data import Picture
+from modelcheck.results.trace import Trace
+
+PIPELINE = """protocol Views
+import "pipeline.model"
+use Events(keys = 2) as views
+use KafkaTopic(input = views.output) as topic
+use Consumer(input = topic.output, client = Librdkafka) as app
+let results = app.output
+use JdbcSink(input = results, insert_mode = Upsert, primary_key = EventId) as table
+check it
+  expect holds
+"""
+
+HITS = """protocol Hits
+sort Client
+state
+  store
+    hits: int = 0
+process client(c in Client)
+  action read
+    let seen = store.hits
+  action write
+    store.hits := seen + 1
+stops when true
+check it
+  Client = 2
+  expect holds
+"""
+
+CLUSTER = """protocol Cluster
+sort Node
+type Body = Ping(round: 0..1) | Pong
+type Envelope(to: Node, body: Body)
+state
+  master
+    owner: Node? = none
+    ghost worked: bool = false
+  each Node
+    up: bool = true
+    volatile busy: bool = false
+  store
+    written: bool = false
+  channel net
+    mail: set of Envelope = {}
+action assign(n in Node)
+  when master.owner == none and n.up
+  master.owner := n
+  n.busy := true
+action work(n in Node)
+  when n.busy
+  n.busy := false
+  store.written := true
+  master.worked := true
+action ping
+  when master.owner != none
+  master.owner := none
+  net.mail += {Envelope(n, Ping(1)) | n in Node}
+action receive(m in net.mail)
+  net.mail -= m
+  m.to.busy := true
+action recover(n in Node)
+  when not n.up
+  n.up := true
+fault suspect at most 1
+  master.owner := none
+fault power_cut(n in Node) at most 1
+  n.up := false
+  lose n
+fault drop(m in net.mail) at most 1
+  net.mail -= m
+invariant Unwritten
+  not store.written
+check it
+  Node = 2
+  expect Unwritten fails
+"""
+
+
+@cache
+def file_of(text: str) -> File:
+    return loader.load_source(loader.decode("diagram.model", text.encode()))
+
+
+def _trace(text: str, steps: str) -> Trace:
+    """For each of the steps, take the first enabled one whose name contains it."""
+    stepper = ManualStepper(file_of(text)["it"].model)
+    trace = stepper.follow(next(stepper.semantics.initial_states())[0], [])
+    for name in steps.split("; "):
+        enabled = stepper.enabled(trace.states[-1])
+        longer = (extended(trace, each) for each in enabled)
+        trace = next(each for each in longer if name in step_name(each.steps[-1]))
+    return trace
+
+
+def picture_by_hand(text: str, steps: str) -> Picture:
+    return drawn_picture_of(file_of(text)["it"].model, _trace(text, steps))
+
+
+def page_of(text: str, steps: str) -> Document:
+    file = file_of(text)
+    return run_document(file, file["it"], _trace(text, steps), picture_by_hand(text, steps))

@@ -1,0 +1,124 @@
+"""What the diagram of the SVG and the page draws for a step, and what it must not draw."""
+
+from __future__ import annotations
+
+import pytest
+from attrs import evolve
+
+from modelcheck.browse.diagram import diagram_document
+from modelcheck.report.checks.finding_picture import picture_of_finding
+from modelcheck.report.trace.picture.activity import LaneContact
+from modelcheck.report.trace.picture.arrows import arrows_of
+from modelcheck.report.trace.picture.data import Finding
+from modelcheck.report.trace.picture.labels import labels_of
+from modelcheck.report.trace.picture.layout import Layout
+from modelcheck.report.trace.picture.row_text import Phrase, cut
+from modelcheck.report.trace.picture.svg import svg
+from tests.searching import plain_search
+
+from .diagrams import CLUSTER, HITS, PIPELINE, file_of, picture_by_hand
+
+PINGS = "assign(n1); ping; receive(Envelope(n1; receive(Envelope(n2"
+
+
+def laid_out(text: str, steps: str) -> Layout:
+    return Layout(picture_by_hand(text, steps), fold=False)
+
+
+def line(layout: Layout, number: int) -> list[str]:
+    return [each.prefix + each.text for each in layout.texts[number].phrases]
+
+
+def test_the_write_that_loses_an_update_has_its_value_and_an_arrow() -> None:
+    layout = laid_out(HITS, "read(c1); read(c2); write(c2); write(c1)")
+    assert line(layout, 1) == ["seen=0", "reads store.hits=0"]
+    assert line(layout, 4) == ["store.hits=1 (again)"]
+    assert layout.summary.steps[1].contacts == (LaneContact("read", "store", "c1"),)
+    assert layout.summary.steps[4].contacts == (LaneContact("write", "c1", "store"),)
+    assert layout.head("c1") == ("c1", "Client")
+
+
+def test_only_a_known_actor_gets_an_arrow_and_no_fault_or_ghost_does() -> None:
+    steps = laid_out(CLUSTER, "assign(n1); suspect; work(n1)").summary.steps
+    assert [each.kind for each in steps[1].contacts] == ["joint"]
+    assert steps[2].contacts == ()
+    assert steps[3].contacts == (LaneContact("write", "n1", "store"),)
+
+
+def test_an_evicted_member_is_a_zombie_until_it_crashes() -> None:
+    layout = laid_out(CLUSTER, "assign(n1); suspect; work(n1); power_cut(n1); recover(n1)")
+    _, *steps = layout.summary.steps.values()
+    assert [(each.markers["n1"], each.conditions.get("n1")) for each in steps] == [
+        ("step", None),
+        ("fault", "zombie"),
+        ("step", "zombie"),
+        ("crash", "down"),
+        ("restart", None),
+    ]
+
+
+def test_a_member_that_gets_its_role_back_is_no_zombie() -> None:
+    assert laid_out(CLUSTER, "assign(n1); suspect; assign(n1)").summary.steps[3].conditions == {}
+
+
+def test_a_message_is_named_after_its_body_and_spelled_out_once() -> None:
+    layout = laid_out(CLUSTER, PINGS)
+    assert {each.text for each in labels_of(layout, arrows_of(layout)).values()} == {"Ping"}
+    assert line(layout, 2) == ["owner=none", "sends Ping(round=1)"]
+    assert (layout.texts[3].arguments, line(layout, 4)) == ("", ["busy=true"])
+
+
+def test_a_lane_moves_if_a_message_would_run_through_the_step_of_another() -> None:
+    assert list(laid_out(CLUSTER, PINGS).x) == ["n1", "master", "n2"]
+    assert list(laid_out(CLUSTER, "assign(n1); ping; receive(Envelope(n2").x) == [
+        "master",
+        "n1",
+        "n2",
+    ]
+
+
+def test_a_lost_message_stops_short_of_its_receiver() -> None:
+    layout = laid_out(CLUSTER, "assign(n1); ping; drop(Envelope(n2")
+    (lost,) = (each for each in arrows_of(layout) if each.kind == "lost")
+    assert layout.x["n1"] < lost.end.x < layout.x["n2"] and lost.end.y == layout.y[3]
+    assert "net" not in layout.x
+
+
+def test_the_variables_of_the_property_come_first_and_ghosts_last() -> None:
+    check = file_of(CLUSTER)["it"]
+    picture = picture_of_finding(check, plain_search(check, engine="reference")["Unwritten"])
+    shown = line(Layout(picture, fold=False), 2)
+    assert shown == ["store.written=true", "busy=false", "master.worked=true"]
+
+
+@pytest.mark.parametrize(
+    ("columns", "expected"),
+    [(62, ["a" * 30, "b" * 30]), (61, ["a" * 30, "b" * 19 + "…"]), (45, ["a" * 30, "+1 more"])],
+)
+def test_a_line_says_that_it_is_cut(columns: int, expected: list[str]) -> None:
+    phrases = [Phrase("", letter * 30, "change") for letter in "ab"]
+    assert [each.text for each in cut(phrases, columns)] == expected
+
+
+def test_the_page_and_the_svg_have_the_same_lanes() -> None:
+    picture = evolve(picture_by_hand(CLUSTER, PINGS), finding=Finding("", violated=False))
+    lanes = diagram_document(picture)["svgs"]["lanes"]
+    assert ">Ping<" in lanes and lanes in svg(picture, "").replace("\n", "")
+
+
+@pytest.mark.slow
+def test_an_event_moves_through_every_stage() -> None:
+    steps = laid_out(PIPELINE, "start; poll; write").summary.steps
+    assert [(e.source, e.target, e.label) for step in steps.values() for e in step.contacts] == [
+        ("views", "topic", "events 1,2"),
+        ("topic", "app", "event 1"),
+        ("app", "table", "event 1"),
+    ]
+
+
+@pytest.mark.slow
+def test_an_event_that_a_crash_skips_does_not_move() -> None:
+    layout = laid_out(PIPELINE, "start; commit_early; crash")
+    assert line(layout, 3)[0].startswith("read=1")
+    assert layout.summary.steps[3].contacts == ()
+    assert layout.summary.steps[3].markers == {"app": "crash"}
