@@ -1,0 +1,82 @@
+"""The diagram as a browser draws it: no text touches anything, and a trace fits the screen."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+import modelcheck
+from modelcheck.browse.page import page
+from modelcheck.browse.static_report import record_pages
+from modelcheck.report.checks import recorded
+from tests.markers import nightly_after
+from tests.protocols.gallery_list import FOLDER
+from tests.unit.report.trace.diagrams import PIPELINE, page_of
+
+DOCS = FOLDER.parent / "docs"
+SLICES = 12
+"""The pictures are measured in this many slices, of which CI takes the first."""
+
+
+def collisions(tab, picture: str) -> list[str]:
+    tab.set_content(picture)
+    script = Path(__file__).with_name("collisions.js").read_text("utf-8")
+    return tab.eval_on_selector("svg", script)
+
+
+@pytest.mark.parametrize("first", nightly_after(1, range(SLICES)))
+def test_no_text_of_a_published_picture_touches_anything(tab, first: int) -> None:
+    folders = FOLDER, DOCS / "generated", DOCS / "images", DOCS / "tutorial"
+    paths = sorted(path for folder in folders for path in folder.rglob("*.svg"))[first::SLICES]
+    assert len(paths) > 10
+    found = {path.name: collisions(tab, path.read_text("utf-8")) for path in paths}
+    assert {name: each for name, each in found.items() if each} == {}
+
+
+@pytest.mark.parametrize(
+    ("planted", "expected"),
+    [
+        ('<text x="30" y="10" transform="rotate(80 30 10)">turned</text>', "first touches turned"),
+        ('<path class="lane" d="M30,0V90"/>', "first touches <lane>"),
+        ('<text x="190" y="80">last</text>', "last leaves the picture"),
+    ],
+)
+def test_a_planted_collision_is_found(tab, planted: str, expected: str) -> None:
+    picture = f'<svg width="200" height="90"><text x="20" y="40">first</text>{planted}</svg>'
+    assert collisions(tab, picture) == [expected]
+
+
+@pytest.mark.parametrize(
+    "record",
+    nightly_after(1, ["consensus/raft/elects_any_log", "streams/flink_2pc_kafka/zombie_unfenced"]),
+)
+def test_all_steps_are_on_the_first_screen_of_a_laptop(tab, record: str) -> None:
+    read = recorded.read((FOLDER / f"{record}.json").read_text("utf-8"))
+    file = modelcheck.load(read.file)
+    document = record_pages(file, file[read.check], read, record)[0]
+    tab.set_viewport_size({"width": 1366, "height": 768})
+    tab.set_content(page(document))
+    rows = [each.bounding_box() for each in tab.locator("#run .row").all()]
+    heads = tab.locator("#run .heads").bounding_box()
+    pane = tab.locator("#trace").bounding_box()
+    assert len(rows) == len(document["steps"]) > 10
+    assert rows[0]["y"] >= heads["y"] + heads["height"]
+    assert rows[-1]["y"] + rows[-1]["height"] <= pane["y"] + pane["height"] <= 768
+    assert rows[0]["width"] <= pane["width"]
+    # The rows are HTML and the lanes are SVG, so they could drift apart.
+    dot = tab.locator("#run .dot").last.bounding_box()
+    middle = rows[-1]["y"] + rows[-1]["height"] / 2
+    assert dot["y"] + dot["height"] / 2 == pytest.approx(middle, abs=1)
+
+
+def test_the_page_of_a_pipeline_shows_where_the_events_are(tab) -> None:
+    tab.set_content(page(page_of(PIPELINE, "start; poll")))
+    assert tab.locator("#run .flow text").all_text_contents() == ["events 1,2", "event 1"]
+    assert [each.split() for each in tab.locator("#stages tr").all_inner_texts()] == [
+        ["views", "events", "1,", "2"],
+        ["topic", "log", "1,", "2"],
+        ["app", "read", "1"],
+        ["table", "rows", "none"],
+    ]
+    assert tab.locator("#stages .changed").all_text_contents() == ["1"]
