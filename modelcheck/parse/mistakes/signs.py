@@ -161,7 +161,7 @@ def colons(s: Situation) -> Diagnostic | None:
             "parameter, field or variable",
             help=f"write `{s.before} in ...`",
         )
-    if s.found == "in" and ":" in s.accepted and "(" in s.accepted | {"("} and s.in_header:
+    if s.found == "in" and ":" in s.accepted and s.in_header:
         return s.report(
             "in-for-colon",
             f"expected `:` after `{s.before}`, found `in`",
