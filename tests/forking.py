@@ -20,6 +20,10 @@ if sys.platform == "linux":  # PR_SET_PDEATHSIG: a failed test must not leave an
 # As in conftest.py, the speed of the machine must not start random runs.
 hunting = options.Hunting(after=math.inf)
 options.Hunting = lambda: hunting
+# The models of tests are small, but they are run here in order to get workers.
+from modelcheck.commands.parallel import schedule
+small_model = schedule._SMALL_MODEL_CHARACTERS
+schedule._SMALL_MODEL_CHARACTERS = 0
 os.register_at_fork(after_in_parent=lambda: open("forked", "w").close())
 {before}
 main()

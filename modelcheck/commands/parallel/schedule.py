@@ -33,6 +33,13 @@ _BYTES_PER_WORKER = 256 << 20
 _MOST_WORKERS = 16
 """Each worker may start a thread for every core, and the system limits the number of threads."""
 
+_SMALL_MODEL_CHARACTERS = 20_000
+"""Two checks of a shorter model, with its imports, gain nothing from workers.
+
+Each worker loads the kernel for itself. In the benchmark `search/waiting`, workers made the
+starters below this size use about half as much CPU time again, and `lock` take a quarter longer.
+"""
+
 
 class Schedule(Generic[T]):
     """Runs tasks in workers, or in this process if the options or the system rule those out.
@@ -145,13 +152,19 @@ def _pool_for(
     if options.limits.memory is not None:
         memory = min(memory, options.limits.memory)
     size = min(options.search.threads, len(tasks), memory // _BYTES_PER_WORKER, _MOST_WORKERS)
-    if size < 2:
+    if size < 2 or _is_little_work(tasks):
         return None
     from modelcheck.commands.parallel.pool import TaskPool  # slow to load
 
     if options.search.cache is None:  # cached verdicts need no compiler
         import_module("modelcheck.checking.search")  # once, instead of in every worker
     return TaskPool(tasks, out, turns, size, memory)
+
+
+def _is_little_work(tasks: Sequence[Task[T]]) -> bool:
+    """Return true if there is little to compile. A long search uses all cores without workers."""
+    lengths = (sum(len(source.text) for source in task.file.resolved.sources) for task in tasks)
+    return len(tasks) <= 2 and max(lengths) < _SMALL_MODEL_CHARACTERS
 
 
 def _allows_workers(options: CheckOptions) -> bool:

@@ -100,6 +100,14 @@ def test_only_the_first_unfinished_check_gets_a_smaller_instance_even_if_it_is_l
     assert ran == run(*arguments)
 
 
+@pytest.mark.parametrize(("checks", "forks"), [("ac", False), ("abc", True)])
+def test_two_checks_of_a_small_model_need_no_workers(checks: str, forks: bool) -> None:
+    as_shipped = "schedule._SMALL_MODEL_CHARACTERS = small_model"
+    ran = run_forking("check", "counter.model", *checks, "-j2", before=as_shipped)
+    assert len(statuses(ran.out)) == len(checks)
+    assert Path("forked").exists() == forks
+
+
 def test_a_worker_that_dies_costs_only_its_own_check() -> None:
     dying = before_each_check('if name == "b": os.kill(os.getpid(), 9)')
     # Without `b`, the invariant would seem to be a tautology.
