@@ -76,6 +76,7 @@ class Campaign:
         self.unseen_starts: set[Node] = set()
         self._noted_starts: set[frozenset[State]] = set()
         self._random = Random(options.seed)
+        # It picks the steps of random walks, and counts new combinations of steps as `discoveries`.
         self._walker = Walker(self._random)
         self._most_steps = DEFAULT_STEPS if options.steps is None else options.steps
         self._deadline = Deadline(options.seconds).interrupted_by(options.should_stop)
@@ -89,6 +90,7 @@ class Campaign:
         self.outcomes = Planner(graph, criteria.GuardOutcomes(graph))
         self._transitions = Planner(graph, criteria.Transitions(graph))
         after = [Planner(graph, criteria.AfterFault(graph, name)) for name in dict.fromkeys(faults)]
+        # The conditions of steps that the system takes `by_itself` need a criterion of their own.
         decisions = [Decisions, OwnDecisions] if graph.interface.by_itself else [Decisions]
         conditions = [Planner(graph, each(graph, session.parts.observed)) for each in decisions]
         basic = [self.outcomes, *conditions, *after]
@@ -287,6 +289,7 @@ class Campaign:
             if run.deviation is not None:
                 raise RunFailed(run)
             self._note_start(run)
+            # The system has picked an initial state from which nothing is planned yet.
             if not any(node in self.graph.starts for node in run.settled):
                 self.graph.learn_start(run.settled[0])
             for entry in filter(run.offers, way):

@@ -48,6 +48,7 @@ def coverage_gaps(campaign: Campaign) -> Iterator[Gap]:
     from.
     """
     graph = campaign.graph
+    # If the budget has ended the test, that is reported instead of the goals that were left.
     if not campaign.cut_short:
         yield from _missed_goals(campaign)
     if overlooked := _overlooked_goals(campaign):
@@ -74,6 +75,7 @@ def coverage_gaps(campaign: Campaign) -> Iterator[Gap]:
             "give the adapter a `start_in`",
         )
     elif campaign.unseen_starts:
+        # Plans began in enough states, but some were guesses that no first observation confirmed.
         total = len(graph.initial)
         unseen = sum(graph.settled(node) in campaign.unseen_starts for node in graph.initial)
         yield unseen_starts_gap(total - unseen, f"{total:,}")

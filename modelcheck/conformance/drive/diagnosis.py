@@ -69,12 +69,14 @@ def diagnose(found: SystemRun, subject: Subject | None, width: int, *, shrink: b
         violated=deviation.violated,
         schedule=schedule_of(run),
     )
+    # Either the driver has made calls, which may overlap, or it has picked the system's events.
     if isinstance(follower, RequestFollower):
         calls = [each for each in run.records if isinstance(each, CallRecord)]
         events = timeline(calls, follower.has_reply)
         failed = evolve(failed, timeline=events, notes=tuple(doubts(follower.graph, calls)))
     else:
         failed = evolve(failed, notes=tuple(_events_with_steps(run, prefixes)))
+    # The adapter itself has failed, as by an exception, so there is no observation to explain.
     if (failure := deviation.failure) is not None:
         return evolve(failed, diagnostic=failure.diagnostic, cause=failure.__cause__)
     if deviation.violated:
@@ -142,6 +144,7 @@ def _with_differences(
                 "it left the bounds of the model, and the adapter has to hold it back"
             )
         last = run.records[-1] if run.records else None
+        # The last call was paused or interrupted, so each order of the steps gets its own reason.
         if isinstance(last, CallRecord) and last.stops and overdue is None:
             orders = rejected_orders(follower, run.before, last, deviation.facts, len(run.records))
             failed = evolve(failed, orders=tuple(orders))
@@ -212,6 +215,7 @@ def _display_trace(model: Model, prefixes: Sequence[History]) -> tuple[Model, Tr
     for before, after in pairwise(prefixes):
         step = after.step
         assert step is not None
+        # The steps of events were all taken. Only a `Move`, from a run of calls, may need a label.
         if not isinstance(step, Move):
             steps.append(Step(step.action, step.arguments, step.process, step.result))
             continue

@@ -121,7 +121,7 @@ def drive_without_model(
     width: int,
     on_step: Callable[[], None],
 ) -> DriveResult:
-    """Do the same with the system's own serial runs in place of a model."""
+    """Test a system by comparing overlapping calls with its own serial runs of the same calls."""
     began = time.monotonic()
     interface, calls = adapter.operations()
     with _reporting_errors(), adapter.pausing() as stage:
@@ -187,6 +187,7 @@ def _failed(
 ) -> DriveResult:
     """Add a failure to the totals, in which the replays of its diagnosis do not count."""
     failure = diagnose(failed.run, subject, width, shrink=options.schedule is None)
+    # A run that failed because `timeout` or `patience` ran out may pass on a faster machine.
     reason = f"`{failure.expired}` expired" if failure.expired else ""
     return evolve(totals, failure=failure, reason=reason)
 
@@ -216,6 +217,8 @@ def _summary(check: Check, campaign: Campaign, scripts: Scripts) -> DriveResult:
     graph = campaign.graph
     interface = graph.interface
     names = [action.name for action in graph.model.actions]
+    # The actions that can happen in a test: on request, as own steps, or as a later step of a
+    # method that stands for several actions. The adapter leaves out all others.
     handled = [
         name
         for name in names
@@ -371,11 +374,14 @@ def _undecided_reason(campaign: Campaign) -> str:
         return "the budget ended before the required goals were covered"
     if not session.varied:
         return "nothing was tested: no step changed a variable that `observe` reports"
+    # `outcomes` plans the outcomes of guards, and is `complete` if it has seen every state.
     if campaign.options.cover == "transitions" and not campaign.outcomes.complete:
         return "the model is too large to cover all transitions"
     if not campaign.outcomes.covered:
         return "no goal was confirmed: `observe` leaves open which steps the system took"
     for planner in campaign.required:
+        # A goal is `unconfirmed` if it was reached but its effect was not observed. If the covered
+        # ones have no effect to observe, nothing shows that the system works after the fault.
         if isinstance(planner.criterion, AfterFault) and planner.unconfirmed:
             shown = (edge for goal, edge in planner.goals.items() if goal in planner.covered)
             if not any(changed_variables(campaign.graph, edge) for edge in shown):

@@ -128,6 +128,7 @@ class EventCampaign:
             larger = instance.with_lifted(bounds_behind(instance, end.obstacles))
             if larger is instance:
                 break
+            # Replies that earlier runs could not compare must remain gaps of the result.
             uncompared = self._follower.uncompared
             self.session.follower = self._follower = EventFollower(larger)
             self._follower.uncompared = uncompared
@@ -151,6 +152,7 @@ class EventCampaign:
         names = [action.name for action in instance.model.actions]
         untaken = [name for name in names if name not in session.taken]
         left_out = [name for name in untaken if name in self._source.left_out]
+        # Faults with a budget of 0 cannot happen, so it is no gap that they were not taken.
         switched_off = [name for name in untaken if name in instance.switched_off]
         never_taken = [name for name in untaken if name not in (*left_out, *switched_off)]
         is_replay = self._options.schedule is not None

@@ -44,6 +44,7 @@ class Evidence:
 
     def __init__(self, instance: WidenedCheck, left_out: Collection[str]) -> None:
         self.model_steps = 0
+        # At first no line of a property has applied, as `A implies B` does once `A` is true.
         self.credit = Credit(unapplied=property_lines(instance.checked))
         self.disabled_within: dict[str, str] = {}
         # The properties that are false in some run of the model that fits the observations.
@@ -78,17 +79,22 @@ class Evidence:
         self._caused.update(e.name for e in run.entries if isinstance(e, SystemEvent))
         if run.deviation is not None:
             self._incomplete.append(_cause(follower.instance, run.deviation.obstacles[0]))
+            # `entries` has the events that were caused, and `records` one result for each. With
+            # none, the model could not even follow the start, so the run shows nothing.
             if not run.records:
                 return
         # A history is a run of the model that ends in a candidate state. Its `suspected` are the
         # properties that some run to that state violates.
         histories = list(run.candidates.values())
         self._suspected.update(*(each.suspected for each in histories))
+        # The system may have made any of these runs, so only what all of them show counts. Each
+        # began with the old credit. `start` is their initial state, or None if they differ in it.
         self.credit = common_credit([each.credit for each in histories])
         if self.credit.start is not None:
             self._starts.add(self.credit.start)
         # No verdict depends on this number, so any of the histories will do.
         self.model_steps += len(histories[0].in_order()) - 1
+        # The run has ended with no event left, so the system will do nothing more.
         if run.deviation is None and not listed[-1]:
             self._note_overdue(run, follower)
 
@@ -126,6 +132,9 @@ class Evidence:
             yield Gap(name, description, help)
         yield from session.parts.gaps(session.follower.model)
         yield from session.follower.reply_gaps("give it with the step: `.returning(reply)`")
+        # An action is `confirmed` once an observation after it has included a variable that it
+        # changed. Until then its changes are `overlooked`. Those of variables that are never
+        # observed are no gap, because the result lists these variables as an assumption.
         observed = {position for position, _ in session.parts.observed}
         overlooked = {name for name, position in self.credit.overlooked if position in observed}
         for name in sorted(overlooked):
@@ -133,7 +142,10 @@ class Evidence:
                 yield Gap(name, f"after `{name}`, `observe` always left out what it changes")
 
     def gaps_of_choices(self, initial: int) -> Iterator[Gap]:
-        """Yield gaps for unpicked events, and if not all of this many initial states were used."""
+        """Yield gaps for events that were listed but never picked, and for unused initial states.
+
+        `initial` is the number of the model's initial states, counted up to `MOST_STATES + 1`.
+        """
         for name in sorted(self._listed - self._caused):
             yield Gap(name, f"the event `{name}` was never picked", "raise `steps`, or its weight")
         if len(self._starts) < initial:

@@ -165,6 +165,7 @@ class Overlapper:
         ]
         gaps += [*self._bypasses(atomic), *self._blocked_pairs()]
         clauses = [f"{k} ({', '.join(v)})" for k, v in lists.items() if v and k not in _GAPS]
+        # `bypasses` finds connections that avoid the proxy. It may be absent, or miss some.
         if self.stage is not None and not (self.stage.bypasses and self.stage.bypasses.sees_all):
             clauses.append(_PROXIED)
         return Caveats(tuple(gaps), tuple(clauses))
@@ -202,6 +203,7 @@ class Overlapper:
         ending = Ending.RETURNED
         reply = None
         is_interrupted = record is not None and any(s.stop.interruption for s in record.stops)
+        # `ends` waits for the call, and returns false if it falls silent or takes too long.
         if call.watch.is_killed and not self._waits.ends("", "killed", call.watch, call.job.wait):
             call.job.stop(waits=False)  # it may retry for ever
         try:
@@ -420,7 +422,10 @@ class Overlapper:
             )
 
     def _note_aborts(self, record: CallRecord) -> None:
-        """An abort excuses a call from its effect, and no model says whether it had a reason."""
+        """Note the aborted calls of an overlap as an assumption, and as a gap if all aborted.
+
+        An abort excuses a call from its effect, and no model says whether it had a reason.
+        """
         calls = [record, *(other for each in record.stops for other in each.others)]
         aborted = [each.input.action for each in calls if each.ending is Ending.ABORTED]
         for action in aborted:
@@ -442,6 +447,7 @@ def _waits_for_lock(call: _Started) -> bool:
     """Return false if a blocked call waits in its client, as for a connection that is in use."""
     sent = [each for each in call.watch.points if each.contact is Contact.SEND]
     awaits_reply = len(sent) > call.watch.replies
+    # The call has sent the same kind of request before, as when it tries a lock again and again.
     is_polling = bool(sent) and sent[-1].occurrence > 1
     return awaits_reply or is_polling or call.job.waits_for_own_lock(has_sent=bool(sent))
 

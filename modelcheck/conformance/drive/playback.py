@@ -44,12 +44,16 @@ def play(script: Script, run: SystemRun, give: Callable[[Input], None]) -> Endin
     reached = {graph.node(history.in_order()[0].state) for history in run.candidates.values()}
     for step in script.steps:
         inputs = offered_inputs(run, step)
+        # A forbidden step is a scenario's `cannot`: it is requested, but leads to no new state.
         if ending is None and not step.is_forbidden:
             planned = _after(graph, planned, step)
             reached = _with_own_steps(graph, reached)
             is_request = step.action in graph.interface.inputs
             is_later = graph.interface.is_later_step(step.action) and not is_request
             is_own = step.action in graph.interface.by_itself or is_later
+            # The script ends here if the driven check does not allow the step, or the adapter
+            # leaves it out. A step that is not allowed counts as followed if it can be requested or
+            # is an own step, because a wrong system then has its chance to take it.
             if not planned or not (is_request or is_own):
                 is_rejected = not planned and (bool(inputs) or is_own)
                 ending = _ending(run, reached, Ending.FOLLOWED if is_rejected else Ending.CUT_OFF)

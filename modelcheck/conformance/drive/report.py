@@ -104,6 +104,7 @@ def _replay_verdict(result: DriveResult, replay: Replay) -> str:
         assert result.failure is not None
         return f"reproduced: {_headline(result.failure)}"
     step = f"step {replay.step} of {replay.length}, {replay.call}"
+    # Steps count from 1, and 0 means that the run ended before the first.
     text = f"cannot follow {step if replay.step else 'the initial state'}"
     return f"{text}: {result.reason}" if result.reason else text
 
@@ -143,6 +144,7 @@ def _headline(failure: FailedRun) -> str:
     calls fits, and a `diagnostic` if the adapter raised, exited or timed out. `violated` names a
     property, and `overdue` a fair step that the system did not take by itself.
     """
+    # Without a model there is no trace, so the calls before the failing one are counted.
     steps = len(failure.trace.steps if failure.trace else failure.inputs[1:])
     if failure.timeline and (failure.orders or failure.diagnostic is not None):
         return overlaps.headline(failure)
@@ -219,6 +221,7 @@ def _origin(result: DriveResult, failure: FailedRun) -> str:
     text = f"found in run {result.runs:,}"
     if failure.found_after > len(failure.inputs):
         text += f", and shrunk from {failure.found_after:,} calls to {len(failure.inputs):,}"
+    # None means that the run was not repeated.
     if failure.reproduced is False:
         text += (
             "; the same calls passed when they were repeated, so the failure depends on timing, "

@@ -55,6 +55,8 @@ def reproduce(subject: Subject, system: System, options: DriveOptions, width: in
     result = DriveResult(
         check, check.name, system.runs, session.steps, session.refusals, replay=replay
     )
+    # A violation is a `deviation` only if all runs of the model that fit the observations have it.
+    # So if the trace's last state is still among the `candidates`, the replay decides nothing.
     if run.deviation is None:
         if not obstacle and trace.states[-1] in run.candidates:
             obstacle = "`observe` leaves open which steps the system has taken"
@@ -63,6 +65,7 @@ def reproduce(subject: Subject, system: System, options: DriveOptions, width: in
         return evolve(result, replay=evolve(replay, outcome=ReplayOutcome.NOT_REPRODUCED))
     failure = diagnose(run, None, width, shrink=False)
     result = evolve(result, failure=failure)
+    # The system has differed from the model, or the adapter has failed, before any violation.
     if not failure.violated:
         return evolve(result, reason=f"`{failure.expired}` expired" if failure.expired else "")
     ghosts = sorted(each.full_name for each in _variables_read(claim) if each.ghost)
@@ -101,6 +104,7 @@ def _follow(run: SystemRun, trace: Trace) -> tuple[int, str]:
             break
         reached = position
         action = step.action.name
+        # A method may stand for several actions, and its call has then taken the later ones too.
         is_later = interface.is_later_step(action) and action not in interface.inputs
         if action in interface.by_itself or is_later:
             continue  # the observations show whether the system has taken it

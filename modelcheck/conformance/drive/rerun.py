@@ -25,6 +25,7 @@ _START = re.compile(r"\[initial state ([1-9][0-9]{0,8})\]")
 def schedule_of(run: SystemRun) -> tuple[str, ...]:
     """Return the texts with which the option `schedule` repeats a run."""
     texts = tuple(map(str, run.entries))
+    # `start` is None if the system picks its initial state itself.
     if run.start is None or len(initial := run.session.graph.initial) == 1:
         return texts
     return (f"[initial state {initial.index(run.start) + 1}]", *texts)
@@ -33,8 +34,8 @@ def schedule_of(run: SystemRun) -> tuple[str, ...]:
 def rerun(session: Session, schedule: Sequence[str]) -> Caveats:
     """Run a schedule, and return what it could not test. Raises RunFailed and SpecError.
 
-    A fix of the code moves its pauses. So a stopped call is then stopped at each of its other
-    contacts too, and the test keeps its meaning.
+    The schedule is first run as it is written. But a fix of the code can renumber the contacts of a
+    call, so each overlap is then *raced*: run again with the stop at each contact in turn.
     """
     start, texts = _start(session.graph, schedule)
     with session.run(start) as run:
@@ -45,14 +46,20 @@ def rerun(session: Session, schedule: Sequence[str]) -> Caveats:
     gaps = []
     for position, entry in enumerate(entries):
         if isinstance(entry, Overlap):
+            # A phase is one stop with the calls made at it. Only the first is planned, because
+            # `race_retries` adds second stops wherever the first has changed the call's contacts.
             first = Overlap(entry.stopped, entry.phases[:1])
             plan = Plan(start, entries[:position], first, entries[position + 1 :])
+            # The overlap is a gap if the call has no contact for this kind of stop (`race` returns
+            # false), or if the system keeps taking other allowed steps, so that the overlap cannot
+            # be given. `race` then raises Avoided; `race_retries` adds to `missed`.
             with suppress(Avoided):
                 if tester.race(plan):
                     tester.race_retries()
                     if plan not in tester.missed:
                         continue
             gaps.append(Gap(None, f"the call of `{entry}` was never stopped at such a contact"))
+    # Add what could not be controlled, such as stray threads. No action is excused as `atomic`.
     found = session.system.overlapper.caveats(frozenset())
     return Caveats((*gaps, *found.gaps), found.assumptions)
 
@@ -69,7 +76,9 @@ def _given(run: SystemRun, texts: Sequence[str]) -> Iterator[Input | Overlap]:
             problem = "is not possible in every state and order that the model allows at that point"
             raise invalid_entry(text, problem)
         run.give(entry)
-        if isinstance(entry, Overlap):  # the rest presumes its calls, even if a stop is gone
+        if isinstance(entry, Overlap):
+            # `made` is the part of the overlap that did happen; a plain call if no stop was
+            # reached. Later entries rely on all of its other calls, so the rest are made now.
             made = run.entries[-1]
             for other in entry.others[len(made.others) if isinstance(made, Overlap) else 0 :]:
                 if run.offers(other):
@@ -78,7 +87,10 @@ def _given(run: SystemRun, texts: Sequence[str]) -> Iterator[Input | Overlap]:
 
 
 def _entry(run: SystemRun, text: str) -> Input | Overlap:
+    """Convert a text to an entry, by looking its calls up in the model. Raises SpecError."""
     graph = run.session.graph
+    # `settled` has the states in which the system may be now. One is enough to look a call up,
+    # because `_given` then checks that all of them offer it.
     nodes = run.settled[:1]
 
     def call(name: str) -> Input:
@@ -87,7 +99,8 @@ def _entry(run: SystemRun, text: str) -> Input | Overlap:
             known = {each.input.text for each in edges}
             help = hint(name, known) if known else "the model has reached its limits by then"
             raise invalid_entry(name, "is not a call that can be made at that point", help)
-        # The next call of an overlap may exist only in a state to which this one leads.
+        # The next call of an overlap may exist only in a state to which this one leads: after one
+        # of its steps (`passed`), or after the fair steps that then follow (`expected`).
         nodes.extend(n for edge in found for layer in graph.passed(edge) for n in layer)
         nodes.extend(each.expected for each in found)
         return found[0].input
@@ -96,6 +109,7 @@ def _entry(run: SystemRun, text: str) -> Input | Overlap:
 
 
 def _start(graph: InputGraph, schedule: Sequence[str]) -> tuple[Node | None, Sequence[str]]:
+    """Split `[initial state N]` off a schedule. The state is None if there is no such entry."""
     found = _START.fullmatch(schedule[0])
     if found is None:
         return None, schedule

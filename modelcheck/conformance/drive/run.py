@@ -153,6 +153,7 @@ class Session:
             run.follow(None)
             yield run
         if not run.has_failed:
+            # An action counts only if the run of the model to every candidate has taken it.
             self.taken |= frozenset.intersection(*(h.taken for h in run.candidates.values()))
 
     def replay(self, start: Node | None, entries: Iterable[Entry]) -> SystemRun:
@@ -209,6 +210,7 @@ class SystemRun:
     @property
     def has_failed(self) -> bool:
         """True if the run shows a fault of the system or of its adapter."""
+        # With `obstacles`, such as a bound of the check, the model may only have been too small.
         return self.deviation is not None and not self.deviation.obstacles
 
     def offers(self, entry: Entry) -> bool:
@@ -288,6 +290,7 @@ class SystemRun:
                 return
             observation, facts = seen
             found = self.follower.advance(self.before, record, facts, len(self.records))
+            # A deviation `may_pass` if the system may still have a fair own step to take.
             if not isinstance(found, Deviation) or not found.may_pass or is_last:
                 break
             # With `overdue` the observation fits a state, and only a fair step is missing.
@@ -364,6 +367,7 @@ class SystemRun:
                 runs = self.candidates
                 record = self.records[-1]
                 if isinstance(self.follower, RequestFollower) and isinstance(record, CallRecord):
+                    # The trace should include the failed call, which has no reply to compare.
                     runs = self.follower.after(runs, record, len(self.records), compares=False)
                 self.deviation = Deviation(next(iter(runs.values())), failure=failure)
                 return

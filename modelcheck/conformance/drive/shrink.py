@@ -44,6 +44,7 @@ class Shrinker:
         """Try simpler ways to the failing entry, and then leave out entries."""
         assert self.best.deviation is not None
         failure = self.best.deviation.failure
+        # A failure at the start cannot shrink, and after a `fatal` one the adapter is unusable.
         if not self.best.records or (failure is not None and failure.fatal):
             return
         with suppress(AdapterFailure):  # the failure that was found is still worth reporting
@@ -52,6 +53,7 @@ class Shrinker:
             elif self._is_led:
                 self._try_shortest_way()
             self._delete_entries()
+            # No simpler run has failed. See whether the original fails again, whatever the budget.
             if not self.reproduced:
                 self._tried = set()
                 self._entries = 0

@@ -28,7 +28,9 @@ class Child:
         self._process = subprocess.Popen(
             command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True
         )
+        # The lines to write; None closes the child's input.
         self._requests: SimpleQueue[bytes | None] = SimpleQueue()
+        # True has one more line of the output read, and False has the rest discarded.
         self._is_reply_due: SimpleQueue[bool] = SimpleQueue()
         # A `SimpleQueue` may wait for ever if the timeout is very short.
         self._replies: Queue[bytes | None] = Queue()
@@ -68,7 +70,10 @@ class Child:
         self._replies.put(None)
 
     def exit_status(self, seconds: float = _GRACE_SECONDS) -> int | None:
-        """Wait for the child to exit. Return its exit code, minus its signal, or else None."""
+        """Wait for the child to exit, and return its exit code; None if it is still running.
+
+        If a signal has ended the child, the code is the negated number of that signal, such as -9.
+        """
         with suppress(subprocess.TimeoutExpired):
             return self._process.wait(seconds)
         return None

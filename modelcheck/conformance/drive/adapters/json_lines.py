@@ -168,6 +168,7 @@ class JsonLinesAdapter:
 
     def close(self) -> None:
         """Ask the child to stop the system of this run, unless it no longer answers."""
+        # After a timeout, Ctrl-C or a line that is no reply, further replies cannot be relied on.
         if self._requests.is_in_sync:
             self._requests.wait_for_all()
             self._ask("close")

@@ -101,7 +101,7 @@ class PythonAdapter:
         return interface
 
     def operations(self) -> tuple[Interface, list[Input]]:
-        """Do the same for a test without a model, and list the calls. Raises SpecError."""
+        """Read the class for a test without a model, and list its calls. Raises SpecError."""
         self._inspect(dir(self._cls))
         interface, calls = declarations.operations_of(self._cls)
         self._method_names = interface.inputs

@@ -119,6 +119,7 @@ class PythonJob(Job):
         self.wait(None)
         error = self.work.error
         activity = self.work.activity
+        # A kill stands for the death of a process, so the caller's thread-local data must go.
         if activity is not None and activity.watch.is_killed:
             self.threads.retire(self.caller)
         if error is None:
@@ -127,6 +128,7 @@ class PythonJob(Job):
             raise error
         summary = hidden(traceback.format_exception_only(error)[0].strip())
         help = "an exception is never a refusal: if the system rejects a step, catch its error"
+        # Methods such as `observe` and `close` are no steps, so that advice does not apply.
         if self.method.name in (*RESERVED, "__init__"):
             help = ""
         help = next((advice for part, advice in _ADVICE.items() if part in summary), help)

@@ -185,6 +185,7 @@ class EventFollower(Follower):
         layer: _Layer = {}
         for state in states:
             steps, is_optional = self.transitions.choices_for(line, state)
+            # If the action can return a value, keep only the steps that give the reported reply.
             if claim.action in self._returning:
                 steps = [
                     each for each in steps if self.fits(claim.action, each.replies, claim.reply)

@@ -82,6 +82,7 @@ class _Builtin:
         self._replacement = replacement
 
     def __call__(self, *arguments: Any, **keywords: Any) -> Any:
+        # The driver's own thread and forked processes get the original.
         return (self._replacement if is_in_system() else self._original)(*arguments, **keywords)
 
     # `shutil` looks for functions in sets such as `os.supports_dir_fd`.

@@ -256,6 +256,7 @@ def _with_filter(binder: terms.Binder) -> terms.Binder:
     match binder.domain:
         case terms.Values(collection) if not isinstance(collection.type, types.Set):
             return binder  # the order and the duplicates matter
+    # A constant domain, or the messages of a channel, is no condition that a system could ignore.
     if not is_computed(binder) or (wide := widened(binder)) is None:
         return binder
     binder, test = wide

@@ -116,6 +116,7 @@ class Decisions(Criterion):
         """Return true if the observation includes something that the mutant would get wrong."""
         assert isinstance(goal, Goal)
         wrong, allowed = self._outcomes(goal.mutant, edge)
+        # A runtime error or a wrong reply is tied to no variable, so any known one will do.
         if wrong.after is None or all(wrong.replies != each.replies for each in allowed):
             return any(is_known(fact.type, fact.pattern) for fact in facts)
         return shows_difference(facts, self._settled(wrong), self.graph.states[edge.expected])

@@ -50,9 +50,11 @@ def is_offered(graph: InputGraph, node: Node, overlap: Overlap) -> bool:
         for call, position, is_enabled in order:
             following = set()
             for each in nodes:
+                # None means that the model does not say what the step does, as at a `limit`.
                 if (moves := graph.moves(each, call.input, position)) is None:
                     return False
                 afters = {graph.settled(graph.node(m.after)) for m in moves if m.after is not None}
+                # Drop the states that contradict the order on whether the step is enabled.
                 if is_enabled in (None, bool(afters)):
                     following |= afters or {each}
             nodes = following
@@ -75,6 +77,7 @@ def _courses_of_call(interface: Interface, call: CallRecord) -> list[Order]:
     prefixes = [steps[:length] for length in range(len(steps) + 1)]
     if call.ending is Ending.INTERRUPTED:
         return prefixes
+    # The step that reports a conflict has no effect, but those before it may have had one.
     if call.ending is Ending.ABORTED:
         return prefixes[:-1]
     return [steps, (CallStep(call, 0, is_enabled=False),)] if later else [steps]

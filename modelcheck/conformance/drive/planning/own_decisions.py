@@ -38,6 +38,8 @@ class OwnDecisions(Decisions):
         self._wrong_in = cache(self._compute_wrong_in)
 
     def _case(self, edge: InputEdge) -> Hashable:
+        # `after` is None for a rejected request, which leads to no own step. Otherwise only the
+        # *footprint* matters: the part of the state that own actions read or write.
         after = edge.moves[0].after
         return None if after is None else (self._own_footprint.of(after),)
 
@@ -87,6 +89,7 @@ class OwnDecisions(Decisions):
             is_fair = name in graph.fair_actions
             for frame in graph.stepper.semantics.argument_choices(name, state):
                 outcome, mutants = mutator.original(state, frame.names)
+                # A fair step without an effect is not `due`, but a mutant of it may have an effect.
                 is_forced = (is_fair and outcome.after == state) or (name, outcome.after) in due
                 if is_forced or not outcome.enabled:
                     for mutant in mutants:

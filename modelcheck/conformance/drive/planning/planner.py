@@ -127,6 +127,7 @@ class Planner:
         that it need not take. The goals that they leave out must still be counted.
         """
         graph = self.graph
+        # Without own steps or actions that share a method, the system has no choices.
         if not graph.leaves_choices:
             return
         roots = [(node, None) for node in graph.initial] if graph.has_all_starts else []
@@ -201,6 +202,7 @@ class Planner:
         return {
             goal: edge
             for goal, edge in self.goals.items()
+            # A goal that shows only in variables that are never observed does not count.
             if not self._is_reached(goal) and self.criterion.is_observable(goal)
         }
 

@@ -108,7 +108,11 @@ class Racer(ABC):
         return self._alone[key]
 
     def race(self, plan: Plan) -> bool:
-        """Run a plan at all stops; return false if there is none. Raises OutOfBudget, Avoided."""
+        """Run a plan once for each contact that allows its stop; return false if there is none.
+
+        Runs in which the call took another route are queued for `race_retries`. Raises OutOfBudget
+        and Avoided.
+        """
         alone = self.points_alone(plan)
         records = list(self._at_each_stop(plan, (), plan.overlap.phases[0], alone))
         self._retries += ((plan, r) for r in records if route_of(r.points) != route_of(alone))
@@ -125,7 +129,10 @@ class Racer(ABC):
                 self.missed.add(plan)
 
     def race_further(self, race_plans: Callable[[], None], must_stop: Callable[[], bool]) -> None:
-        """Run optional plans, and then all retries in each state, and not once for each route."""
+        """Run optional plans, and then the second stops for every plan, not just once per route.
+
+        `is_partial` stays true if the budget ends first.
+        """
         self.must_stop = must_stop
         self.is_partial = True
         with suppress(OutOfBudget):
@@ -169,6 +176,7 @@ class Racer(ABC):
         if (interruption := last.stop.interruption) is None:
             self._paused.add(action)
         else:
+            # The only other call of an interruption is the model's fault that goes with a kill.
             fault = last.others[0].input.action if last.others else None
             self._interrupted.add((action, fault or interruption))
 

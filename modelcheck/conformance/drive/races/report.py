@@ -1,4 +1,9 @@
-"""Formats the timeline of a failed run with overlapping calls, as text, a picture and JSON."""
+"""Formats the timeline of a failed run with overlapping calls, as text, a picture and JSON.
+
+The timeline has an event for each line of the report. Its `role` says whether a call is paused
+there, is made during that pause, continues, or is interrupted (`CUT_SHORT`). `failure.orders` has
+the orders in which the calls may have taken effect, each with the reason why it does not fit.
+"""
 
 from __future__ import annotations
 
@@ -69,6 +74,7 @@ def timeline_picture(failure: FailedRun, finding: Finding) -> Picture:
         if event.role is Role.DURING_PAUSE and paused is not None and lane == paused[0]:
             lane += ", another call"
         texts = [event.detail.replace("`", ""), *map(_place, event.stack[-1:])]
+        # A call that is paused twice gets one bracket, from its first pause.
         if event.role is Role.PAUSED:
             paused = paused or (lane, number)
         elif event.role is Role.CONTINUES and paused is not None:

@@ -108,6 +108,8 @@ class SerialSearch(Racer):
         except OutOfBudget:
             reason = "the budget ended before the required pairs were tried"
         except AdapterFailure as failure:
+            # Only a call that hangs (`fatal`) is a finding. A misused adapter (`invalid`) or a
+            # system that cannot start is the user's error.
             if failure.invalid or not failure.fatal or not self._records:
                 raise
             hung = evolve(self._failed(self._records), diagnostic=failure.diagnostic)
@@ -266,7 +268,7 @@ class SerialSearch(Racer):
         )
 
     def _rerun(self, schedule: Sequence[str]) -> str:
-        """Run a schedule, and again at each contact. Return why that is undecided, or ""."""
+        """Run a schedule that ends in an overlap. Return why the result is undecided, or ""."""
         known = {each.text: each for each in self._calls}
 
         def call(text: str) -> Input:
@@ -277,6 +279,8 @@ class SerialSearch(Racer):
         if not isinstance(overlap := read_entry(schedule[-1], call), Overlap):
             raise invalid_entry(overlap.text, "is the last entry, but stops no call")
         stopped = overlap.stopped
+        # The overlap is run as written, and then with its first stop at each contact, since a fix
+        # may renumber them. Avoided means that `attempt` has recorded a race or a gap.
         plan = Plan(None, tuple(map(call, schedule[:-1])), Overlap(stopped, overlap.phases[:1]))
         with suppress(Avoided):
             self.attempt(plan, overlap)

@@ -60,6 +60,7 @@ class OverlapTester(Racer):
         """Run the interruptions and the pairs. Ordinary runs have to show first what can pause."""
         self.must_stop = must_stop
         sightings = self._session.routes.sightings
+        # Plan once some call has shown a contact, and again whenever there are new starts.
         if sightings and self._planned_starts != len(self._graph.starts):
             self._planned_starts = len(self._graph.starts)
             self._plans.add_all(is_out_of_time)
@@ -147,6 +148,8 @@ class OverlapTester(Racer):
         graph = self._graph
         (node, *others) = run.settled
         is_new = node not in self._plans.nodes and node not in graph.starts
+        # The state must be certain, and only a call of several steps can be left half done. `ways`
+        # tells later runs how to get there: by repeating this one.
         if is_new and not others and graph.interface.later_steps(stopped.action):
             graph.ways[node] = run.start, run.entries
             graph.learn_start(node)
@@ -175,6 +178,7 @@ class OverlapTester(Racer):
         interface = self._graph.interface
         plans = self._plans
         actions = self._graph.stepper.actions
+        # `inputs` maps an action to the first one with the same method, which names the call.
         taken = {interface.inputs.get(name) for name in self._session.taken}
         inputs = dict.fromkeys(interface.inputs.values())
         requests = [name for name in inputs if name in taken and not actions[name].fault]
@@ -207,6 +211,7 @@ class OverlapTester(Racer):
             description = "could not be run: the system took other steps that the model allows"
             yield Gap("missed-overlaps", f"{plural(missed, 'required overlap')} {description}")
         interface = self._graph.interface
+        # Routes that the code was seen to take, but for which the model predicts no overlap.
         unraced = (self._sighted & self._plans.left_out()) - self._raced - self._vanished
         sightings = self._session.routes.sightings.items()
         examples = {interface.name_of(key[0]): each for key, each in sightings if key in unraced}

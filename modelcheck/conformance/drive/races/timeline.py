@@ -116,6 +116,7 @@ def rejected_orders(
 def _name(graph: InputGraph, part: CallStep) -> str:
     """Name a step of an order by its call, and also by its action if the call takes several."""
     input_ = part.call.input
+    # `is_enabled` is False if the order has the whole call rejected, so that it is one step.
     if not (later := graph.interface.later_steps(input_.action)) or part.is_enabled is False:
         return input_.text
     return f"`{(input_.action, *later)[part.position]}` of {input_}"
