@@ -94,6 +94,7 @@ class HistoryChecker:
             raise SpecError([Diagnostic("unordered-histories", headline, help=(advice,))])
         _require_all(recordings, "time", lambda each: bool(each.timed))
         active = [each for each in recordings if each.operations]
+        # Within a file, all calls have a key or none has, so the first stands for all.
         if any(each.operations[0].key is not None for each in active):
             _require_all(active, "key", lambda each: each.operations[0].key is not None)
         return [recordings]
@@ -130,6 +131,7 @@ class HistoryChecker:
         obstacle = None if isinstance(problem, HistoryViolation) else problem
 
         assumed = (*_assumptions_of(files), *skew_assumptions(self._skew))
+        # All files of one history share their `times`.
         ordering = files[0].times.ordering()
         gaps = (*_gaps_of(files), *ordering.gaps())
         verdict: HistoryVerdict = "linearizable"
@@ -182,6 +184,7 @@ def _gaps_of(files: Sequence[Recording]) -> tuple[Gap, ...]:
 def _assumptions_of(files: Sequence[Recording]) -> Iterator[str]:
     """Yield what a pass takes for granted."""
     answers = [each.answer for file in files for each in file.operations]
+    # An answer is `(result,)` or `()`. It `is_value` if nothing in it is unknown, at any depth.
     if unknown := sum(any(part is UNKNOWN for part in answer) for answer in answers):
         yield f"any value for {plural(unknown, 'unknown result')}"
     if partly_unknown := sum(not is_value(answer) for answer in answers) - unknown:

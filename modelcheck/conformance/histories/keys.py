@@ -160,6 +160,8 @@ class Keys:
         error that may hide one, or else the violation.
         """
         keys = sorted({each.key for each in history if each.key is not None})
+        # For one key of a `KeyValue`, the search merges all values that are a prefix of no result.
+        # If it `has_merged` any, the states of a violation are only examples.
         is_store = self._library_name == "KeyValue" and len(keys) < 2
         self._earlier_nodes = self.nodes
         search = LinearizationSearch(

@@ -110,6 +110,7 @@ def _violation_notes(result: HistoryResult, violation: HistoryViolation) -> list
         sentences = _why_wrong(result, violation, drawn)
     if stuck.key is not None:
         sentences.insert(0, f"only the operations on the key {stuck.key} are shown")
+    # `keys` is empty unless several keys had to be searched together.
     if violation.keys:
         keys = ", ".join(violation.keys)
         sentences.insert(
@@ -198,6 +199,7 @@ def _violation_record(result: HistoryResult, violation: HistoryViolation) -> dic
             "caller": stuck.caller,
             "key": stuck.key,
             "operation": declared.name,
+            # An answer is `(value,)`, or `()` for an operation without a result.
             "result": None if type_ is None else show_pattern(type_, stuck.answer[0]),
             "possible": [show(type_, each[0]) for each in violation.possible if type_ and each],
         }

@@ -189,6 +189,8 @@ class _LogChecker:
         # For each bound, the value that it needs for its types to hold the largest logged number.
         self._needs: dict[Bound, int] = {}
         self._prepared: tuple[WidenedCheck, Transitions, Triggers, EventParser] | None = None
+        # The lines of properties that have not applied in any explained run, such as `A implies B`
+        # with `A` always false. A pass says that the logs are no evidence for them.
         self._unapplied = property_lines(self._instance.checked)
         # These four are only collected for the assumptions and gaps of a pass.
         self._literal_limits: list[str] = []
@@ -210,6 +212,7 @@ class _LogChecker:
                 if self._read(logs, unordered):
                     self._check_runs()
         except OutOfTime:
+            # A rejection that was already found stands. Anything else is blamed on the limit.
             if self._failure is None or self._failure.obstacles:
                 limit = self._memory.reached or self._deadline.reason
                 self._failure = _Failure(None, obstacles=(limit,))
@@ -245,12 +248,16 @@ class _LogChecker:
         if not unordered:
             self._survey.require_order()
         sorts = self._sorts_for(self._survey.runs.values())
+        # `request.sorts` has the sizes that the logs have forced so far. At other sizes a lifted
+        # bound may be part of the design, and `with_sorts` then drops it from `raised`.
         if sorts != self._instance.request.sorts:
             surveyed = self._instance
             self._instance = self._instance.with_sorts(sorts)
             if self._instance.raised != surveyed.raised:  # the key of a map may no longer fit
                 return self._read(logs, unordered)
         self._needs = self._survey.largest.needs(self._instance)
+        # Bounds on which only `limit`s and stored types depend are removed before any search. A
+        # pass names the ignored `limit`s without a parameter, so they are listed first.
         self._literal_limits = self._instance.literal_limits
         self._instance = self._instance.without_removable_limits()
         return True
@@ -361,6 +368,8 @@ class _LogChecker:
             # Larger bounds only add states to a search that already has too many.
             has_too_many_states = any(isinstance(each, Stop) for each in obstacles)
             is_hopeless = futile_lifts >= (1 if has_too_many_states else _MOST_FUTILE_LIFTS)
+            # No `limit` or type was reached, and a guard ranges over a bound's type. Lifting that
+            # bound would change the rule, so it is left to the user.
             is_design = not obstacles and _stopped_by_quantifier(end, self._instance, bounds)
             if is_hopeless or is_design or not self._lift(self._for_all_events(bounds, run)):
                 advice = self._advice(bounds, in_rule=not obstacles)
@@ -420,6 +429,7 @@ class _LogChecker:
                 self._instance.with_sorts(sorts),
                 run,
                 min(failed.depth + 1, len(run)),
+                # With an `early_end` all events were explained, but `stops when` was false.
                 must_stop=failure.early_end is not None,
                 most_visits=_VISITS_FOR_NEW_MEMBERS + 2 * failed.visited,
             )
@@ -462,6 +472,7 @@ class _LogChecker:
             transitions,
             triggers,
             numbers=OpaqueNumbers(run.numbers),
+            # `fillers` lacks the faults that the check switches off.
             unlogged=[name for name in transitions.fillers if name in self._unlogged],
             goal=goal,
             most_states=self._limits.states or MOST_STATES,
@@ -492,6 +503,7 @@ class _LogChecker:
             last = searched(by_level=True)
             best = last if last.depth >= best.depth else best
         obstacles = list(transitions.obstacles.values())
+        # The search gave up at `most_states` or `most_visits`, so its failure proves nothing.
         if last.overflow:
             obstacles.append(Stop(StopReason.STATES, problem.most_states))
         return MatchAttempt(best, tuple(obstacles))
@@ -578,6 +590,8 @@ class _LogChecker:
             result = evolve(result, obstacles=tuple(obstacles))
             end = failure.dead_end
             run = failure.run
+            # For an event that no step explains, name the *broken checks* (those that expect a
+            # property to fail) that do explain it: the system may have the same mistake.
             if not obstacles and run and end and not isinstance(end.mismatch, PropertyViolation):
                 hints = self._hints(run)
                 events = min(len(run), end.explained + 1 + _LOOKAHEAD)
@@ -600,6 +614,7 @@ class _LogChecker:
         sizes = dict(advice.settings)
         if not sizes.keys() <= self._instance.values.keys():
             return advice  # it is about sorts
+        # Without a run, it was the survey that stopped, at a key outside its type.
         if failure.run is None:
             sizes = self._admitting_all_keys(sizes, logs)
         elif failure.dead_end is not None:
@@ -618,6 +633,7 @@ class _LogChecker:
             try:
                 self._new_survey(larger).read(logs, lambda _: None)
             except EventBeyondBounds as beyond:
+                # Larger values do not help a key that lies below its type.
                 if beyond.cause.number > beyond.cause.key.high:
                     sizes = {name: larger.larger(name, beyond.cause.number) for name in sizes}
                     continue
@@ -629,6 +645,7 @@ class _LogChecker:
     # --- the report ---
 
     def _caveats(self, unordered: bool, waivers: tuple[str, ...]) -> Caveats:
+        # These doubt the order of the events, so they also apply to a rejection.
         gaps = (*self._survey.unread.gaps(), *self._survey.ordering.gaps(unordered=unordered))
         if self._failure is not None:
             # What was lifted or not checked only admits more runs, so a rejection stands.
@@ -687,6 +704,8 @@ def _stopped_by_quantifier(
     """
     if end is None or not isinstance(end.mismatch, Disabled):
         return False
+    # Each attempt to take the event's action has an `answer` that says what stopped it: a false
+    # guard, or a parameter without a possible value. A `Universe` is all values of a type.
     answers = [each.answer for each in end.mismatch.attempts]
     guards = tuple(each.guard for each in answers if isinstance(each, GuardFalse))
     filters = tuple(each.binder.where for each in answers if isinstance(each, NothingToChoose))

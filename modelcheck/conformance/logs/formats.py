@@ -60,6 +60,7 @@ class LogFormat:
 
     def require_events(self, survey: Survey) -> None:
         """Raise SpecError if every model would explain the logs."""
+        # Some event rules out a run: a step that must have happened, or a known variable.
         if survey.is_certain:
             return
         headline = "no line of the logs has a `step`"

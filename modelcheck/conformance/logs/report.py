@@ -96,6 +96,7 @@ def log_report(result: LogResult, options: ReportOptions, path: str) -> Report:
 def line(result: LogResult, width: int | None = None) -> str:
     """Format the result line. With a `width` it is wrapped."""
     settings = ", ".join(
+        # A parameter is `removed` if it was given a value that no log reaches.
         f"any {name}" if name in result.removed else phrase
         for name, phrase in result.model.settings.phrases().items()
         if name not in ("faults", "constraint")
@@ -136,6 +137,7 @@ def verdict_text(result: LogResult) -> str:
         return f"no run explains {end.event.place}"
     stops = [each for each in result.obstacles if isinstance(each, Stop)]
     if stops and end is None:
+        # No state was visited, so the limit came before the search.
         if not result.states:
             return f"{stopped_by(stops)} after reading {plural(result.events, 'event')}"
         return f"{stopped_by(stops)} after {result.explained:,} of {plural(result.events, 'event')}"
@@ -247,6 +249,7 @@ def _mismatch_text(end: DeadEnd, mismatch: LogMismatch, width: int) -> str:
 
 def _missing_argument(event: LogEvent, disabled: Disabled, width: int) -> str:
     """Explain that a logged argument is not in its parameter's domain; "" if that is not so."""
+    # Of all attempts to take the action, the one that got furthest gives the reason.
     answer = furthest(list(disabled.attempts)).answer
     if not isinstance(answer, NothingToChoose) or answer.binder.name not in event.arguments:
         return ""
@@ -319,6 +322,7 @@ def _other_causes(result: LogResult, end: DeadEnd) -> Iterator[tuple[str, str]]:
         yield "note", f"the search did not examine {gap.description}"
     if end.event.is_observation and isinstance(end.mismatch, Differs):
         yield "help", 'if steps are missing, add `"step": "?"` to the line or give `--unlogged`'
+    # Lines of different writers were ordered by times of day that were taken as exact.
     if result.ordering.lacks_skew:
         yield "help", "if the clocks of the processes may differ, say how much with `--skew`"
     # No two events of a run come from different files or processes, so only the lines order them.
@@ -348,6 +352,7 @@ def _obstacle(obstacle: Obstacle, result: LogResult) -> Iterator[tuple[str, str]
             yield "note", f"the check assumes that the fault `{fault}` does not happen"
             yield "help", f"to allow it, give `--faults {fault}=any`"
         case NeedsSettings(larger, current, in_rule):
+            # No `limit` or type was reached, so the present values may be part of the design.
             if in_rule:
                 yield "help", f"the model explains this event with `{_options(larger)}`"
                 yield "help", f"to reject the logs instead, confirm `{_options(current)}`"

@@ -105,6 +105,7 @@ class Survey:
         """Yield the assumptions about the files, their order, and what the events leave out."""
         if self._empty_files:
             yield f"no step is missing from {listed(self._empty_files)} (no events)"
+        # `unrelated` names two writers of one run that no times put in order.
         if unordered and self.ordering.unrelated is not None:
             yield "the files may interleave in any order (--unordered)"
         elif untimed := self._times.untimed():
@@ -120,6 +121,7 @@ class Survey:
     def require_order(self) -> None:
         """Raise SpecError if a file shares a run with another one, and has no `time` in it."""
         files = (each for run in self.runs.values() if len(run.files) > 1 for each in run.files)
+        # `last_timed` is the index of the last line with a time, or -1.
         path = next((each.log.path for each in files if each.last_timed < 0), None)
         if path is None:
             return
@@ -161,6 +163,7 @@ class Survey:
         while self._picked:
             number = self._picked.pop()
             certain = run.numbers.setdefault(number.type_name, set())
+            # The number of a step that may not have happened need not occur in the model's run.
             if all(each.mode is Mode.MUST and not each.maybe for each in events):
                 certain.add(number.number)
 

@@ -72,6 +72,7 @@ def gaps_of_sizes(instance: WidenedCheck, own: Settings) -> Iterator[Gap]:
 def gaps_of_growth(instance: WidenedCheck) -> Iterator[Gap]:
     """Yield a gap for each parameter whose growth may have changed a rule or a property."""
     for bound, size in instance.raised.items():
+        # The influence is None for a removed bound. Its `types` are those that grow with the bound.
         if not isinstance(bound, str) or (influence := instance.influence_of(bound)) is None:
             continue
         if (name := next(depending_on_size(instance.checked, influence.types), None)) is not None:
@@ -126,6 +127,7 @@ def of_properties(instance: WidenedCheck, unapplied: Collection[PropertyLine]) -
 
 
 def _property_names(instance: WidenedCheck) -> list[str]:
+    # `skipped` names the properties that were left out of a model that only follows a system.
     return [*instance.check.skipped, *(each.name for each in instance.check.model.properties)]
 
 

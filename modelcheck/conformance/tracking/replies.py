@@ -1,4 +1,9 @@
-"""Compares the reply that a system reports with the values that a step of the model returns."""
+"""Compares the reply that a system reports with the values that a step of the model returns.
+
+The reported JSON data is converted to a *pattern*: a value of the model that may have unknown
+parts, such as a "?" or a field that is left out. An unknown part compares equal to everything, so
+`pattern == value` tests for a match. A `Reply` is one value that a step returns, with its type.
+"""
 
 from __future__ import annotations
 
@@ -51,18 +56,24 @@ def matched(
         return None
     try:
         found = [patterns.pattern(r.type, item) for r, item in zip(replies, items, strict=True)]
-    except BadValue:
+    except BadValue:  # the data is not of the type that this step returns
         return None
     return found if found == [each.value for each in replies] else None
 
 
 def compare(patterns: ValuePatterns, replies: Sequence[Reply], data: object) -> bool | None:
-    """Return whether reported data is what a step returns; None if unknown parts leave it open."""
+    """Return whether reported data is what a step returns; None if unknown parts leave it open.
+
+    If the step returns a record with `ok = true` and `token = 7`, then `{"ok": true, "token": 7}`
+    gives True, `{"ok": false}` gives False, and `{"ok": true}` gives None.
+    """
     if isinstance(data, str) and data == "?":
         return None
     found = matched(patterns, replies, data)
     if found is None:
         return False
+    # A match is certain only if no part is unknown (`is_value`). The pattern of a map never counts
+    # as a value, so those that have all their keys are converted first.
     return True if all(is_value(with_plain_maps(each)) for each in found) else None
 
 
@@ -84,7 +95,10 @@ def show_replies(replies: Sequence[Reply]) -> str:
 class LoggedReply(NamedTuple):
     """The `return` of an event.
 
-    readings  its values as patterns, with each type that they may have
+    data      the logged JSON value
+    readings  its values as patterns, with each type that they may have. An action can have several
+              `return`s, and which one applies is only known once a step is chosen
+    patterns  converts `data` to the types that such a step returns
     """
 
     data: object
@@ -93,7 +107,7 @@ class LoggedReply(NamedTuple):
 
     @property
     def is_known(self) -> bool:
-        """False if the reply says nothing about the step."""
+        """True if at least a part of the reply is known. A null counts as known."""
         return self.data is None or any(is_known(*each) for each in self.readings)
 
     def matched(self, replies: Sequence[Reply]) -> list[Pattern] | None:

@@ -99,6 +99,7 @@ class Transitions:
 
     def _steps_for(self, event: LogEvent, state: State) -> list[semantics.ActionInstance]:
         """List the steps from a state that have the event's action and arguments."""
+        # An observation only reports variables. Any other event without an action is a gap.
         if event.is_observation:
             return []
         if event.action is None:
@@ -257,6 +258,8 @@ class Transitions:
 
     def note(self, failure: Failure) -> None:
         """Record the runtime error of a step or a property as an obstacle."""
+        # Errors at one place are kept apart by the type that overflows, if one does, because each
+        # type may need another bound lifted.
         exceeded = None if failure.overflow is None else failure.overflow.type
         self.obstacles.setdefault((failure.span, exceeded), RuntimeFailure(failure))
 
