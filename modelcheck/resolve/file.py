@@ -394,6 +394,7 @@ class _Loader:
             _validate_shape(file, self.collector)
             # What a file uses of a library is type-checked again with that file. To check all of
             # the library first only finds its own errors, and takes as long as the rest.
+            # But the language server needs the references inside it too (`uses.wanted`).
             is_needless = (
                 file.protocol is None and not self.uses.wanted and self.is_verified(source)
             )

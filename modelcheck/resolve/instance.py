@@ -226,8 +226,10 @@ def _built(
         protocol.restrict(line)
     collector.raise_if_errors()
     validate_axioms(protocol.axioms, collector)
+    # A check must not expect a property of a `refines ... if` or `use ... if` that it lacks.
     present = {*protocol.skipped, *(each.name for each in protocol.properties)}
     table.validate_conditions(declared, present, collector)
+    # These are the modules whose `use ... if` is false under the check's settings.
     if protocol.absent:
         requested = _requested_for_this_design(file, declared, overrides)
         validate_presence(
@@ -278,6 +280,7 @@ def _requested_for_this_design(
 
 def enlarge_for_constant(error: Diagnostic, capacities: dict[Inferred, int]) -> bool:
     """Raise the inferred bounds that a constant does not fit; return whether any was raised."""
+    # An error about a value that does not fit has the exceeded type as its `subject`.
     if not isinstance(error.subject, Range | Set | Bag | Seq):
         return False
     small = too_small(error.subject, capacities)

@@ -176,6 +176,7 @@ class Instantiation:
         return NOTHING if size is None else self._sized(entity, size, setting.value.span)
 
     def _sized(self, entity: SortEntity, size: int, span: Span) -> Type:
+        # The upper limit is the native engine's, which an `interpreted` model never uses.
         if size >= 1 and (size <= 64 or self.terms.types.interpreted):
             return Sort(entity.name, size, self.stems.get(entity.name, entity.name.lower()))
         self.collector.error(

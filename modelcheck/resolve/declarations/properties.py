@@ -530,6 +530,7 @@ def _reject_kind(
 def validate_values(instance: Module, terms: Elaborator) -> None:
     """Type-check the value arguments of a module instance, even those that nothing has read."""
     for name, let in instance.lower.items():
+        # An argument has the instance as its `signature`, unlike a `let` of the module itself.
         if not isinstance(let, LetEntity) or let.signature is not instance or let.parameters:
             continue
         if let.result and (made := function_alone(terms, let)):

@@ -232,6 +232,7 @@ class Protocol:
                 case tree.Process(name) if name.name in processes:
                     self.actions += self._process_actions(processes[name.name])
         if (
+            # Connections are found once, while a whole file is type-checked.
             self.module.file is not None
             and not self.terms.instantiated
             and not self.collector.errors
@@ -344,6 +345,7 @@ class Protocol:
                 case tree.Use():
                     added = properties.use(each, module, self._wants)
                     self.properties += (e for e in added if not self._is_only_for_proofs(e))
+                # A module's own template is in the list only if it has lines for a view.
                 case tree.Template() if module.instance:
                     with self.collector.inside(module.instance):
                         add_view(self._views, self.terms, each, module, module.instance)
@@ -390,6 +392,7 @@ class Protocol:
                     self.alone.append(made)
                 case EffectEntity():
                     self.alone += self.statements.effect_alone(entity)
+                # With `members` it is a module; without, a template of properties.
                 case TemplateEntity() if entity.declaration.members:
                     self._module_alone(entity)
                 case TemplateEntity():
@@ -441,6 +444,7 @@ class Protocol:
         name = declared.name.name
         if written.calls:
             body = with_guards_first(body)
+        # An action that the check removes with `without` stays in the model, but is never enabled.
         if declared.rule is not None and self.terms.leaves_out(declared, module):
             never = core.Truth(False, span=declared.rule.span)
             body = (stmt.Guard(never, span=never.span), *body)
@@ -489,6 +493,7 @@ class Protocol:
             own = intervals.constant(elaborated.type)
             if own is None and self.terms.instantiated and not isinstance(elaborated.type, Nothing):
                 own = self.terms.constant_value(elaborated)
+                # A proof turns a set or map that it leaves open into a state variable.
                 if self.terms.general and (read := read_in(elaborated)) is not None:
                     self._reject_open_bound(declared, read)
             if own is not None and own < 0:

@@ -110,6 +110,7 @@ def _validate_liveness(abstract: Protocol, declared: tree.Refines) -> None:
 def _target(concrete: Protocol, name: tree.Identifier) -> Module | TemplateEntity | None:
     """Find the protocol or the module that `refines` names; None after an error."""
     entity = concrete.module.find_upper(name.name)
+    # A module can be refined only if it, or a module inside it, has state.
     if isinstance(entity, TemplateEntity) and any(
         e.groups for e in standalone_use(entity).family()
     ):
@@ -125,6 +126,7 @@ def _target(concrete: Protocol, name: tree.Identifier) -> Module | TemplateEntit
             help_ = f"to check its properties, write `use {name.name}(...)`"
         concrete.collector.error("unknown-protocol", headline, name.span, help=(help_,))
         return None
+    # `lowered` lists the processes of the abstract protocol.
     if entity.module.lowered:
         process = entity.module.lowered[0].declaration.name
         concrete.collector.error(
@@ -448,6 +450,7 @@ def _counterpart(key: Type, concrete: Protocol) -> Type:
     As with sorts and parameters, that is its type of the same name, if it has the same values.
     """
     origin = origin_of(key)
+    # Only a union or a named range from the top level of a file is looked up by its name.
     if origin is None or origin.instance:
         return key
     entity = concrete.module.find_upper(origin.name)

@@ -221,6 +221,7 @@ class StateBlock:
         with self.terms.watch(aside=True) as reads:
             value = self.initial(written, type_, scope)
         name = member.name if member else "<member>"
+        # The value reads neither the state nor the member, so it is a constant after all.
         if reads.state is None and core.Name(name) not in walk(value, called=False):
             return None
         later = [each for each in variables_read(value) if each.position >= variable.position]
@@ -380,6 +381,7 @@ class StateBlock:
     def _validate_type(self, type_: Type, declared: tree.Variable, owner: Owner) -> None:
         if not self.terms.instantiated:
             return
+        # `capacities` is None if no bounds are inferred for the types that lack them.
         has_bounds = self.terms.types.capacities is not None
         if self.terms.for_proof and not has_bounds:
             return  # the solver stores no states
@@ -418,6 +420,7 @@ class StateBlock:
         match type_:
             case Set(element, bound):
                 count = cardinality(element) if is_finite(element) else 0
+                # A model that is only `interpreted` is never packed into bits.
                 if bound is None and count > WIDEST_BIT_SET and not self.terms.types.interpreted:
                     shown = f"{count:,}" if count < 10**15 else f"2^{count.bit_length() - 1}"
                     self.terms.error(

@@ -333,6 +333,7 @@ class Statements:
                 value = terms.fit(value, element, update.value.span)
             case _ if is_number(type_):
                 value = terms.number(update.value, reading)
+                # Only native code is limited to 64 bits, and an `interpreted` model has none.
                 if not (terms.types.interpreted or fits_64_bits(changed(type_, value.type))):
                     self.terms.error(
                         "number-too-large",
@@ -484,6 +485,7 @@ class Statements:
             return [], None
         operation, inside = called
         written = self.written
+        # The call affects behaviour if it writes an ordinary variable or can block the step.
         if inside.real is not None or operation.guards:
             written.real = written.real or call.span
             what = "updates" if inside.real else "guards"

@@ -194,6 +194,7 @@ class ElaborationContext(ABC):
         exact = intervals.constant(elaborated.type)
         if exact is not None:
             return exact
+        # A proof turns a set or map that it leaves open into a state variable.
         read = read_in(elaborated) if self.general else None
         if read is not None:
             self.collector.error(
@@ -480,6 +481,7 @@ class ElaborationContext(ABC):
 
     def within_64_bits(self, term: core.Term, span: Span) -> core.Term:
         """Return a number expression if its range fits 64 bits; otherwise report an error."""
+        # Only native code is limited to 64 bits, and an `interpreted` model has none.
         if self.types.interpreted or intervals.fits_64_bits(term.type):
             return term
         return self.error(
@@ -512,6 +514,7 @@ class ElaborationContext(ABC):
         also     the position of another binding of the name that the scope does not show
         """
         self.bound[name] = span
+        # A name from an import without a list of names may be hidden.
         declared = None if scope.module.is_unlisted(name) else scope.module.find_lower(name)
         known = scope.names.get(name) or scope.module.object_variables.get(name) or declared
         where = also if known is None else known.span

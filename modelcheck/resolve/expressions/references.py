@@ -162,6 +162,7 @@ def _values_of_module(
     if hint is None:
         return []
     lets = _lets_of_module(instance, scope).items()
+    # A `let` that is being elaborated is not suggested: it would refer to itself.
     plain = ((n, let) for n, let in lets if not let.parameters and let not in e._open_lets)
     made = ((name, function(e, let, (), let.span)) for name, let in plain)
     results = ((name, each[0].result) for name, each in made if each)
@@ -327,6 +328,7 @@ def get(e: ElaborationContext, term: tree.Get, scope: Scope) -> core.Term:
         return variable
     subject = e.plain(term.subject, scope)
     type_ = subject.type
+    # The values of a `fresh` type are opaque, so a dot after one is an error.
     if isinstance(type_, Nothing) or reject_inspection(e.collector, type_, term.span):
         return e.wrong(term.span)
     if found := of_value(subject, name, scope):
@@ -461,6 +463,7 @@ def _read_candidate(
     if found.record is not None and value is not None:
         return _field(e, value, found.record, term, scope)
     state = state_with_local(e, found.processes, value, term, scope)
+    # It is a placeholder after an error, and while the types of locals are being inferred.
     if not isinstance(state.type, Union):
         return state
     return _field(e, state, state.type, term, scope)
@@ -506,6 +509,7 @@ def _field(
     """Build the read of a field, which every variant that `subject` may have here must declare."""
     name = term.field.name
     e.uses.add_field(term.field.span, type_)
+    # The numbers of the variants that the enclosing `is` tests leave possible.
     possible = scope.facts.get(subject, frozenset(range(len(type_.variants))))
     match subject:
         # Compute only this field of the `let`: it may be a constant although others read the state.
@@ -584,6 +588,7 @@ def _no_field(e: ElaborationContext, type_: Type, term: tree.Get, scope: Scope) 
             help=(f"to read it, name the module: {listing(choices[:4], 'or')}",),
         )
         return
+    # The subject is of a named range, and the variable may belong to another range's group.
     if is_number(type_) and type_.declared is not None:
         other = readable_variables(scope.module, INT).get(name)
         if other is not None:

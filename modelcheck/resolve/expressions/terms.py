@@ -84,6 +84,7 @@ class Elaborator(ElaborationContext):
             case tree.Not(operand):
                 inside = self.condition(operand, scope)
                 negation = core.Not(inside.term, span=term.span)
+                # Names that are bound under `not` go out of scope, and so do the facts about them.
                 when_false = outside(inside.lets, inside.when_true)
                 return TypedCondition(
                     negation, lets=(), when_true=inside.when_false, when_false=when_false
