@@ -184,7 +184,9 @@ class NativeRun:
             if self.model.history is not None:
                 histories_of(self.model.history).raise_if_broken()
             reason = why_open(self.explored.complete, self.explored.limits)
+            # If an unexpected violation has ended the search early, the reason says so.
             self.why_open = self.watch.refined(reason)
+            # Random runs that have decided the check stop the search as an interruption would.
             if self.watch.is_decided_by_runs and self.explored.limits == (INTERRUPTION,):
                 self.explored = evolve(self.explored, limits=())  # nothing has been cut short
                 self.why_open = UndecidedReason.DECIDED_BY_RUNS
@@ -228,6 +230,7 @@ class NativeRun:
         lowered = self.prepared.lowered
         shared = self.options.shared
         found = combinations(lowered, self.prepared.program.native)
+        # Shared code is that of a more general model, in which one variable selects this one.
         return found if shared is None else shared.narrowed(found, lowered.layout, self.model)
 
     def _explore(self) -> Explored:
@@ -456,6 +459,8 @@ class NativeRun:
     def _of_reachable(self, number: int, each: Reachable) -> PropertyResult:
         steps = self._steps(each.name, self.explored.first_hit)
         traced = self.options.traced
+        # `traced` names the properties whose traces are wanted. Without it, a witness gets its
+        # trace unless only those of unexpected violations are wanted.
         is_unseen = self.options.unexpected_only if traced is None else each.name not in traced
         if steps is not None:
             result = PropertyResult(each.name, "reachable", Verdict.HOLDS, steps)

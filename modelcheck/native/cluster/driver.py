@@ -132,6 +132,7 @@ class ClusterSearch(BreadthFirstSearch):
 
     def _prepare(self) -> None:
         super()._prepare()
+        # The kernel expands small levels without returning, but must return for the hand-over.
         self.small.large = min(self.small.large, self.hand_over)
 
     def _advance(self) -> bool:
@@ -400,6 +401,7 @@ class ClusterSearch(BreadthFirstSearch):
     # --- progress ---
 
     def _ending(self) -> Stop | None:
+        # The limits of the search do not apply to running partitions that only serve traces.
         return None if self._over and self._ready else super()._ending()
 
     def _so_far(self) -> Counts:
@@ -460,6 +462,7 @@ class ClusterSearch(BreadthFirstSearch):
         machines = self._machines()
         size = sum(each.bytes for each in self._reports)
         explored = evolve(super()._explored(), machines=machines, bytes=size or self._store.bytes)
+        # The cluster has contributed no level, nor part of one, so all states are here.
         if not (self.records or explored.partial):
             return explored
         gathered = self._needs_graph() and self._gather()

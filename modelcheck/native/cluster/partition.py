@@ -166,6 +166,8 @@ class ClusterPartition(Searcher):
         self._file = None if folder is None else StatesFile(folder)
         history = code.model.history
         self._histories = None if history is None else histories_of(history)
+        # A state holds only the number of its history, so all machines must number histories alike.
+        # A partition in another process asks the driver.
         if self._histories is not None and code.is_copy:
             self._histories.rely_on(place.ask, code.answers)
         self._outboxes: list[Struct] = []

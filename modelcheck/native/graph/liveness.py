@@ -185,6 +185,7 @@ class Obligations:
             if found is not None and (best is None or order(found) < order(best)):
                 best = found
             # Only the length of the loop that is drawn may differ within a family.
+            # So the other claims are tried only if this trace has steps beyond its stem.
             loops = (
                 found is not None and found.trace is not None and found.steps != found.trace.loop
             )

@@ -181,6 +181,7 @@ class GraphChecker:
         except StatesLost as lost:
             stop = self._monitor.stop if self._monitor.is_over() else lost.stop
         except KeyboardInterrupt:
+            # If the progress callback confirms the request to stop, the results so far are kept.
             if not self._monitor.reports.ask(self._monitor.snapshot):
                 raise
             stop = self._monitor.stop
@@ -289,6 +290,7 @@ class GraphChecker:
         elif refined.goal is not None:
             result, path = run.traced(failed(refined.goal.steps), refined.goal)
             if path is not None:
+                # `end` is the offending step, or None if the violation is a state.
                 result = evolve(result, reason=wrong_state if path.end is None else wrong_step)
             self.results[each.name] = result
         elif run.why_open is not None:

@@ -111,6 +111,7 @@ def each_value(
 
     weight  the estimated code size of the body, including its loops
     """
+    # A loop that may run for long must poll, so that the search can be cancelled inside it.
     if is_long(c, most_iterations(domain) * weight):
         body = partial(_after_poll, c, body, weight)
     match domain:
@@ -215,6 +216,7 @@ def _jump_if_earlier(
 ) -> None:
     """Emit a jump to `seen` if an equal element occurs before position `index`."""
     f = c.f
+    # A bag is sorted, so only the previous element has to be compared.
     if isinstance(collection.type, Bag):
         first = f.label("first")
         f.leave_unless(f.icmp("sgt", index, 0), first)

@@ -112,6 +112,8 @@ def _by_variant(c: Context, value: Value, of: Callable[[int], Operand]) -> Opera
     tag = tag_of(c, value)
     if isinstance(tag, int):
         return of(tag)
+    # `contains_sequence` is true for any collection or map in a field. Ranking one takes a loop,
+    # which must not run on the bits of another variant.
     result = of(0) if not contains_sequence(value.type) else 0
     for variant in range(len(variants)):
         here = f.icmp("eq", tag, variant)

@@ -222,6 +222,7 @@ def copy_elements(
         code = lowest(f.lshr(code_of(c, value), offset(source, start)), total)
         f.store(f.or_(f.load(base), f.shl(code, offset(to, at))), base)
 
+    # `AT_ANY_BIT` is the most bits that one access can move at an arbitrary bit offset.
     def chunk(number: str) -> None:
         assert isinstance(value, Memory)
         done = f.mul(number, AT_ANY_BIT)

@@ -175,6 +175,7 @@ def write_program(c: Context, write_check: CheckWriter | None = None) -> Program
     result_types = {number: type_ for number, type_ in returned if type_ is not None}
     c.result_words = max(map(record.words_of, result_types.values()), default=0)
     step_function(c)
+    # The code is for a search with symmetry reduction.
     if c.reduces:
         symmetry_functions(c)
     if c.histories is not None:
@@ -183,6 +184,8 @@ def write_program(c: Context, write_check: CheckWriter | None = None) -> Program
     _inside_function(c)
     _accept_function(c)
     choices = _initial_value_functions(c)
+    # Searches and random runs (`walks`) look for initial states. The code for traces and for
+    # liveness passes (`fair`) does not.
     if c.walks or not (c.detailed or c.fair):
         rejected_prefix_function(c, choices)
     c.fragments.add_sites(c.first_site, c.sites)
@@ -213,6 +216,7 @@ def _reject_oversized_code(c: Context) -> None:
     model = c.model
     weights = Weights(unrolled=False, shared=False)
     parts: list[object] = [*model.init, model.stops, model.constraint]
+    # With a lender, the actions are compiled already, as part of its search.
     if c.lender is None:
         for action in model.actions:
             parts += [*action.binders, *action.body]

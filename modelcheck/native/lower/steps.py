@@ -89,6 +89,7 @@ def step_function(c: Context) -> None:
     heading = f"ptr @step({operands})"
     if c.lends:
         _steps(c, f"ptr @{lending.NAME}({operands}, {lending.OPERANDS})")
+    # A search that lends its steps and a pass that borrows them both call the shared function.
     if c.lends or c.lender is not None:
         lending.forwarding_step(c, heading)
     else:
@@ -227,6 +228,7 @@ def _report_fairness(c: Context, action: Action, arguments: Sequence[Value], sam
     """
     fairness = action.fairness
     f = c.f
+    # Only code that checks liveness needs this, or a search whose steps such code may borrow.
     if not (c.fair or c.lends) or fairness is None:
         return
     key = f.alloca(max(1, instance_words(action)), "key")

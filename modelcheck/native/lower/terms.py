@@ -285,6 +285,7 @@ def _quantify(
         return
     binder = binders[0]
     rest = binders[1:]
+    # Values are skipped only if their order depends on how the members of a sort are numbered.
     skips = is_unordered(binder)
     if skips:
         skipped = f.cell(0, "skipped")
@@ -330,9 +331,11 @@ def _read(c: Context, term: Read, scope: Scope) -> Value:
 def _call(c: Context, term: Call, scope: Scope) -> Value:
     function = term.function
     names = passed_arguments(c, function, term.arguments, scope)
+    # A `let` that inlining would make far larger is shared: equal calls are computed once.
     if is_shared(function):
         return call_shared(c, function, names, scope, partial(inlined, c, function))
     inner = Scope(scope.state, names, scope.fail, scope.after, scope.result)
+    # Unoptimised code may call a large `let` as a function. None means that it must be inlined.
     return call_outlined(c, function, inner) or inlined(c, function, inner)
 
 

@@ -209,6 +209,7 @@ def _lost_slot(c: Context, statement: Lose, scope: Scope) -> Operand | None:
 
 def _lose(c: Context, statement: Lose, scope: Scope, step: StepWrites) -> None:
     slot = _lost_slot(c, statement, scope)
+    # If `lose_all` has made the reset already, a second one would undo earlier updates.
     if not step.loses_done:
         _forget(c, statement, slot, step)
     _touch(c, statement.owner, slot, step)
@@ -230,6 +231,7 @@ def write_initial(
     scope = Scope("null", {}, lambda site, shown: c.f.unreachable())
     value = retype(c, evaluate(c, term, scope), entry.type)
     slots: Sequence[Operand] = [0]
+    # Only a variable of an `each` group has copies, one for each member.
     if entry.copies is not None:
         slots = range(entry.copies) if slot is None else [slot]
     for each in slots:

@@ -201,6 +201,7 @@ def precedes(c: Context, a: Value, b: Value) -> Flag:
     if isinstance(type_, Int | Range):
         assert isinstance(a, Word) and isinstance(b, Word)
         return f.icmp("slt", a.operand, b.operand)
+    # The first part has the highest bits, so the packed words compare as the values do.
     if is_small(type_) and not contains_sequence(type_):
         return f.icmp("ult", code_of(c, a), code_of(c, b))
     match type_:
@@ -473,6 +474,7 @@ def _to_list(c: Context, value: Value, to: Bag | Seq, misfit: Misfit) -> Value:
         fits = f.icmp("slt", i, target_capacity)
         f.when(fits, lambda: put_element(c, base, to, i, element))
 
+    # Elements of the same type and layout need no check, and are copied as bits.
     at_once = packed_alike(source, to)
     if not at_once:
         f.loop(0, length, put)

@@ -283,6 +283,8 @@ class BreadthFirstSearch(Searcher):
         store = self._store
         tables = self.initial = InitialTables(initial, self.program.shape, self.most_inside)
         store.reserve(tables.bytes)
+        # Skip the candidates that an exchange of two members turns into earlier ones. `arrives`
+        # says that the code still changes each state before it is stored.
         if not store.shape.arrives:  # otherwise candidates are not the states that are counted
             tables.skip_images(initial.transpositions, store.group.pinned)
         first = store.workers[0].c.address

@@ -242,6 +242,7 @@ class Stepper:
         while True:
             answer = self.call(name, state)
             self.raise_if_broken()
+            # The kernel also counts the records for which the list had no space.
             if self.c.count <= self.c.capacity:
                 return bool(answer)
             self.ensure_capacity(2 * self.c.count)
@@ -268,6 +269,7 @@ class Stepper:
         what = words[record.WHAT]
         number = words[record.INDEX]
         failure = None
+        # The kind of runtime error, or -1 if there is none.
         if words[record.KIND] >= 0:
             failure = self._failure(words)
         state = slice(program.record_words, program.record_words + program.layout.words)
@@ -328,6 +330,7 @@ class Stepper:
 
     def _arguments(self, number: int, words: Sequence[int]) -> tuple[Value, ...]:
         own = words[record.ARGUMENTS : record.ARGUMENTS + self.program.argument_words]
+        # BOUND is the number of arguments chosen: a runtime error may come before the last.
         return self._decode_arguments(number, words[record.BOUND], *own)
 
     def _result(self, number: int, words: Sequence[int]) -> tuple[Value, ...]:

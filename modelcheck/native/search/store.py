@@ -177,6 +177,7 @@ class Store:
         A tier-up replaces quickly compiled code by optimised code once it has run long enough.
         """
         self.use_latest_code()
+        # `lent_step` is the address of the search's steps if passes may call them.
         is_called = self.program.lent_step.value or self.shape.symmetry or self.shape.compressed
         called = [self.program] if is_called else []
         return TierUp(self.budget, [*called, *codes], self.use_latest_code)

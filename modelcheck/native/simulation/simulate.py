@@ -211,6 +211,7 @@ class Simulation:
             try:
                 while len(self._busy) < threads and self._has_series():
                     walker = self._walker()
+                    # These events only record coverage and undefined properties; they end no run.
                     walker.ignore(range(self.events.coverage, self.events.initial))
                     self._assign(walker)
                     self._busy.append(walker)
@@ -364,8 +365,11 @@ class Simulation:
 
     def _occurrence(self, walker: Walker, event: int) -> Occurrence:
         stage = walker.place[-1]
+        # At the stage BEFORE, the run has no initial state yet.
         legs = () if stage == C.BEFORE else walker.legs
         tally = walker.tally(with_current=True)
+        # This stage checks liveness, and a successor outside the constraint. So any event but a
+        # liveness violation is about that successor.
         if stage == C.LOOPED and event not in self.walks.claims:
             position, state = walker.outside
             return Occurrence(walker.place, legs, state, position, tally)
@@ -375,6 +379,7 @@ class Simulation:
         """Give a walker whose random draws all failed the list of initial states, if feasible."""
         if self._starts is None:
             starts = array("q")
+            # `total` counts the combinations of initial values, before `init` filters them.
             if self.walks.total <= MOST_LISTED:
                 *_, starts = self._walker().list_starts()
                 self.empty = not starts
@@ -403,6 +408,8 @@ class Simulation:
             return properties[event].name
         if event == events.deadlock:
             return "deadlock"
+        # Runtime errors come in blocks with one event for each kind: three consecutive blocks from
+        # `checking`, and one for `init`.
         first = events.initial if event >= events.initial else events.checking
         return ERROR_KINDS[(event - first) % len(ERROR_KINDS)]
 

@@ -105,6 +105,7 @@ class Verdicts:
         results = tuple(map(self.of, names))
         actions = [action.name for action in self._model.actions]
         enabled = tuple(zip(actions, tally.enabled, strict=True))
+        # Initial states and steps. A restart begins in a state of an earlier run instead.
         generated = max(0, tally.runs - tally.restarts) + sum(tally.enabled)
         stats = Stats(0, generated, 0, enabled, simulation.seconds)
         as_expected, unmet = check_expectations(self._check, results, stats, complete=False)
@@ -159,6 +160,7 @@ class Verdicts:
 
     def _of_property(self, number: int, each: Property) -> PropertyResult:
         kind = KINDS[type(each)]
+        # `claims` has the liveness properties that the runs check.
         is_checked = number in self._simulation.walks.claims
         if isinstance(each, AlwaysPossible | Liveness | Refinement) and not is_checked:
             reason = (
@@ -201,6 +203,7 @@ class Verdicts:
         is_step = self._simulation.events.is_of_step(event)
         verdict = Verdict.HOLDS if kind == "reachable" else Verdict.FAILS
         result = PropertyResult(name, kind, verdict, met.steps + is_step, shortest=False)
+        # A witness gets a trace only if an `expect` line names its property.
         if kind == "reachable" and not is_listed(self._check, name):
             return result
         is_shown = matters(self._check, name)

@@ -88,7 +88,10 @@ def apply_group(
             return overflow_failure(what, "would become", target.type, exceeded.type, offending)
 
         shown = [Word(INT, number), *parts]
+        # This is `kind`, except in a search that only probes inferred bounds. There the overflow of
+        # a written bound becomes `undefined`, so that it hides none of theirs.
         reported = reported_kind(kind, target.type, c.model.probed)
+        # A search, unlike the code for traces, must learn which inferred bound was too small.
         if not c.detailed:  # even if another error of the step has priority
             report_exceeded(c, exceeded.type)
         defer_failure(c, write.order, reported, describe, write.span, shown, step)
