@@ -127,6 +127,8 @@ def follow(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -
         raise Departure(
             0, f"`{run.name}` now {result.verdict.value}; the record says `{run.verdict}`"
         )
+    # The search may have found another loop, so the recorded one must still violate a line (`part`)
+    # of the property.
     is_lasso = run.loop is not None and result.kind == "liveness"
     if replayed is not None and is_lasso and not _with_violated_line(semantics, replayed).part:
         raise Departure(0, f"`{run.name}` still {run.verdict}, but not on this run")
@@ -252,6 +254,7 @@ def _result_at_end(
     if run.is_witness != (result.kind == "reachable") or not safety.is_found(run.name):
         verb = "reaches" if run.is_witness else "violates"
         raise Departure(0, f"its last step no longer {verb} `{run.name}`")
+    # The name is that of a kind of runtime error: add what failed, and where.
     if errors := safety.errors.kinds.get(run.name):
         result = evolve(result, failure=errors.nearest[0].failure, reason=errors.nearest[0].reason)
     return result if run.is_witness else evolve(result, verdict=Verdict.FAILS)
