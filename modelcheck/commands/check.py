@@ -59,6 +59,8 @@ class Checking:
     ) -> None:
         """Run the named checks of each file, or all, in parallel, and print them in order."""
         turns = Turns()
+        # Only the first check that is too large goes on to search smaller instances. `turns` makes
+        # that the first in the order of the output, whichever worker is fastest.
         tried_smaller = OrderedFlag(turns)
         by_file = [self._tasks(file, names, tried_smaller) for file, names in files]
         every_task = [task for tasks in by_file for task in tasks]
@@ -94,6 +96,7 @@ class Checking:
     def _suggest_growth(self, outcome: Outcome, out: Console) -> None:
         if self._has_suggested_growth or self.options.grow is not None or not sys.stdout.isatty():
             return
+        # The check holds, and has sizes that can be raised.
         if may_grow(outcome):
             out.remark("`--grow 30s` tries larger instances")
             self._has_suggested_growth = True

@@ -1,4 +1,9 @@
-"""Prints the events of the runner, and enters its results into the JSON and CI files."""
+"""Prints the events of the runner, and enters its results into the JSON and CI files.
+
+For each check the runner calls `check_started`, `searching`, `searched` and `verdict`. It may then
+look for further *causes* of a failure, or search smaller or larger instances. `check_finished` gets
+the outcome with these additions. `file_finished` follows the last check of a file.
+"""
 
 from __future__ import annotations
 
@@ -75,6 +80,7 @@ class TerminalReporter(RunReporter):
             self.out.tally(report.status, cached=report.cached)
             self.out.keep(report)
             self.out.show(report)
+        # An outcome is true if its check passes, here with a violation that it expects.
         if self.options.grow is not None and outcome.verdict != "holds" and outcome:
             self.out.remark("`--grow` skipped the checks that do not expect `holds`")
 
@@ -105,9 +111,11 @@ class TerminalReporter(RunReporter):
         self.out.report(file.warnings)
         errors_last = sorted(result.vacuity, key=lambda each: each.severity is Severity.ERROR)
         self.out.report(errors_last, NOT_AS_EXPECTED)  # a verdict, not a file that cannot be read
+        # Vacuous properties and unused actions add a failed result if they count as errors.
         if line := vacuity_line(file.path, result.vacuity, "--vacuity error", line_width()):
             self.out.tally(Status.FAIL, selected=False)
             self.out.say(line)
+        # They would count as errors, but a limit has prevented their analysis.
         if result.vacuity_gap is not None:
             report = vacuity_gap_report(file.path, result.vacuity_gap, line_width())
             self.out.tally(report.status, selected=False)
@@ -145,6 +153,7 @@ class TerminalReporter(RunReporter):
 
         layout = self.out.report_options
         report = report_of(file, outcome, self.options, layout)
+        # `--grow` has run. `failed` is the outcome at the size that fails, with its options.
         if outcome.larger_instances is not None:
             phrases = [report.summary, *map(str.strip, other_sizes_lines(outcome))]
             if (failed := failed_larger_instance(outcome, self.options)) is not None:

@@ -80,6 +80,8 @@ class Console:
     seconds: float | None = None
     selected: dict[str, int] = Factory(dict)
     _started: float = Factory(_now)
+    # For the summary line: the status of each result; how many of the `selected` have a result; how
+    # many results came from the cache; and how many diagnostics reject the input.
     _statuses: list[Status] = Factory(list)
     _finished: int = 0
     _cached: int = 0
@@ -87,11 +89,15 @@ class Console:
     _remarks: list[str] = Factory(list)
     _skipped: list[dict[str, str]] = Factory(list)
     _needs_summary: bool = False
+    # Those that were reported, by their text, so that none is printed twice.
     _diagnostics: dict[str, Diagnostic] = Factory(dict)
     _reports: list[Report] = Factory(list)
+    # By path and name, the index in `_reports` of each report that `keep` may still replace.
     _positions: dict[tuple[str, str], int] = Factory(dict)
+    # True once any `guarded` work has started. Until then there is no JSON document to print.
     _begun: bool = False
     _has_printed: bool = False
+    # True if an empty line must precede the next text.
     _apart: bool = False
 
     @property
@@ -154,6 +160,7 @@ class Console:
     def has_verdict(self, path: str, name: str) -> bool:
         """Return true if `keep` has a report of this check, other than that of `announce`."""
         position = self._positions.get((path, name))
+        # The placeholder from `announce` has no result line.
         return position is not None and bool(self._reports[position].line)
 
     def announce(self, path: str, name: str, at: Span) -> None:
@@ -244,6 +251,7 @@ class Console:
             files["summary"] = Path(summary)
         for format, path in files.items():
             with self.guarded(f"writing {path}"):
+                # This adds an error if the command ended early, so that CI does not see a success.
                 reports = completed(self._reports, self.code)
                 if format == HTML_REPORT:
                     _write_html(path, reports)
@@ -340,6 +348,8 @@ class Console:
             with stopping_when(interruption.item_is_over, TRACE_GRACE_SECONDS):
                 yield
         except OutOfTime:
+            # A signal or `--total-seconds` ends the whole command: this raises KeyboardInterrupt
+            # then. `--seconds` ends only this piece of work.
             interruption.leave()
             self.add_code(NOT_DECIDED)
             complain(f"stopped by --seconds: {stage}")

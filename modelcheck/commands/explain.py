@@ -20,6 +20,8 @@ def explanation(phrase: str) -> str | None:
     the phrase is none of these. Raises click.UsageError if the file does not parse.
     """
     columns = min(terminal_width(), WIDTH)
+    # Some documents are printed whole. For the others, the first word selects the document and the
+    # rest a section of it.
     if name := reference_pages.WHOLE.get(phrase):
         return _document(name).rstrip("\n")
     word, _, heading = phrase.partition(" ")

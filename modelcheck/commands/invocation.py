@@ -31,6 +31,7 @@ def invoke(
     out.start_item()
     try:
         with interruption.within(limits.total_seconds), closing(out):
+            # If a report file cannot be written, that is reported now and the command does not run.
             if out.empty_ci_files():
                 overrides = _read_settings(settings, out)
                 if overrides is not None:

@@ -1,4 +1,9 @@
-"""The `matrix` command, which checks every combination of axis values and prints a table."""
+"""The `matrix` command, which checks every combination of axis values and prints a table.
+
+An *axis* is a parameter with a list of values, and a *place* has one value for each axis. A *cell*
+is a place with the check to run there. It is `named` if the file declares that check. Otherwise the
+check is made up, and a violation is only an entry of the table, not a failure.
+"""
 
 from __future__ import annotations
 
@@ -155,6 +160,8 @@ class MatrixSearch:
         out.tally(report.status, cached=report.cached)
         out.keep(report)
         out.show(report)
+        # Repairs are sought only for a module with a `summary` that has a violated property,
+        # whether the check expects that or not.
         if not outcome.failed_modules:
             return outcome.check.model if outcome.says_holds else None
 
@@ -197,6 +204,7 @@ class MatrixSearch:
         with guard(f"cell {label} of {file.path}"):
             for cell in cells_at(file, name, place, self.options.settings):
                 outcome = self._search(cell.check, label, out)
+                # `as_expected` is None for an undecided search, which counts in any cell.
                 if cell.named or outcome.as_expected is None:  # elsewhere the file expects nothing
                     out.count(outcome)
                 trace: tuple[str, ...] = ()
@@ -256,6 +264,8 @@ class MatrixSearch:
 
     def _record_caveats(self, file: File, matrix: Matrix) -> str:
         """Count the table as a result if it has a gap. Return the text for its caveats, or ""."""
+        # The only possible gap is that cells are violated while none of the file's checks was run,
+        # so that nothing says whether this is expected.
         if not matrix.caveats.gaps:
             self.out.files.setdefault(file.path, {}).update(caveat_data("(matrix)", matrix.caveats))
             return "\n".join(caveat_lines(matrix, line_width()))
@@ -293,6 +303,7 @@ class MatrixSearch:
         self, path: str, name: str, axes: Sequence[Axis], cell: Cell, outcome: Outcome
     ) -> tuple[str, ...]:
         """Return the paragraphs with the name and the trace of a cell, if it is violated."""
+        # The violation with the shortest trace.
         result = tables.nearest(outcome)
         if result is None:
             return ()

@@ -79,6 +79,7 @@ class Proving:
         # A directory stands for its `proof` blocks. The default proof may take minutes for each
         # file, so it is tried only for the files that are named.
         unwritten = [file for file, _ in selected if not file.proofs]
+        # `inside` has the files that were found in a directory, and that no argument names.
         skipped = [file for file in unwritten if file in loader.inside]
         self.out.selected |= {file.path: 1 for file in unwritten if file not in skipped}
         if skipped and len(skipped) == len(selected):
@@ -104,6 +105,7 @@ class Proving:
     def _prove_one(self, file: File, name: str | None) -> None:
         early: ProofResult | None = None
 
+        # Counterexamples to induction are printed at once, before the slow search for lemmas.
         def show_early(proof_result: ProofResult) -> None:
             nonlocal early
             bar.show_or_leave("")
@@ -164,6 +166,7 @@ class Proving:
                 self.out.add(report)
                 return
             self.out.record(report)
+            # The findings have been printed. Add only the advice, and what has changed since.
             if text := proof_text.sequel(early, proof_result, command, terminal_width()):
                 self.out.say_apart(text)
 

@@ -217,6 +217,8 @@ def _news(label: str, so_far: Snapshot, reported: set[str]) -> Iterator[str]:
     """Yield a line for each violation that is not yet in `reported`, after the initial delay."""
     from modelcheck.report.checks.words import finding
 
+    # `violated` has the search's unexpected violations. `sampled` has those of random runs beside
+    # it, and only these have an `origin`.
     violated = so_far.violated if so_far.seconds >= _QUIET_SECONDS else ()
     for result in (*violated, *so_far.sampled):
         how = "" if result.origin is None else " in a random run, perhaps not the shortest"
@@ -232,9 +234,12 @@ def _counts(so_far: Snapshot) -> dict[str, str]:
     shown = {"depth": str(so_far.depth)}
     if violated := (*so_far.violated, *so_far.sampled):
         shown["violated"] = ", ".join(dict.fromkeys(result.name for result in violated))
+    # The search is over, and a pass over its states is checking the property of this name.
     if so_far.checking is not None:
         done = so_far.expanded / max(1, so_far.frontier)
         return {**shown, "checking": so_far.checking, "this pass": f"{done:.0%}"}
+    # On a cluster, the capacity is the number of states at which the fullest machine runs out of
+    # memory.
     if (machines := so_far.machines) is not None:
         shown["fullest"] = f"{machines.fullest} {machines.bytes / machines.allowed:.0%}"
         shown["capacity"] = _rounded(so_far.distinct * machines.allowed // machines.bytes)
@@ -255,6 +260,7 @@ def _expected(so_far: Snapshot, guess: Estimate) -> str:
     seconds = so_far.seconds * guess.factor
     memory = size_text(round((so_far.disk or so_far.bytes) * guess.factor))
     whole = f"{seconds:,.0f} s, {memory}, {_rounded(guess.states(so_far.distinct))} states"
+    # An estimate is `early` while the growth of the levels has hardly slowed.
     return f"{whole} or far more" if guess.early else f"about {whole}"
 
 

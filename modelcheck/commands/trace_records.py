@@ -40,6 +40,9 @@ class TracingRecords(Tracing):
     """Shows recorded runs as `Tracing` shows those of a search.
 
     A run that no longer fits its model is shown up to that step, and makes the exit code 1.
+
+    A `Departure` says where and why. From the base class, `svg` and `html` are the paths to write,
+    and `only` selects lanes and variables.
     """
 
     _load: Callable[[str], File] = field(factory=lambda: cache(loader.load), init=False)
@@ -57,6 +60,7 @@ class TracingRecords(Tracing):
 
     def _show_record(self, path: Path, recorded: Recorded, wanted: Sequence[str]) -> None:
         runs = {run.name: run for run in recorded.runs}
+        # The command line may name the check too, as it does for a model.
         names = [name for name in wanted if name != recorded.check] or [recorded.runs[0].name]
         if unknown := [name for name in names if name not in runs]:
             headline = f"`{path.as_posix()}` has no trace of {listing(unknown)}"
@@ -77,6 +81,7 @@ class TracingRecords(Tracing):
             else:
                 line = f"recorded: {recorded.file} {check.name}  {words.finding(result)}"
                 self.out.say_apart(visible(f"{line}  {check.model.settings}".rstrip()))
+                # That a goal is never reached is the record's claim: only a search confirms it.
                 self.out.say_notes([NOT_SEARCHED] if result.misses_a_goal else [])
             if result.trace is not None:
                 self._show_run(file, opened, [path.as_posix(), name, *self.options.words])
@@ -125,6 +130,7 @@ class TracingRecords(Tracing):
                 table(check.model, result.trace, width=width, full=self.full, only=self.only)
             )
         else:
+            # `traces` needs the outcome of a search. There was none, so this one has no counts.
             outcome = Outcome(
                 check,
                 Stats(0, 0, 0, ()),

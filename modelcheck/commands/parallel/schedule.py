@@ -3,6 +3,9 @@
 Most of a short check is Python and LLVM, where threads do not help. So the main process forks
 workers once the files are loaded, and itself only prints. It is always one task's *turn*: the first
 that has not finished. Its output is printed as it arrives, and that of later tasks is held back.
+
+What a worker sends for a task waits, pickled, in the task's *inbox*. `interruption.leave()` raises
+KeyboardInterrupt if the command has been asked to stop, and otherwise does nothing.
 """
 
 from __future__ import annotations
@@ -103,6 +106,7 @@ class Schedule(Generic[T]):
             return task.run(self._out)
         number = self._numbers[task]
         self._turns.current.value = number
+        # After an interruption no task is started, but what a worker has found is still printed.
         if not (pool.is_running(number) or self.has_verdict(task)):
             interruption.leave()
         self._follow(pool, task)
