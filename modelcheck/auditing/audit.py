@@ -9,6 +9,10 @@
 A *target* is a check in which mutants are searched, and its *claims* are the properties that it
 requires to hold. A *control* is a check that expects a failure. An *allowance* is a number of
 states that a group of optional searches may spend.
+
+A *larger instance* is a check with a size or a fault budget raised. A bug that shows only there
+means that the check is too small. `settings.lines`, if given, selects the lines to mutate, and
+stages 3 and 4 are then skipped. `settings.thorough` makes the allowances unlimited.
 """
 
 from __future__ import annotations
@@ -80,16 +84,21 @@ def run_audit(
     file.require_checks()
     names = list(dict.fromkeys(checks or file))
     tree = file.syntax
+    # The protocol gets its own copy of each `let` that a property uses too, so that no mutant
+    # changes a property.
     parts = separated(tree)
     monitor = Monitor(settings.seconds, progress)
     others = (file[name].model for name in names[1:] if not monitor.is_over())
     mutants = mutants_of(parts, file[names[0]].model, others)
     if lines := settings.lines:
         missing = sorted(set(lines) - {each.line for each in mutants})
+        # After a stop, `others` may have left out the check in which such a line has a mutant.
         if missing and not monitor.stopped:
             raise _nothing_to_audit(f"line {missing[0]} has nothing to mutate")
         mutants = [each for each in mutants if each.line in lines]
     else:
+        # These write a wrong constant. They are searched only for a property that no other mutant
+        # violates.
         mutants += constant_mutants(parts, file[names[0]].model)
     searcher = MutantSearcher(file, parts, mutants, 10 * settings.states, monitor.is_over)
     with closing(Workers(searcher, monitor, settings.processes)) as workers:
@@ -140,6 +149,7 @@ class _Stages:
         on_section(audit, Section.FINDINGS)
         if not self.settings.lines:
             searched = [each for each in targets if each.claims]
+            # Both stages take many searches, so by default they examine only one check.
             main = searched if self.is_named else [_main_target(searched, outcomes)]
             checks = [each.check for each in main]
             audit = self._with_tolerances(audit, checks)
@@ -153,15 +163,21 @@ class _Stages:
         options = SearchOptions(threads=self.settings.processes, unexpected_only=True)
         check = recording(self.file[name], self.bounds[name])
         outcome = search(check, options, lambda _: self.monitor.is_over())
+        # A search that the audit's time limit has ended would otherwise say "interrupted".
         return self.monitor.with_cause(outcome)
 
     def _target(self, outcome: Outcome) -> MutationTarget:
-        """Describe a check that has passed. Without bounds, a mutant may raise them as it needs."""
+        """Make a target of a check that has passed.
+
+        Its mutants overflow a little above the inferred bounds that the check has needed. A
+        thorough audit passes no bounds, so that they grow as far as each mutant needs.
+        """
         return MutationTarget.of(
             outcome, {} if self.settings.thorough else self.bounds[outcome.check.name]
         )
 
     def _with_tolerances(self, audit: Audit, checks: Collection[str]) -> Audit:
+        """Add, for each of these checks that has faults, the budgets that it tolerates."""
         settings = self.settings
         tolerances = []
         for outcome in (e for e in audit.outcomes if e.check.name in checks and faults_to_vary(e)):
@@ -200,13 +216,22 @@ class _Stages:
     def _with_findings(self, audit: Audit, audited: Sequence[MutationTarget]) -> Audit:
         """Add the verdicts on the mutants, the larger instances, and the findings.
 
-        Some findings need an audit that `is_whole`: one of all checks and all lines of the file.
+        First come the findings that need no mutant: `warnings`, and `unfinished` for those whose
+        search did not end. Then the queue searches mutants for as long as `findings` lists a search
+        that could make or refute a finding. Last, `with_findings` turns all of that into
+        diagnostics, and matches these with the comments in the file that accept them.
+
+        That the file lacks something can only be said if the audit `is_whole`: if it covers all
+        checks and all lines.
         """
         settings = self.settings
+        # Unless `all_main`, a check with many states that adds nothing to the smaller ones is set
+        # aside as `large`. A mutant is searched there only if a finding depends on it.
         targets = Targets.of(audited, audit.outcomes, all_main=settings.thorough or self.is_named)
         warnings, unfinished = self._without_mutants(audit, audited) if audit.is_whole else ([], [])
         tautologies = {str(each.subject) for each in warnings if each.id == "tautology"}
-        # Groups of properties that are reported unless a mutant violates one of the group.
+        # Groups of properties that are reported as `never-broken` unless a mutant violates one of
+        # the group. A tautology has its own finding, and what a check violates can evidently fail.
         must_fail = guarantees.must_fail(
             audit.outcomes,
             () if settings.lines else audit.properties,
@@ -218,6 +243,8 @@ class _Stages:
         # The queue writes all results into `evidence`. It returns false if it was stopped while
         # searches in the checks themselves were left.
         has_searched_checks = Queue(findings, targets, settings, self.workers).run()
+        # In these checks a mutant is not compared with the protocol state by state, so one that
+        # changes no run may be listed as a survivor.
         too_large = targets.too_large_to_compare(needs_a_verdict=settings.tries_every_mutant)
         audit = evolve(
             audit,
@@ -228,16 +255,24 @@ class _Stages:
             larger=evidence.larger_instances(findings.for_larger_instances()),
             stopped=self.monitor.stopped,
         )
-        # Only a violation in a check counts, so a stop in the larger instances changes nothing.
+        # The properties of `must_fail` that no mutant has violated. Only a violation in a check
+        # counts, so a stop in the larger instances changes nothing.
         unbroken = findings.unbroken() if has_searched_checks else []
         counts = {name: evidence.count_undecided(name) for name in unbroken}
         self.monitor.so_far = AuditProgress("the main effect", 0, None)
         is_examined = audit.is_whole and not audit.stopped
+        # Look for an update whose loss passes every check, although the design then never has its
+        # *main effect*: without `done := true`, `done implies paid` holds trivially. The result is
+        # that mutant with a `reachable` that would notice it, or None.
         lost = lost_effect(self.searcher, audit, audited) if is_examined else None
         return with_findings(audit, warnings, unfinished, counts, lost)
 
     def _initial_evidence(self, audit: Audit, targets: Targets) -> Evidence:
-        """What is known before any mutant is searched. Raises SpecError if there is none."""
+        """Create a record for each well-typed mutant, and list the larger instances.
+
+        `can_share` says that a mutant can be compiled together with others. Raises SpecError if
+        lines were selected and have no such mutant.
+        """
         mutants = well_typed(self.workers, tests_fairness=self.settings.tries_every_mutant)
         records = {
             index: MutantRecord(self.searcher.mutants[index], can_share)
@@ -258,14 +293,18 @@ class _Stages:
 
     def _results(self, findings: PossibleFindings) -> Iterator[MutantResult]:
         """Yield the result of each mutant, except those that a stopped audit has not decided."""
-        # The indexes of the mutants with a search that a finding depends on, and that was not made.
+        # The mutants that lack a search on which a finding depends. They count as unfinished,
+        # unless a check has already shown a violation or an error other than an overflow.
         awaited = {search.mutant for search, need in findings.awaited() if need is Need.VERDICT}
+        # Mutants of constants are only a last resort, and are listed only if they violate
+        # something.
         indexes = (*findings.audited_mutants(), *findings.killed_constants())
         for index in sorted(indexes, key=lambda each: self.searcher.mutants[each].span.start):
             result = findings.evidence.records[index].result(is_awaited=index in awaited)
-            if result.lost and not self.settings.thorough:  # the checks do notice it
-                # It lacks a failure that a control expects, so its violation in a larger instance
-                # does not show that the checks are too small.
+            # `lost` has the failures that a control expects and the mutant lacks. So the checks do
+            # notice it, and its violation in a `larger` instance does not make them too small. Only
+            # a thorough audit demands that a check shows the bug itself.
+            if result.lost and not self.settings.thorough:
                 result = evolve(result, larger=None)
             if not (self.monitor.stopped and result.verdict is MutantVerdict.UNFINISHED):
                 yield result
@@ -276,6 +315,7 @@ class _Stages:
         """The findings that need no mutant of the protocol, and those that are left undecided."""
         found = file_findings(self.file, audit.outcomes)
         self.monitor.so_far = AuditProgress("stronger properties", 0, None)
+        # A property that already has a finding, such as a tautology, is not also called weak.
         reported = {each.subject for each in found}
         weak, unfinished = weak_properties(self.searcher, targets)
         found += (each for each in weak if each.subject not in reported)

@@ -74,6 +74,7 @@ def _assumptions(audit: Audit) -> Iterator[str]:
     if lines := line_numbers_text(_without_effect(audit)):
         yield f"the code in {lines}, which has no effect in the audited checks, is right"
     if lines := lines_text(_unfinished_without_a_gap(audit)):
+        # A strict audit has no remarks, so only a comment keeps such a mutant from being a gap.
         accepted = ", which a comment accepts," if audit.settings.strict else ""
         yield f"the unfinished mutants of {lines}{accepted} would be no findings"
     # In these large checks, a mutant was searched only if a finding depended on it.
@@ -113,6 +114,10 @@ def _unfinished_without_a_gap(audit: Audit) -> Iterator[MutantResult]:
 
 
 def _unfinished_instances(audit: Audit) -> Iterator[Gap]:
+    """Yield a gap for each larger instance with runtime errors, and one for those too large.
+
+    A step with an error is not taken, so even a complete search proves nothing there.
+    """
     unfinished = audit.unfinished_larger
     for each in (each for each in unfinished if each.errors):
         yield Gap(None, runtime_errors_text(each), "make the bounds depend on the sizes")

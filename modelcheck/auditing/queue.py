@@ -116,6 +116,7 @@ class Queue:
             if need is Need.INSTANCE:
                 self._protocol_allowance.spend(work)
             elif need in (Need.REMARK, Need.SIZES):
+                # The model that the mutants of a batch share is paid for once, in the first step.
                 work += COMPILING if is_new and len(group) > 1 else 0
                 self._allowance.spend(min(work, self._available(need)))  # to keep the reserve
         return has_searched_checks

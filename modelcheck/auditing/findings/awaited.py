@@ -202,12 +202,14 @@ class PossibleFindings:
             yield AwaitedSearch(SearchPurpose.COMPARISON, self._targets.main[0], index)
         if mutant.environment or not self.needs_a_verdict(record):
             return
+        # No main check notices it, but a control still may: by losing the failure that it expects.
         is_different = record.has_passed and record.is_equivalent is False
         if is_different and not record.lost_failures and mutant.kind is not Mutation.FAIRNESS:
             for control in self._targets.controls:
                 # More steps cannot remove the violation of an invariant or a step property.
                 if not (mutant.adds_steps and control.is_monotone):
                     yield AwaitedSearch(SearchPurpose.EXPECTED_FAILURES, control.target, index)
+        # The large checks are worth their cost only if the mutant would otherwise be reported.
         if record.larger_violation is not None:
             is_reported = acceptance_of("check-too-small", mutant.span) is None
         else:
@@ -359,6 +361,7 @@ class PossibleFindings:
         searches = [
             AwaitedSearch(SearchPurpose.SAMPLE, target)
             for target, instance in self.evidence.instances.items()
+            # One that has had its random `runs` stays listed, or another would take its place.
             if instance.needs_a_sample or instance.runs
         ]
         if self._audit.settings.tries_every_mutant:

@@ -159,6 +159,7 @@ def _acceptance(found: Diagnostic) -> Acceptance | None:
 
 
 def _unused_comments(audit: Audit, used: Collection[Acceptance | None]) -> Iterator[Diagnostic]:
+    """Yield a warning for each acceptance that has no reason, or is known to accept nothing."""
     is_complete = audit.is_whole and not audit.stopped
     for comment in (each for each in acceptances(audit.file.resolved.source) if each not in used):
         is_known = is_complete and (audit.settings.strict or comment.id not in _DEPEND_ON_EFFORT)
@@ -178,6 +179,7 @@ def _too_small_for_mutants(audit: Audit) -> Iterator[Diagnostic]:
 
 def _survivors(audit: Audit) -> Iterator[Diagnostic]:
     for results in _by_line(audit):
+        # The excluded ones are reported as `check-too-small` or `unneeded-rule` instead.
         missed = [e for e in results if e.is_missed and not (e.larger or e.mutant.rule)]
         # A stopped audit may not have reached the other mutants of the line.
         is_alone = not audit.stopped and all(e.is_unnoticed and not e.larger for e in results)
@@ -203,6 +205,7 @@ def _unneeded_rules(audit: Audit, idle: Collection[object]) -> Iterator[Diagnost
         elif result.verdict is MutantVerdict.EQUIVALENT and _has_no_control(audit, rule):
             why = "the protocol has the same runs without it, in every check that holds"
             yield idle_rule(rule, at, why)
+        # Only searches that have decided every property show that nothing but lemmas fails.
         elif result.is_complete and _breaks_only_lemmas(audit, result):
             lemmas = {violation.name for violation in result.violations}
             yield _unneeded(rule, at, f"only lemmas fail: {listing(sorted(lemmas))}")
@@ -240,6 +243,7 @@ def _may_become_a_finding(audit: Audit, result: MutantResult) -> bool:
         # An unfinished mutant is not tried in the larger instances, which a thorough audit needs.
         may_need_more = audit.settings.thorough and bool(audit.larger)
         return audit.settings.strict or may_need_more or result.mutant.rule is not None
+    # The rule would be unneeded if the properties that are still undecided turned out to hold.
     return _breaks_only_lemmas(audit, result) and not (result.is_complete or result.errors)
 
 

@@ -67,6 +67,7 @@ def lost_effect(
     controls = [each.target for each in controls_of(audit.outcomes)]
     # Without any evidence of progress, the audit's allowance must not hide the finding.
     lacks_evidence = not (demands_progress or controls)
+    # The dropped updates that pass the checks, and perhaps those without a verdict (`is_open`).
     dropped = [
         searcher.mutants.index(each.mutant)
         for each in audit.mutants

@@ -155,8 +155,10 @@ def _unchecked(audit: Audit) -> Iterator[Diagnostic]:
             continue
         if name in left_out:
             help = f"add a check that keeps it: `with {name}` and `expect holds`"
+        # A `refines ... if` whose condition is false in every check, so that no model has it.
         elif name not in properties:
             help = "add a check whose settings satisfy the condition after `if`"
+        # A name with a dot comes from a template, and is not the file's own.
         elif "." not in name and guarantees.is_guarantee(properties[name]):
             help = f"add `{name} holds` to the `expect` line of a check"
         else:
@@ -375,6 +377,7 @@ class _Parts:
             change.place.variable == variable and not isinstance(change.place.type, Set)
             for change in changes
         )
+        # A *result* is changed with `+=` or `-=`, and no update of another variable depends on it.
         if not accumulates or self.influence.affects_others(variable.position):
             return None
         # A ghost counter is often only the witness of a `reachable`.

@@ -60,6 +60,7 @@ def larger_instances(
 
 
 def _identity(check: Check, target: MutationTarget) -> object:
+    """Return a key that is equal for instances in which the same searches would be made."""
     model = check.model
     settings = model.settings.excluding_faults().excluding_properties()
     budgets = tuple(each.at_most for each in model.actions)
@@ -67,6 +68,7 @@ def _identity(check: Check, target: MutationTarget) -> object:
 
 
 def _raised(sizes: Settings, steps: int) -> Iterator[Settings]:
+    """Yield the ways to raise the sizes by 1 to `steps` in total, with only the changed sizes."""
     numbers = sizes.numbers
     for total in range(1, steps + 1):
         for names in combinations_with_replacement(numbers, total):
@@ -105,6 +107,7 @@ def search_protocol(
         errors=errors,
         states=outcome.stats.distinct,
         stored=stored_states(outcome),
+        # If the mutants of the check may raise inferred bounds freely, so may those here.
         bounds=tuple(bounds.items()) if target.bounds else (),
     )
     return found, larger, work_of(outcome)

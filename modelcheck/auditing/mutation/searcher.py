@@ -160,6 +160,7 @@ class MutantSearcher(Searcher):
     ) -> Outcome:
         """Search until a claim is violated, or a new error other than an overflow occurs."""
         required = target.claims | frozenset(ERROR_KINDS) - target.errors - OVERFLOWS
+        # All that is not required is declared an expected failure, at which a search does not stop.
         expectations = (ExpectHolds(), *expecting_failure(check.model, required))
         options = evolve(without_traces(check, states, code), until=(ANY_VIOLATION,))
         return self.search(evolve(check, expectations=expectations), options)
@@ -220,6 +221,7 @@ class MutantSearcher(Searcher):
             outcome = self._first_violation(check, target, full_limit, code)
             trial = _trial_of((*outcome.results, *scenarios), target, outcome)
             work += work_of(outcome, is_shared=code is not None)
+        # `check` rejects a model without an initial state or a step, and so notices this mutant.
         if (nothing := nothing_to_check(outcome)) is not None:
             raise SpecError([nothing])
         return evolve(trial, work=work)

@@ -77,6 +77,7 @@ class _Finder:
         only false, and MIXED if that is unknown. It tells `joins_tests` whether a node demands
         several things without an `and`, as the `or` in `not (a or b)` does.
         """
+        # Code that only feeds ghost variables, or only bounds the search, is no part of the design.
         if self.observers.serves_ghosts(node) or is_limit(node):
             return
         is_tested = is_tested or self._is_dropped(node)
@@ -247,6 +248,7 @@ def _initial_values(file: Separated, symbols: Module) -> Iterator[Unmutated]:
     declarations = file.file.declarations
     lets = {each.name.name for each in declarations if isinstance(each, tree.Let)}
     lets |= {name.name for e in declarations if isinstance(e, tree.Import) for name in e.names}
+    # The names from an import without a list may be `let`s too.
     lets |= symbols.unlisted
     groups = (group for e in declarations if isinstance(e, tree.State) for group in e.groups)
     for each in (variable for group in groups for variable in group.variables):
@@ -274,6 +276,8 @@ def _imports(file: Separated, symbols: Module) -> Iterator[Unmutated]:
         if isinstance(each, tree.Import):
             names = (name for name in each.names if name.name in used)
             yield from (Unmutated(name.span, "an imported definition") for name in names)
+            # `unlisted` has the names from all imports without a list, so each of these is
+            # reported.
             if not each.names and not used.isdisjoint(symbols.unlisted):
                 yield Unmutated(each.path_span, "an imported definition")
 

@@ -53,6 +53,8 @@ def _tolerance(audit: Audit, tolerance: Tolerance, width: int) -> Iterator[str]:
         yield from lines
     for clause in occurrence_texts(tolerance):
         yield from wrap(f"  but {clause}", width, " " * 4)
+    # Say what was tried, unless all holds with any number of all faults. The `fixed` faults were
+    # not varied, because the check has too many.
     if len(unlimited) < len(frontiers) or tolerance.fixed:
         yield from wrap(f"  ({_levels_text(tolerance)})", width, "   ")
 
@@ -78,6 +80,7 @@ def _frontier(audit: Audit, tolerance: Tolerance, frontier: Frontier, width: int
             yield from (hang + e for e in wrap_values(clipped(steps, 400), width - len(hang)))
         options = budget_settings(tolerance.faults, violation.budgets).arguments()
         yield hang + trace_command(audit, tolerance.check, frontier.name, options)
+    # If the audit ran out of work, the undecided budgets can be many, and are not worth a list.
     if tolerance.is_cut_short and len(frontier.unknown) > _MAX_UNKNOWN:
         yield "    other budgets were not fully searched"
         return
@@ -103,6 +106,7 @@ def _is_unlimited(frontier: Frontier) -> bool:
 
 def why_cut_off(tolerance: Tolerance) -> str:
     """Say why a property without a violation is not said to hold."""
+    # These parameters set a budget and are also read elsewhere, where they have kept their values.
     if not tolerance.parameters:
         return "a `limit` or the constraint cuts off runs"
     names = ", ".join(f"`{each}`" for each in tolerance.parameters)
@@ -128,6 +132,7 @@ def _why_unknown(tolerance: Tolerance, budgets: Budgets) -> str:
     for kind in ERROR_KINDS:
         for violation in tolerance[kind].violations:
             pairs = zip(violation.budgets, budgets, strict=True)
+            # The error occurs with at most these budgets, so it also occurs with them.
             if all(most is None or (least is not None and least <= most) for least, most in pairs):
                 return f"a runtime error ({kind}) cuts off runs"
     return "the search did not finish"
@@ -149,6 +154,7 @@ def _budget_violation_text(violation: BudgetViolation, name: str) -> str:
     """Say how a property is violated with the budgets of a violation: `blocks after 3 steps`."""
     result = violation.result(name)
     text = "fails" if result is None else finding(result).removeprefix(f"{name} ")
+    # The phrase for a deadlock or a runtime error has no verb: `deadlock after 3 steps`.
     if result is not None and result.kind == name:
         text = f"fails {text}"
     return text if violation.minimal else f"{text}; fewer faults were not fully searched"

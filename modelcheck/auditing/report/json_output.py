@@ -83,6 +83,10 @@ def _tolerance(tolerance: Tolerance) -> dict[str, Any]:
 
 
 def _budget_violation(violation: BudgetViolation, name: str) -> dict[str, Any]:
+    """Convert a violation at some fault budgets.
+
+    Its trace takes a second search. If that has not shown it, all but `minimal` is null.
+    """
     result = violation.result(name)
     trace = result.trace if result else None
     run = None

@@ -1,4 +1,8 @@
-"""The sections of the report on the mutants: the remarks, and what each line is needed for."""
+"""The sections of the report on the mutants: the remarks, and what each line is needed for.
+
+A *mutant* is the protocol with one small bug. A *remark* is a weakness that fails only a strict
+audit, such as a mutant that no property notices.
+"""
 
 from __future__ import annotations
 
@@ -19,6 +23,7 @@ def mutant_sections(audit: Audit, width: int) -> Iterator[str]:
     """Yield the sections that follow the findings. The long ones are only shown on request."""
     if audit.remarks:
         yield "\n".join(_remarks(audit, width))
+    # Only a strict or thorough audit, or one of selected lines, seeks a verdict on every mutant.
     if audit.mutants and audit.settings.tries_every_mutant:
         yield "\n".join(_lines(audit, width))
     if audit.unmutated and audit.settings.tries_every_mutant:
@@ -68,16 +73,19 @@ def _properties(audit: Audit, width: int) -> Iterator[str]:
 
 def _result_text(audit: Audit, result: MutantResult) -> str:
     """Say what became of a mutant: `NoLoss fails, Ends blocks`, `same runs`, `nothing fails`."""
+    # It violates a property only when a size or a fault budget of a check is raised.
     if result.larger is not None:
         sizes = sizes_text(result.larger.sizes)
         return f"not noticed, but with {sizes}, {violated_text(result.larger.violation)}"
     match result.verdict:
         case MutantVerdict.KILLED if not result.violations:
+            # It is noticed only because a failure that a check expects no longer occurs.
             first = result.lost[0]
             return f"{first.check} loses its expected failure of {first.name}"
         case MutantVerdict.KILLED:
             lemmas = audit.lemmas
             non_lemmas = [each for each in result.violations if each.name not in lemmas]
+            # Reversed, so that a property that fails in several checks keeps its first violation.
             texts = {
                 each.name: violated_text(each) for each in reversed(non_lemmas or result.violations)
             }
@@ -89,6 +97,7 @@ def _result_text(audit: Audit, result: MutantResult) -> str:
         case MutantVerdict.EQUIVALENT:
             return "same runs"
         case MutantVerdict.SURVIVED:
+            # The second case is a mutant of a fault or a channel, which is no bug in the protocol.
             return "nothing fails" if result.is_survivor else "tolerated"
         case MutantVerdict.UNFINISHED:
             return "not searched to the end"

@@ -1,4 +1,19 @@
-"""The end of the report: the verdict, the counts, and notes on what was not examined."""
+"""The end of the report: the verdict, the counts, and notes on what was not examined.
+
+A *mutant* is the protocol with one small bug. A *finding* fails the audit while it is *open*: until
+a comment in the file accepts it. A *remark* does not fail it. Four similar names tell what was
+searched only in part:
+
+    large              checks with many states, in which a mutant was searched only if a finding
+                       depended on it
+    too_large          checks with too many states to see whether a mutant has the protocol's runs
+    larger             the *larger instances*: checks with a size or a fault budget raised
+    unfinished_larger  those in which the protocol or a mutant has no verdict, or in which the
+                       protocol has runtime `errors`
+
+A larger instance is `finished` if the search of the unchanged protocol was. If not, it may have
+been *sampled* instead, and `runs` is the number of these random runs.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +53,9 @@ def verdict_text(audit: Audit) -> str:
         text += f", {plural(len(audit.remarks), 'remark')}"
     if audit.stopped and audit.open_findings:
         text += "; stopped early"
+    # This passes as `clean` does, but the larger instances have left something undecided.
     if audit.verdict == "no findings":
+        # Instances with more faults are never sampled, so they do not decide the wording.
         unsearched = [e for e in audit.larger if not (e.finished or e.sizes.budgets)]
         is_sampled = unsearched and all(each.runs for each in unsearched)
         text += f"; larger sizes {'only sampled' if is_sampled else 'not fully searched'}"
@@ -52,6 +69,8 @@ def verdict_text(audit: Audit) -> str:
 
 def _counts_text(audit: Audit) -> str:
     """Count the mutants by verdict: `12 mutants: 9 killed, 3 survived`."""
+    # A mutant of a fault or a channel is no `is_survivor` if it survives. It shows no weak check,
+    # only that the protocol tolerates that behaviour too.
     counts = Counter(
         _TOLERATED
         if each.verdict is MutantVerdict.SURVIVED and not each.is_survivor
@@ -66,7 +85,8 @@ def _counts_text(audit: Audit) -> str:
 def notes(audit: Audit) -> list[str]:
     """Return clauses on what the options have left out, and on how to read the result."""
     found: list[str] = []
-    if not audit.settings.thorough:  # which makes them gaps
+    # A thorough audit lists these errors elsewhere, as gaps that keep it from passing.
+    if not audit.settings.thorough:
         found += (runtime_errors_text(each) for each in audit.larger if each.errors)
     if audit.settings.lines:
         found.append("only the selected lines were audited")
@@ -80,10 +100,12 @@ def notes(audit: Audit) -> list[str]:
         )
     if audit.is_whole and ignores_deadlock(audit):
         found.append("`stops when` allows every deadlock, and no property demands progress")
+    # More work would not help a larger instance in which the protocol has runtime errors.
     is_skipped = audit.large or any(not each.errors for each in audit.unfinished_larger)
     if audit.unexamined_fairness:
         checks = ", ".join(audit.unexamined_fairness)
         found.append(f"it was not examined which `fair` marks are needed in {checks}")
+    # The limit on work has left fault budgets untried, or fairness unexamined.
     is_cut_short = any(each.is_cut_short for each in audit.tolerances) or audit.unexamined_fairness
     is_open = any(each.verdict is MutantVerdict.UNFINISHED for each in audit.mutants)
     if (is_skipped or is_cut_short or is_open) and not (audit.stopped or audit.settings.thorough):
