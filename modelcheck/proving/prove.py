@@ -137,6 +137,8 @@ class _Run:
         proof = self.task.proof
         options = self.task.options
         if options.suggest:
+            # If a check expects a goal to fail, a search may end the proof before the solver
+            # starts.
             self.violations.search_expected()
         self.alive = live_instance(self.task)
         for number, argument in enumerate(proof.arguments):
@@ -150,6 +152,7 @@ class _Run:
         if self.result().verdict is not ProofVerdict.PROVED:
             self._explain(early)
         elif options.self_check:
+            # Without such an instance the proof may be vacuous, and its verdict is unknown.
             assert self.alive is not None
             brought = [name for each in self.module_lines or () for name in each.argument.names]
             self_check(self.task, self.alive, self.check_models, brought)
@@ -160,6 +163,7 @@ class _Run:
         """Return the result so far. `stopped` is the reason if the proof ended early."""
         *written, errors = (self._with_runs(*each) for each in enumerate(self._solver_results()))
         of_modules = self.module_lines or []
+        # The other lines cover only the steps that have no runtime error.
         if not errors.is_proved:
             written = [*map(_conditional, written)]
             of_modules = [*map(_conditional, of_modules)]
@@ -184,6 +188,7 @@ class _Run:
         proof = self.task.proof
         for number, argument in enumerate((*proof.arguments, proof.runtime_errors)):
             table = self.tables.get(number)
+            # A line that was skipped or not reached has neither a result nor a table.
             each = GoalResult(argument, ProofVerdict.UNKNOWN, ())
             each = self.results.get(number) or (each if table is None else table.result())
             # Where no step can have a runtime error, nothing is asked, and so nothing is assumed.
@@ -195,11 +200,13 @@ class _Run:
     def _with_runs(self, number: int, each: GoalResult) -> GoalResult:
         """Add the runs that violate what a line has to prove, goals first."""
         table = self.tables.get(number)
+        # The induction's argument lacks the lemmas of earlier lines, which report their own runs.
         claims = (each.argument if table is None else table.induction.argument).claims
         found = sorted(self.violations.found.values(), key=lambda run: run.line)
         runs = [run for claim in claims for run in found if run.name == claim.name]
         if not runs:
             return each
+        # A run replaces the counterexamples to induction of the same conjunct (`e.line`).
         steps = (e for e in each.counterexamples if (e.name, e.line) not in self.violations.found)
         counterexamples = (*runs, *steps)
         return GoalResult(
@@ -222,6 +229,8 @@ class _Run:
         table = self._fill_table(number, argument)
         if table.is_proved or self.task.options.suggest:
             self.known = _with(self.known, argument.claims)
+        # A line `by rank` proves liveness. Its table covers only its lemmas, and so never has the
+        # verdict `proved` by itself.
         if argument.rankings and self._assumptions_are_proved() and table.is_proved:
             lemmas = evolve(table.result(), verdict=ProofVerdict.PROVED)
             self.results[number] = by_rank(self.task, lemmas, self.known)
@@ -257,7 +266,7 @@ class _Run:
     def _assumptions_are_proved(self) -> bool:
         """Retry the open queries; return false if later lines would assume an unproved line.
 
-        If not, the callers skip long work on later lines, which would delay the report.
+        In that case the callers skip long work on later lines, which would delay the report.
         """
         self._retry_open_queries()
         return not self.task.options.suggest or all(e.is_proved for e in self.tables.values())
@@ -266,6 +275,7 @@ class _Run:
         """Prove a line with inferred lemmas, unless it would assume an unproved line."""
         if not self._assumptions_are_proved():
             return
+        # The sizes at which the search for lemmas has seen a run violate a claim, if it has.
         broken_in: Mapping[str, int] | None = None
         if (result := self._without_inference(argument)) is None:
             result, broken_in = prove_by_pdr(self.task, argument, _with(self.known, self.lemmas))
@@ -313,12 +323,14 @@ class _Run:
         """Prove the implicit last line: first for the initial values, then for the steps."""
         proof = self.task.proof
         argument = self.task.proof.runtime_errors
+        # Degenerate sizes, such as N = 0 for `1..N`, are excluded, and the result says so.
         self.sizes = assumed_sizes(proof, self.task.options)
         initial = engine.prove_initial_values(self.task, self.sizes)
         if not initial.is_proved:
             self.results[number] = initial
             return
         has_pdr = any(each.method == "pdr" for each in proof.arguments)
+        # Lemmas are inferred for this line only if the file asks for that in some other line.
         may_infer = has_pdr and self._assumptions_are_proved()
         claims = (each for line in proof.arguments for each in line.claims)
         # True if some invariant of a written line cannot be assumed, because that line has failed.
@@ -335,13 +347,14 @@ class _Run:
             if may_infer and table.broken and not self.violations.found:
                 steps, _ = prove_by_pdr(self.task, evolve(argument, method="pdr", k=1), known)
         if steps is not None and steps.is_proved:
+            # The table may have failed for lack of inferred lemmas, and must not be explained.
             self.tables.pop(number, None)
             self.results[number] = evolve(steps, queries=(*initial.queries, *steps.queries))
 
     # --- after a failure ---
 
     def _explain(self, early: Callable[[ProofResult], None] | None) -> None:
-        """Report the tables, and then refine them."""
+        """Report the open pairs, then look for a violating run or a lemma that explains them."""
         tables = [each for each in self.tables.values() if each.open_queries]
         if self.task.options.suggest and tables:
             self.violations.search_briefly()
@@ -353,6 +366,8 @@ class _Run:
             return
         self._search_small_instances()
         is_mended = self.task.options.suggest and not self.violations.found and self._suggest()
+        # If a proved lemma completes the only open table, no larger instance can violate that line.
+        # `suspected_sizes` are those of a counterexample of the solver that is not yet confirmed.
         if not (is_mended and len(tables) == 1):
             self._search_larger_instances(filter(None, map(Table.suspected_sizes, tables)))
 
@@ -379,6 +394,7 @@ class _Run:
             return
         if first is not None:
             _, example = first
+            # A counterexample to induction may become reachable when every size is one larger.
             also = [*also, {name: size + 1 for name, size in example.sizes}]
         larger = scopes(self.task.proof, self.task.instances, also=list(also))
         self.violations.search_instances(larger)

@@ -100,6 +100,7 @@ def _explained(result: GoalResult, prover: Prover, failed: RankObligation | str)
     if failed == STUCK and breach.helpers:
         # A fair step does lower the rank: what is wrong is that one cannot rely on it.
         fair = breach.helpers[0]
+        # This is the condition that the action fails, which is explained instead, or a message.
         why = prover.unreliable[fair]
         doubted = f"the proof cannot rely on `{fair}`: {why}"
         return _explained(result, prover, doubted if isinstance(why, str) else why)
@@ -170,6 +171,7 @@ def _violated(
 ) -> Counterexample | None:
     """Search the instances for a liveness violation, up to the first that is too large."""
     for sizes, instance in among:
+        # No search can check a liveness property whose `forall` ranges over an open set.
         if task.options.deadline.has_expired or not is_searchable(instance, name):
             break
         outcome = search_instance(instance, [name], task.options)

@@ -56,6 +56,7 @@ def self_check(
     if engine.refutes_initial_state(proof, alive, options):
         raise Disagreement(f"the solver rejects the initial states of {_named(proof, alive)}")
     memory = options.memory or Memory()
+    # Only a memory that `is_kept` across edits, as by `--watch`, can meet this proof again.
     subject = _subject(proof) if memory.is_kept else None
     smallest = list(_smallest(proof, task.instances))
     is_repeated = subject in memory.done
@@ -63,6 +64,7 @@ def self_check(
         claims = [*_claim_names(instance), *module_lemmas]
         if is_repeated:
             lemmas = [name for name in claims if is_lemma(instance.model.property(name))]
+            # With None for the limits, only the reference engine searches.
             found = _finding(search_instance(instance, lemmas, options, None), lemmas)
         else:
             found = _violations(instance, check_models(sizes), claims, options)
@@ -85,7 +87,10 @@ def _subject(proof: Proof) -> str:
 def _violations(
     instance: Proof, checked: Model | None, claims: Sequence[str], options: ProofOptions
 ) -> Iterator[PropertyResult]:
-    """Yield what contradicts the proof in the model of a check, and then in the proof's own."""
+    """Yield what contradicts the proof in the model of a check, and then in the proof's own.
+
+    `checked` is the model that `check` builds at the sizes of `instance`, if there is one.
+    """
     is_covered = False
     if checked is not None:
         declared = {each.name for each in checked.properties}  # without the lemmas for proofs only

@@ -116,6 +116,7 @@ class Table:
         return GoalResult(self.argument, verdict, (*self.proved, *rest), met, self._unasked())
 
     def _open_result(self, query: Query, answer: Answer) -> QueryResult:
+        # Before that round, the solver's reason for "unknown" would sound more final than it is.
         if SolverEffort.REST not in self._rounds and answer.reason not in (None, TIME_UP):
             answer = evolve(answer, reason="the solver has had only a short try")
         return open_result(query, answer, is_refuted=query in self.broken or self._is_false(query))

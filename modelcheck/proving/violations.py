@@ -266,7 +266,8 @@ def _runs(
         if not isinstance(error.reason, Where) or error.reason.name not in lines:
             continue
         name, line = lines[error.reason.name]
-        # A line may rely on the lines above it to be defined.
+        # A line may rely on the lines above it to be defined. An inferred bound exists only in this
+        # instance, so to exceed one is no error of the protocol.
         is_real = name not in false and error.failure and not error.failure.exceeds_inferred_bound
         if is_real and error.trace is not None:
             met = Counterexample(

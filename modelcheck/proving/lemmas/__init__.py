@@ -75,6 +75,7 @@ def prove_by_pdr(
     try:
         with limited.stopping():
             result = search.prove(name)
+        # The search has a solver for each finite instance that it could use.
         reason = "no lemmas were found that prove it" if search.solvers else _NO_INSTANCE
     except Violated as violated:
         reason = _NEEDS_BUDGET if violated.beyond_budgets else _VIOLATED
@@ -88,6 +89,7 @@ def prove_by_pdr(
         task.on_progress("looking for lemmas: proving those that are inductive")
         partial = partial_proof(search, name, allowed.within(_SALVAGE_SECONDS))
         return evolve(unknown, reason=reason, partial=partial), None
+    # There is no lemma if the goals turned out to be inductive by themselves.
     text = None if result.lemma is None else declaration(result.lemma, proof)
     return evolve(result, argument=argument, lemma_text=text), None
 
@@ -126,6 +128,8 @@ def suggest_lemma(
 
     limit = WorkLimit(options.deadline.is_over, SUGGESTION_WORK // 3)
     with suppress(Violated, OutOfTime, Unsupported), limit.applied():
+        # The fallback leaves the goals aside. It takes a candidate that excludes the first state of
+        # the counterexample, and proves that alone, with further lemmas if it needs them.
         for line in search().against(example):
             if (result := search(Invariant("#first", (line,))).prove(name)) is not None:
                 lines = [line, *(result.lemma.parts if result.lemma else ())]

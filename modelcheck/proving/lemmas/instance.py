@@ -188,6 +188,8 @@ class FiniteInstance:
         states: list[State] = []
         with suppress(Unsupported, NotCompiled, OrderMatters):
             if self._is_searched:
+                # A `sampled` instance has only some values of its open sets and maps, and so need
+                # not be symmetric.
                 states, complete = _searched(model, self.sizes, not proof.sampled, options)
                 if complete or self.sizes:  # larger instances have the long runs
                     return states
@@ -228,10 +230,13 @@ class FiniteInstance:
         found: list[State] = []
         with suppress(Unsupported, NotCompiled, OrderMatters):
             walks = compile_walks(evolve(proof.model, properties=named, history=None))
-            if walks.tables is None:
+            if walks.tables is None:  # some variable has no initial value
                 return []
             walker = Walker(walks, 1, _RUN_STEPS)
+            # No initial states to fall back on: a run whose random start fails `init` is lost.
             walker.use_starts(array("q"))
+            # Event i is the violation of lemma i. `walk` pauses at any event that is not ignored,
+            # and `news` lists these, so each lemma gives at most one state.
             walker.ignore(range(len(named), walks.shape.hits))
             walker.begin(0, _RUNS)
             while walker.walk() is not KernelStatus.DONE:
@@ -282,7 +287,7 @@ def _searched(
 def _walked(model: Model, sizes: Mapping[str, int], options: ProofOptions) -> list[State]:
     """Return a sample of the states that random runs visit."""
     walks = compile_walks(model)
-    if walks.tables is None:
+    if walks.tables is None:  # some variable has no initial value
         return []
     walker = Walker(walks, 0, _RUN_STEPS)
     last_new = steps = 0
@@ -290,6 +295,7 @@ def _walked(model: Model, sizes: Mapping[str, int], options: ProofOptions) -> li
     for run in _in_time(range(_RUNS), options):
         states = walker.states_of(run)
         before = len(seen)
+        # The first entries of `hits` say which of the properties the run has violated.
         if any(walker.hits[: len(model.properties)]):
             raise Violated(sizes)
         seen.update(dict.fromkeys(states))

@@ -159,6 +159,8 @@ class Laws:
             if len(atom.parts) > 1 or is_number(first.type):
                 continue
             is_about_one = not (others or first.static) and self._belongs_to(first, kind)
+            # With outer elements, count what is linked to them, as in `c.owner == n`. Without,
+            # count by a test of one value of the counted element, as in `c.busy`.
             if not (atom.link if places else is_about_one):
                 continue
             if not _tests_first_value(atom.term):

@@ -57,6 +57,7 @@ def partial_proof(search: LemmaSearch, name: str, options: ProofOptions) -> Part
         # The open lemma comes first, because it takes no time. The lemmas may change it.
         open_lemma = _open(search)
         proved = _for_any_size(search, _inductive(search, options), options)
+        # A counterexample that the proved lemmas rule out would mislead the user.
         if isinstance(stuck, Cti) and _excludes(search, proved, stuck):
             open_lemma = None
             search.stuck = _another_cti(search, proved, stuck, options)
@@ -130,6 +131,7 @@ def _for_any_size(
 
 
 def _excludes(search: LemmaSearch, clauses: Iterable[Clause], cti: Cti) -> bool:
+    """Return true if a clause is false before the step; false if an initial state is at fault."""
     if cti.before is None:
         return False
     return not all(map(search.rows(cti.instance, cti.before).allows, clauses))
@@ -155,6 +157,7 @@ def _open(search: LemmaSearch) -> OpenLemma | None:
         case Cti(goal, _, _, action) as cti if not isinstance(goal, NoRuntimeErrors):
             step = _sliced_step(search, cti)
             return None if step is None else OpenLemma(*_named(search, goal), action, step)
+        # The lemmas were inductive in the small instances, but this query for any size has failed.
         case goal, query if not isinstance(goal, NoRuntimeErrors):
             action = query.about.action if isinstance(query.about, InductiveStep) else None
             return OpenLemma(*_named(search, goal), action, None)

@@ -426,6 +426,8 @@ class LemmaSearch:
                 cost = level - weight - penalty[readable]
                 if cost <= _MOST_COST:
                     clauses = self._separator.clauses(bad, cost, weight, readable)
+                    # A clause that quantifies over an element which it never reads adds next to
+                    # nothing to a shorter one.
                     new = (e for e in clauses if e not in old and not e.has_unread_element)
                     if found := dict.fromkeys(islice(new, _COMPARED)):
                         return level, sorted(found, key=self._preference)

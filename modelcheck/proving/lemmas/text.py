@@ -100,6 +100,8 @@ def term_of(clause: Clause, vocabulary: Vocabulary, taken: Container[str]) -> Te
     conclusions: list[tuple[Term, ...]] = []
     for atom, block, true in clause.literals:
         inner = [e for e in walk(atom.term, called=False) if isinstance(e, Binder)]
+        # An atom has its own names for the elements that it mentions, and `block.positions` says
+        # which of the clause's elements these are. Its `parts` are its guards, then its test.
         outer = (name for position in block.positions for name in elements[position])
         names = dict(zip(block.family.names, outer, strict=True))
         parts = renamed(atom.parts, (names | named(inner)).__getitem__)
@@ -107,6 +109,7 @@ def term_of(clause: Clause, vocabulary: Vocabulary, taken: Container[str]) -> Te
             premises.update(dict.fromkeys(parts))
         else:
             conclusions.append(parts)
+    # A clause that only forbids `a and b` is written `a implies not b`.
     if not conclusions:
         conclusions.append((negation(premises.popitem()[0]),))
     premises = {_narrowed(each, premises): None for each in premises}
@@ -262,6 +265,7 @@ class _Printer:
         """Format the test that a process is at a control point, or that it is not."""
         assert isinstance(state.variable.type, Union)
         variants = state.variable.type.variants
+        # Each control point is a variant, whose name is its test, such as `at charge`.
         test = variants[variant].name
         if (
             END in variants[variant].next_actions
@@ -284,6 +288,7 @@ class _Printer:
                 return name
             case Item(option):
                 return self._items[option]
+            # An open set or map is a variable of the model, but a parameter in the file.
             case Read(variable, _) if variable.position in self._parameters:
                 return variable.name
             case Read(variable, index) if variable.is_process:
