@@ -4,6 +4,10 @@ The violations in a state, in its steps and by deadlock are encoded once, over t
 state. The transition relation is encoded over those of two states. Unrolling only renames these
 constants. Each round makes the runs one step longer and asks for all undecided properties at once,
 so the first round that finds a run finds a shortest one.
+
+Encoding an expression raises no runtime error. `frame.reach.failed` collects the condition of each
+kind, and `frame.reach.fine()` says that none occurs. A step is `taken` if it is enabled and has no
+error. A constant formula is a Python bool, so `is False` means "certainly false".
 """
 
 from __future__ import annotations
@@ -230,6 +234,8 @@ class Formulas:
             instance.taken is False
             or implied(instance.taken, stutters(self.model, self.before, instance.after)),
         )
+        # A subset argument has a free Boolean for each element. In a deadlock no choice of these
+        # makes progress, so they must not be left for the solver to choose.
         known = {each.get_id() for each in leaves(self.before)}
         chosen = [
             each
@@ -311,6 +317,7 @@ class _Unrolling:
         while here and not self.late:
             answer, reason = self._any_of(here.values())
             only = next(iter(here)) if len(here) == 1 else None
+            # Either the solver gave up, or its model does not show which of the conditions holds.
             if answer is None or (answer and not self._see(here, steps, last, only)):
                 self._ask_one_by_one(here, steps, last, reason)
                 return

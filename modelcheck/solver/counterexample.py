@@ -203,6 +203,7 @@ class Examples:
             truncated = []
             for sizes, instance in _sized(proof, self.instances, wanted()):
                 yield sizes, instance
+                # It bounds types that the proof leaves unbounded, which may hide a counterexample.
                 if instance.capacities:
                     truncated.append((sizes, instance))
             for least in LARGER_CAPACITIES:
@@ -227,6 +228,8 @@ class Examples:
                 break
             if (found := self._in_instance(sizes, instance, query, options)) is not None:
                 found = found if self._large else self._smaller(found, query, options)
+                # Open sets and maps are cut down to few enough values for a search. Those of the
+                # given state are kept, so some always remain.
                 ready = searchable(found.proof, found.states[0])
                 assert ready is not None
                 return evolve(found, proof=ready)

@@ -85,6 +85,8 @@ class Encoding:
             common = evolve(model, actions=(), properties=(), stops=None, declared_stops=None)
             budgets = tuple((each.name, each.counter, each.at_most) for each in model.counters)
             context = digest((common, budgets, self._is_open, strict))
+            # These are the pieces of the last version if `context` is unchanged, and otherwise
+            # none.
             self._pieces = memory.latest(("pieces", model.name, proof.name), context, dict)
 
     def reads(self, line: Term) -> set[int]:
@@ -108,6 +110,7 @@ class Encoding:
             space.ranges = self._ranges or {}
             with name_scope(label):
                 value = build(System(self.proof.model, self.strict, space))
+            # Later pieces use the bounds of the state's numbers to enumerate shorter intervals.
             if isinstance(value, SymbolicState) and self._ranges is not None:
                 self._ranges |= ranges_in(self.proof.model, value.values)
             self._pieces[label, code] = value, space.sets

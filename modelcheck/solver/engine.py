@@ -82,7 +82,11 @@ def prove_initial_values(task: Task, sizes: Sequence[SizeCondition]) -> GoalResu
 
 
 def _misfit(task: Task, so_far: GoalResult, query: Query, answer: Answer) -> GoalResult:
-    """The result for an initial value that was not proved to fit."""
+    """Return the result for an initial value that was not proved to fit.
+
+    It is violated only if the solver names sizes at which the instance is indeed rejected, so that
+    `task.instances` gives None. Otherwise it stays unknown.
+    """
     assert isinstance(query.about, InitialValue)
     sizes = solvers_sizes(task.proof, query, task.options)
     if sizes is None or task.instances(sizes) is not None:  # the resolver must confirm it

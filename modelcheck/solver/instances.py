@@ -83,6 +83,7 @@ def nearest_sizes(
     sizes = dict(wanted)
     for name in proof.sorts:
         for size in range(wanted[name], _MOST_MEMBERS + 1):
+            # Say that the sort has at most `size` members: any one equals one of these.
             any_, *members = _members(name, size + 1)
             solver.push()
             solver.add(z3.ForAll([any_], z3.Or([any_ == each for each in members])))

@@ -430,8 +430,10 @@ def _first_answer(query: Query, options: ProofOptions) -> Answer | None:
     if memory is None or options.deadline.has_expired:
         return None
     addresses = memory.addresses(query.assertions)
+    # No query is needed if these assertions include the unsat core of an earlier one.
     if not memory.refutes(addresses):
         key = addresses, options.seed
+        # `done` has the queries at which the shared solver has failed before.
         if key in memory.done or (chosen := _assertions_for(_SHARED, _kinds(query))) is None:
             return None
         solver = memory.latest("solver", (query.about, options.seed), lambda: _CoreFinder(_SHARED))
@@ -474,6 +476,8 @@ def _ask(
         outcome = memory.attempts.get(key) or _attempt(strategy, assertions, options, is_over)
         if outcome.status == z3.unsat:
             core = None
+            # If the memory outlives an edit, as with `--watch`, a second attempt finds the
+            # assertions that were needed. The answer then survives edits of the others.
             if memory.is_kept and not strategy.order:
                 core = _CoreFinder(strategy).core(assertions, options)
             memory.add_core([addresses[chosen[i]] for i in core or range(len(chosen))])

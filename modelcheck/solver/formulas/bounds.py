@@ -5,6 +5,9 @@ condition, `frame.reach`. Storing `x + 1` in a `0..3` records `range` under `not
 
 A set, bag or map over a *small* type is a table, and is checked entry by entry. Over another type
 it is checked with quantified variables: one *shape* for each combination of variants.
+
+A set or bag that `is_listed` has `items` in place of a table: pairs of (is present, value).
+`covers(a, b)` says that every value of the type `b` fits `a`, so that nothing needs a check.
 """
 
 from __future__ import annotations
@@ -103,6 +106,7 @@ def _check_parts(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
         case Set(element) | Bag(element):
             assert isinstance(sym, Unordered) and isinstance(source, Set | Bag)
             check_element_bounds(element, sym, source.element, frame)
+            # With equal element types, this compares only the capacities.
             if not covers(evolve(type_, element=source.element), source):
                 check_size(type_, sym, frame)
         case Seq(element):
@@ -156,6 +160,7 @@ def check_table_bounds(element: Type, sym: Unordered, frame: Frame) -> None:
 
     Adding to a table keeps the added values, even those outside its type.
     """
+    # Only a collection that was built from a table can have such entries.
     if sym.known is None:
         return
     members = _as_set(sym)
@@ -174,6 +179,7 @@ def check_size(type_: Set | Bag, sym: Unordered, frame: Frame) -> None:
     if not has_capacity(type_):
         return
     if is_small(type_.element) and not is_small(sym.element) and not sym.is_listed:
+        # Count only the few values of the target's element type. Any other is an error already.
         sym = type(sym)(type_.element, sym.weight)
     if is_small(sym.element) or frame.reach.strict:
         _exceed("capacity", type_, negated(within_capacity(type_, size_of(sym, frame))), frame)
@@ -183,6 +189,8 @@ def _exceed(
     kind: ErrorKind, type_: Int | Range | Set | Bag | Seq, condition: Expr, frame: Frame
 ) -> None:
     """Record that a bound of the type is exceeded under the condition."""
+    # A finite instance of a proof bounds types that the proof leaves unbounded. To exceed such a
+    # bound is no error of the protocol.
     is_artificial = frame.space.inferred_apart and not isinstance(type_, Int) and type_.inferred
     frame.reach.fail(INFERRED_BOUND if is_artificial else kind, condition)
 

@@ -131,6 +131,8 @@ def alternatives(binder: Binder, frame: Frame, *, once: bool = False) -> list[Al
             return _first_only(found) if once and _may_repeat(collection) else found
         case Interval(low, high):
             first, last = scalar(frame.value(low)), scalar(frame.value(high))
+            # The known bounds of the state's numbers may leave fewer cases than the types of the
+            # ends.
             ranges = frame.space.ranges
             return _of_interval(
                 first, last, narrowed(low.type, first, ranges), narrowed(high.type, last, ranges)

@@ -172,6 +172,8 @@ def _values(items: Sequence[Any], frame: Frame) -> list[Sym]:
 def _as_bag(members: Members, frame: Frame) -> Counts:
     """A set as a bag, in which each element counts once."""
     bag = Counts(members.element, lambda v: choose(members.has(v), 1, 0))
+    # With a `listing`, large bags are lists of items too. A set's items may repeat a value, which a
+    # bag would count twice.
     if frame.space.listing and (items := members.items) is not None:
         bag.items = tuple(without_repeats(items))
         bag.is_listed = members.is_listed
@@ -336,6 +338,7 @@ def field_of(value: Tagged, places: Sequence[int | None], type_: Type, frame: Fr
     for number, (position, fields) in enumerate(zip(places, value.variants, strict=True)):
         if position is None:
             frame.reach.fail("undefined", value.is_variant(number))
+        # `fields` is None for a variant that the value certainly is not.
         elif fields is not None:
             cases.append((value.is_variant(number), fields[position]))
     return one_of(cases, type_)

@@ -90,6 +90,8 @@ def _comprehension(
         with reach.under(fits):
             bind_lets(binder, frame)
             value = frame.value(head)
+    # Without a filter, element k comes from the k-th number of `option.whole`: the interval, or the
+    # positions of the sequence. Otherwise it comes from the k-th smallest that is kept.
     if fits is True and not of_set:
         assert option.whole is not None
         first, last = option.whole
@@ -105,6 +107,10 @@ def _comprehension(
 
 
 def _elements(term: Fold, listed: list[Alternative]) -> list[Alternative]:
+    """Return the cases to unroll. Raises Unsupported unless they are single values in order.
+
+    A fold that is `until_stable` stands for a `reach`, and its elements only count the rounds.
+    """
     is_too_long = term.until_stable and len(listed) > MOST_ROUNDS
     if is_too_long or any(each.variables or not each.ordered for each in listed):
         place = "" if term.span is None else f" in line {term.span.line}"

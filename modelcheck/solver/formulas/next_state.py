@@ -497,6 +497,7 @@ def _changed_set(old: Members, operator: str, value: Members, condition: Expr) -
         ]
         return members_of(old.element, left, is_listed=True)
     if operator == "+=" and (lists := as_lists(old, value)):
+        # One of the two is listed and the other can be, so the new items are simply appended.
         return members_of(old.element, [*lists[0], *only_if(condition, lists[1])], is_listed=True)
     if is_small(old.element):
         table: dict[Any, Expr] = dict(old.table)

@@ -334,7 +334,10 @@ def equals(one: Sequence[Sym], other: Sequence[Sym]) -> Expr:
 
 
 def runtime_error(failed: Mapping[FailureKind, Expr]) -> Expr:
-    """The condition that an evaluation with these failures ends in a runtime error."""
+    """The condition that an evaluation with these failures ends in a runtime error.
+
+    `INFERRED_BOUND` is none: the exceeded bound exists only in a finite instance of a proof.
+    """
     return some(condition for kind, condition in failed.items() if kind != INFERRED_BOUND)
 
 

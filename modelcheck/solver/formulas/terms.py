@@ -116,6 +116,7 @@ def evaluate(term: Term, frame: Frame) -> Sym:
         case OperationResult():
             if frame.result is None:
                 raise Unsupported("the return value of an operation")
+            # `result` has the condition under which the step returns a value, and that value.
             frame.reach.fail("undefined", negated(frame.result[0]))
             return frame.result[1]
         case Let():

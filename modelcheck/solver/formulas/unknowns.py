@@ -308,6 +308,7 @@ def typed(type_: Type, sym: Sym) -> Expr:
             if is_small(element):
                 bits = list(sym.table.values())
                 outside = (negated(bit) for v, bit in sym.table.items() if misfit(element, v))
+                # A capacity that has room for all possible elements needs no count.
                 ample = not has_capacity(type_) or (bound is not None and bound >= len(bits))
                 return both(*outside, ample or within_capacity(type_, counted(bits)))
             return for_every(element, "x", lambda x: implied(sym.has(x.value), x.typed))
@@ -329,6 +330,7 @@ def typed(type_: Type, sym: Sym) -> Expr:
                 elements = for_all([i], implied(inside, typed(element, sym.at(i))))
             else:
                 elements = every(
+                    # A slot beyond the length may hold anything.
                     either_outside(i, sym.length, typed(element, each))
                     for i, each in enumerate(sym.slots)
                 )

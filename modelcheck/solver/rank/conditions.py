@@ -182,6 +182,7 @@ class Conditions:
         The formula also requires the state to satisfy its types and the assumed invariants.
         """
         fresh = enumerate(self.system.state("t"))
+        # The `fixed` variables stand for parameters that are sets or maps.
         other = tuple(self.state[i] if i in self.proof.fixed else each for i, each in fresh)
         return other, both(*self._allowed(other), self._holds(self.ranking.pending, other))
 
@@ -221,6 +222,7 @@ class Conditions:
         """Say that the goal is pending, and that `fails` holds of a step of the action."""
         failing = ((step, fails(step)) for step in self.steps(condition.action))
         cases = (
+            # The proved invariants hold after the step too; `[1:]` leaves out the types.
             both(step.taken, wrong, *self._allowed(step.after)[1:])
             for step, wrong in failing
             if wrong is not False
@@ -297,6 +299,7 @@ class Conditions:
     def _stutters(self, step: Transition, state: State) -> Expr:
         """Build the formula that a step of a fair action does not count for its fairness."""
         assert step.action.fairness is not None
+        # Any step satisfies a `fair process`, even one that changes only ghosts.
         if step.action.fairness.counts_stuttering:
             return False
         return stutters(self.proof.model, step.after, state)

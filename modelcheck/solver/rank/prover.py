@@ -229,6 +229,8 @@ class Prover:
         if own is not None and (instance := self.task.instances(own)) is not None:
             small.insert(0, (own, instance))
             yield own, instance
+        # An instance's `capacities` bound the types that the proof leaves unbounded, and may be too
+        # small for the counterexample.
         for least in LARGER_CAPACITIES:
             for sizes, instance in small[:LARGEST]:
                 if instance.capacities:
