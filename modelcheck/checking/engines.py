@@ -132,6 +132,8 @@ def search(
         if on_progress is None or not on_progress(on_progress.last):
             raise
         return broken_off(check, on_progress.last)
+    # The final bounds are worth keeping for an edited file only if no limit has cut the search
+    # short, and no value has outgrown them.
     if not outcome.limits and not any(each.id == "keeps-growing" for each in outcome.warnings):
         capacities.keep_across_edits()
     with suppress(OutOfTime), stopping_when(deadline.is_over, NOTE_GRACE_SECONDS):

@@ -108,6 +108,8 @@ class Hunt:
             with closing(self):
                 outcome = search(self._on_progress)
         except KeepsGrowing as unbounded:
+            # A value has outgrown the largest inferred bounds. A violation is real all the same,
+            # and is reported in place of that error.
             outcome = _with_sampled(unbounded.so_far, self.found)
             if outcome.verdict != "violated":
                 raise
@@ -117,6 +119,8 @@ class Hunt:
         is_open = outcome.as_expected is None and not outcome.complete
         endings = (UndecidedReason.DECIDED_BY_RUNS, UndecidedReason.CHECK_FAILED)
         was_ended = any(each.reason in endings for each in outcome.results)
+        # The runs count only if a limit, an interruption or a violation has cut the search short.
+        # Otherwise the outcome must not depend on how far they got.
         return sampled if outcome.stop_reasons or is_open or was_ended else outcome
 
     def met(self) -> list[str]:
@@ -137,6 +141,7 @@ class Hunt:
 
     def _is_ending(self) -> bool:
         """Return true if the violations so far end the search, so that they are no news."""
+        # With these options, the check's expectations do not decide when the search ends.
         if self._options.keep_going or self._options.until:
             return False
         return all_decided(self._check, {*self.met(), *self._so_far.seen}.__contains__)
@@ -281,7 +286,8 @@ def is_useful(so_far: Snapshot) -> bool:
 
 def _is_near_its_end(so_far: Snapshot) -> bool:
     guess = so_far.estimate
-    # `factor` is the estimated size of the whole search, divided by its size so far.
+    # `factor` is the estimated size of the whole search, divided by its size so far. An `early`
+    # estimate, made while the search still grows fast, may be far too low.
     return guess is not None and not guess.early and guess.factor < _NEAR_FACTOR
 
 

@@ -98,6 +98,11 @@ class RememberedCapacities:
         return self.options.shared is None
 
     def _recall(self) -> Raised | None:
+        """Return the bounds that a search of this very check has stored; None if none are valid.
+
+        The user's cache is keyed by a digest of this package's files. `is_code_current` is false if
+        these have changed under the running process, or if the cache is off.
+        """
         content = None
         if self.options.checkpoint is not None:
             content = load(self.options.checkpoint, self._key)

@@ -91,7 +91,9 @@ def _freed(outcome: Outcome) -> Outcome:
 def _search(
     check: Check, options: SearchOptions, progress: Progress | None, deadline: Deadline
 ) -> Outcome:
-    # Histories get the numbers that other processes have for them.
+    # A state refers to its history of operations by a number. A checkpoint or a cluster shares
+    # these numbers with other processes, so the search starts a new numbering, and its outcome is
+    # converted back at the end.
     renumbers = check.model.history is not None and (options.checkpoint or options.cluster)
     searched = evolve(check, model=with_new_history(check.model)) if renumbers else check
     count_one("searches")
@@ -102,6 +104,7 @@ def _search(
         ):
             outcome = _outcome(run)
     except NotCompiled as stopped:
+        # A limit or an interruption has ended the compilation, so nothing is decided.
         outcome = broken_off(searched, NOTHING, stopped.limit)
     except NoCheckpoint as error:
         help = ("try again, give `--checkpoint` another directory, or omit the option",)
@@ -186,6 +189,8 @@ def _with_abstract_states(
     if (mapped := run.in_time(map_states)) is None:
         return evolve(result, trace=None, reason=NoTimeForTrace())
     result = evolve(result, trace=evolve(result.trace, mapped=mapped))
+    # A mapped state may fail to be initial because it does not even fit the abstract model's types,
+    # which is the more useful reason.
     if isinstance(result.reason, NotInitial):
         return evolve(result, reason=mapped_misfit(each.abstract, mapped[-1]) or result.reason)
     return result
