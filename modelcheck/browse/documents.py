@@ -186,8 +186,15 @@ def _steps(
     before: State | None = None
     for row in picture.rows:
         number = row.number
-        entry = asdict(row, filter=lambda field, _: field.name not in ("cells", "named"))
-        entry |= {"label": row.label, "values": []}
+        entry: Document = {
+            "number": number,
+            "text": row.text,
+            "label": row.label,
+            "fault": row.fault,
+            "taken": row.taken,
+            "reads": [(each.lane, each.text) for each in row.reads],
+            "values": [],
+        }
         if number:
             step = trace.steps[number - 1]
             entry |= {"action": step.action.name, "name": step_name(step)}

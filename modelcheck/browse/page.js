@@ -143,6 +143,16 @@ function facts(index) {
   return [...usual, ...requested].map(([prefix, text, style]) => h("span.fact", prefix && h("span.soft", prefix), h(`span.${style}`, text)));
 }
 
+/** What a step read from other lanes, except for the reads that its row names already. */
+function otherReads(index) {
+  const named = new Set(data.diagram.rows[index].phrases.map(([, text]) => text));
+  return data.steps[index].reads
+    .filter(([lane]) => !hidden.has(lane))
+    .map(([lane, values]) => `reads ${lane}.${values}`)
+    .filter((text) => !named.has(text))
+    .map((text) => h("span.fact", h("span.read", text)));
+}
+
 function pictureRow({ name, arguments: given, styles, tags }, index) {
   const { number, label } = data.steps[index];
   const row = h(`div.row.${styles.join(".")}`, { onclick: () => move(index) },
@@ -299,7 +309,7 @@ function details() {
       h("h2", step.number ? [`Step ${step.number} `, h(step.fault ? "code.fault" : "code", breakable(step.label))] : "Initial state"),
       h("button", { onclick: () => move(at - 1), ariaLabel: "Previous step", title: "Previous step (←)", disabled: at === 0 }, "←"),
       h("button", { onclick: () => move(next()), ariaLabel: "Next step", title: "Next step (→)", disabled: next() === at }, "→")),
-    at > 0 && h("div.run", { id: "did" }, facts(at)),
+    at > 0 && h("div.run", { id: "did" }, facts(at), otherReads(at)),
     showsProperty && message && h("div.finding", doc && h("p.soft", prose(doc)), violatedLines(data.finding), notes.map((note) => h("p.soft", prose(note)))),
     showsProperty && fairness.map((clause) => h("p.fairness.soft", clause)),
     data.remarks.filter(([steps]) => steps.includes(step.number)).map(([, text]) => h("p.remark.soft", prose(text))),

@@ -71,7 +71,8 @@ class Tracing:
             traced = [each for each in chosen if each.trace is not None]
             if self.out.format == "mermaid":
                 for each in traced:
-                    self.out.say_apart(mermaid(self._picture(outcome.check, each)))
+                    picture = self._picture(outcome.check, each, summarised=False)
+                    self.out.say_apart(mermaid(picture))
             elif not (traced and (self.svg or self.html)):
                 command = partial(self.options.command, shipped.called(file.path), name)
                 width = terminal_width()
@@ -87,8 +88,10 @@ class Tracing:
         self.out.report(unknown_property(outcome, name) for name in wanted if name not in known)
         return [known[name] for name in wanted if name in known]
 
-    def _picture(self, check: Check, result: PropertyResult) -> Picture:
-        return picture_of_finding(check, result, full=self.full, only=self.only)
+    def _picture(self, check: Check, result: PropertyResult, *, summarised: bool) -> Picture:
+        return picture_of_finding(
+            check, result, full=self.full, only=self.only, summarised=summarised
+        )
 
     def _write(self, file: File, outcome: Outcome, traced: Sequence[PropertyResult]) -> None:
         check = outcome.check
@@ -97,7 +100,7 @@ class Tracing:
             return
         called = shipped.called(file.path)
         if self.svg:
-            picture = self._picture(check, traced[0])
+            picture = self._picture(check, traced[0], summarised=True)
             subtitle = f"{called} {check.name}  {self.options.settings.excluding_faults()}".rstrip()
             write_file(self.svg, svg(picture, subtitle, self.theme, fold=not self.full))
         if self.html:

@@ -108,9 +108,13 @@ class TracingRecords(Tracing):
         width = terminal_width()
         if self.svg or self.out.format == "mermaid":
             if isinstance(result, Departure):
-                picture = picture_of_departure(check.model, result, self.only)
+                picture = picture_of_departure(
+                    check.model, result, self.only, summarised=bool(self.svg)
+                )
             else:
-                picture = picture_of_finding(check, result, full=self.full, only=self.only)
+                picture = picture_of_finding(
+                    check, result, full=self.full, only=self.only, summarised=bool(self.svg)
+                )
             if self.out.format == "mermaid":
                 self.out.say_apart(mermaid(picture))
             if self.svg:

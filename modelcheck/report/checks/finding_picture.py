@@ -52,13 +52,20 @@ def picture_of_finding(
     full: bool = False,
     only: Collection[str] = (),
     field_names: bool = False,
+    summarised: bool = True,
 ) -> Picture:
     """Build the picture of a result that has a trace; the options are as for `drawn_picture_of`."""
     assert result.trace is not None
     model = result.model_of_trace(check.model)
     abstract = abstract_of(model, result.name)
     picture = drawn_picture_of(
-        model, result.trace, abstract=abstract, full=full, only=only, field_names=field_names
+        model,
+        result.trace,
+        abstract=abstract,
+        full=full,
+        only=only,
+        field_names=field_names,
+        summarised=summarised,
     )
     line = timeline_of(model, result)
     operations = () if line is None else tuple(_operations(line))

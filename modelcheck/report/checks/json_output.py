@@ -205,7 +205,7 @@ def _origin(origin: Origin) -> dict[str, int]:
 
 def _picture(check: Check, result: PropertyResult) -> dict[str, Any]:
     return asdict(
-        picture_of_finding(check, result),
+        picture_of_finding(check, result, summarised=False),
         filter=lambda field, _: field.name != "summary",
         value_serializer=_listed,
     )

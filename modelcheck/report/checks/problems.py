@@ -68,7 +68,7 @@ def violation_problem(
     reasons = filter(
         None, (result.failure.reason if result.failure else None, reason_text(result.reason))
     )
-    picture = None if result.trace is None else picture_of_finding(check, result)
+    picture = None if result.trace is None else picture_of_finding(check, result, summarised=False)
     deciding = None if picture is None else picture.deciding
     opening = () if deciding is None else (deciding.headline, deciding.detail)
     lines = [

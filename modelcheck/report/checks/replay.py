@@ -20,7 +20,9 @@ from modelcheck.text import visible
 NOT_SEARCHED = "This verdict is the record's. `modelcheck replay` confirms it with a search."
 
 
-def picture_of_departure(model: Model, departure: Departure, only: Collection[str] = ()) -> Picture:
+def picture_of_departure(
+    model: Model, departure: Departure, only: Collection[str] = (), *, summarised: bool = True
+) -> Picture:
     """Build the picture of a recorded run up to where it leaves the model, with the reason."""
     assert departure.trace is not None
     notes = [str(departure)]
@@ -29,7 +31,8 @@ def picture_of_departure(model: Model, departure: Departure, only: Collection[st
     finding = Finding(
         "The record no longer fits the model", violated=False, notes=tuple(map(visible, notes))
     )
-    return evolve(drawn_picture_of(model, departure.trace, only=only), finding=finding)
+    picture = drawn_picture_of(model, departure.trace, only=only, summarised=summarised)
+    return evolve(picture, finding=finding)
 
 
 def replay_report(result: ReplayResult, options: ReportOptions, path: str) -> Report:

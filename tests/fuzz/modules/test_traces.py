@@ -10,7 +10,7 @@ from attrs import evolve
 
 from modelcheck.browse.stepping import ManualStepper, extended
 from modelcheck.loading import loader
-from modelcheck.report.trace.picture.build import picture_of
+from modelcheck.report.trace.picture.build import drawn_picture_of, picture_of
 from modelcheck.report.trace.picture.data import Finding
 from modelcheck.report.trace.picture.svg import svg
 from modelcheck.results.trace import Trace
@@ -30,10 +30,10 @@ def test_a_random_run_shows_exactly_the_public_variables(seed: int) -> None:
     trace = Trace((start,), ())
     while len(trace.steps) < STEPS and (enabled := list(stepper.enabled(trace.states[-1]))):
         trace = extended(trace, random.choice(enabled))
-    picture = picture_of(model, trace, summarised=True)
+    picture = picture_of(model, trace)
     shown = {
         name for line in picture.rows[0].named.values() for name in re.findall(r"([\w.]+)=", line)
     }
     assert shown == {each.name for each in model.variables if not each.private}
-    drawn = svg(evolve(picture, finding=Finding("", False)), "")
+    drawn = svg(evolve(drawn_picture_of(model, trace), finding=Finding("", False)), "")
     assert all(call.partition("(")[0] in drawn for row in picture.rows for call in row.calls)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
+from zlib import crc32
 
 import pytest
 
@@ -12,23 +13,47 @@ from modelcheck.browse.static_report import record_pages
 from modelcheck.report.checks import recorded
 from tests.markers import nightly_after
 from tests.protocols.gallery_list import FOLDER
-from tests.unit.report.trace.diagrams import PIPELINE, page_of
+from tests.unit.report.trace.diagrams import HITS, MONITOR, PIPELINE, page_of
 
 DOCS = FOLDER.parent / "docs"
-SLICES = 12
-"""The pictures are measured in this many slices, of which CI takes the first."""
+SAMPLES = 12
+"""The pictures are measured in this many samples, of which CI takes the first."""
+
+DEJAVU = """
+:root { --mono: "DejaVu Sans Mono" !important }
+text, .run .code { font-family: "DejaVu Sans Mono" !important }
+body, .mark, .run :is(.prose, .title, .key, .pill text) { font-family: "DejaVu Sans" !important }
+"""
+
+
+def show_in_dejavu(tab, markup: str) -> None:
+    """Show a page in fixed fonts, so that its measurements do not depend on the system's."""
+    tab.set_content(markup)
+    loads = "(name) => new FontFace('probe', `local('${name}')`).load().then(() => 1, () => 0)"
+    for font in ("DejaVu Sans", "DejaVu Sans Mono"):
+        if not tab.evaluate(loads, font):
+            pytest.skip(f"the font {font} is not installed")
+    # The page's content security policy may forbid another style element.
+    adopt = "async css => document.adoptedStyleSheets.push(await new CSSStyleSheet().replace(css))"
+    tab.evaluate(adopt, DEJAVU)
+
+
+def sample_of(path: Path) -> int:
+    """Hash the path, so that a new picture moves no other into CI's sample."""
+    return crc32(path.relative_to(FOLDER.parent).as_posix().encode()) % SAMPLES
 
 
 def collisions(tab, picture: str) -> list[str]:
-    tab.set_content(picture)
+    show_in_dejavu(tab, picture)
     script = Path(__file__).with_name("collisions.js").read_text("utf-8")
     return tab.eval_on_selector("svg", script)
 
 
-@pytest.mark.parametrize("first", nightly_after(1, range(SLICES)))
-def test_no_text_of_a_published_picture_touches_anything(tab, first: int) -> None:
+@pytest.mark.parametrize("sample", nightly_after(1, range(SAMPLES)))
+def test_no_text_of_a_published_picture_touches_anything(tab, sample: int) -> None:
     folders = FOLDER, DOCS / "generated", DOCS / "images", DOCS / "tutorial"
-    paths = sorted(path for folder in folders for path in folder.rglob("*.svg"))[first::SLICES]
+    published = (path for folder in folders for path in folder.rglob("*.svg"))
+    paths = sorted(path for path in published if sample_of(path) == sample)
     assert len(paths) > 10
     found = {path.name: collisions(tab, path.read_text("utf-8")) for path in paths}
     assert {name: each for name, each in found.items() if each} == {}
@@ -56,7 +81,7 @@ def test_all_steps_are_on_the_first_screen_of_a_laptop(tab, record: str) -> None
     file = modelcheck.load(read.file)
     document = record_pages(file, file[read.check], read, record)[0]
     tab.set_viewport_size({"width": 1366, "height": 768})
-    tab.set_content(page(document))
+    show_in_dejavu(tab, page(document))
     rows = [each.bounding_box() for each in tab.locator("#run .row").all()]
     heads = tab.locator("#run .heads").bounding_box()
     pane = tab.locator("#trace").bounding_box()
@@ -80,3 +105,12 @@ def test_the_page_of_a_pipeline_shows_where_the_events_are(tab) -> None:
         ["table", "rows", "none"],
     ]
     assert tab.locator("#stages .changed").all_text_contents() == ["1"]
+
+
+def test_the_panel_names_each_read_once_even_if_the_row_does_not(tab) -> None:
+    tab.set_content(page(page_of(MONITOR, "look")))
+    assert tab.locator("#run .fact .read").count() == 0
+    assert tab.locator("#did .read").all_text_contents() == ["reads monitor.peer=Alive"]
+    tab.goto("about:blank")
+    tab.set_content(page(page_of(HITS, "read(c1)")))
+    assert tab.locator("#did .read").all_text_contents() == ["reads store.hits=0"]

@@ -59,13 +59,14 @@ class LaneContact:
 class StepActivity:
     """What the diagram shows of one step.
 
-    arguments   those that the lanes and arrows do not show, in parentheses; or ""
+    arguments   those that the lanes and arrows do not show, in parentheses: first with their
+                names, then without. Empty if there are none
     markers     by lane
     conditions  by lane, after the step
     """
 
     name: str
-    arguments: str = ""
+    arguments: tuple[str, ...] = ()
     facts: tuple[RowFact, ...] = ()
     markers: dict[str, Marker] = Factory(dict)
     contacts: tuple[LaneContact, ...] = ()
@@ -88,6 +89,7 @@ class TraceSummary:
     records  the variants with several fields, such as `Write(by, token)`
     focus    the full names of the variables that the property reads
     blocked_at  the step after which a goal is out of reach; the trace may go on from there
+    is_full  true if the names and arguments of steps are shown however long they are
     """
 
     steps: dict[int, StepActivity]
@@ -97,3 +99,4 @@ class TraceSummary:
     records: tuple[str, ...] = ()
     focus: frozenset[str] = frozenset()
     blocked_at: int | None = None
+    is_full: bool = False

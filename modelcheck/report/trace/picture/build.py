@@ -6,6 +6,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import partial
+from typing import NamedTuple
 
 from attrs import evolve
 
@@ -36,6 +37,13 @@ LONGEST_WITH_NAMES = 72
 """The most characters that field names may give a text in Mermaid and JSON."""
 
 
+class _Draft(NamedTuple):
+    """A picture without a summary. `run` is None if the trace is too long to be analysed."""
+
+    picture: Picture
+    run: Run | None
+
+
 def picture_of(
     model: Model,
     trace: Trace,
@@ -46,7 +54,6 @@ def picture_of(
     most: int = MOST_STEPS,
     field_names: bool = False,
     proof_variables: bool = True,
-    summarised: bool = False,
 ) -> Picture:
     """Build the `Picture` of a trace, without a verdict. Cost: at worst the square of `most`.
 
@@ -59,11 +66,24 @@ def picture_of(
               whether cells, messages and reads show the field names of records; steps never do
     proof_variables
               whether the values of `proof` variables are computed and shown
-    summarised
-              whether it gets a `summary`, which only the diagram needs
     """
     if proof_variables:
         model, trace = with_proof_variables(model, trace)
+    return _draft(
+        model, trace, abstract=abstract, full=full, only=only, most=most, field_names=field_names
+    ).picture
+
+
+def _draft(
+    model: Model,
+    trace: Trace,
+    *,
+    abstract: Model | None,
+    full: bool,
+    only: Collection[str],
+    most: int,
+    field_names: bool,
+) -> _Draft:
     if full:
         model = evolve(model, shows_private=True)
     shown = [(lane, trace.states) for lane in shown_lanes(model, only=only)]
@@ -99,13 +119,10 @@ def picture_of(
     arguments = tuple(dict.fromkeys(filter(None, signatures)))
     picture = Picture(tuple(columns), tuple(rows), trace.loop, initial, legend, arguments)
     if gap:
-        return picture
+        return _Draft(picture, None)
     run = Run(model, trace)
     picture = _with_causes(picture, run, trace, field_names)
-    if summarised:
-        summary = summary_of(picture, run, trace, full=full, only=only)
-        picture = evolve(picture, summary=evolve(summary, records=_records(model)))
-    return picture if only else _with_stateless_lanes(picture, run)
+    return _Draft(picture if only else _with_stateless_lanes(picture, run), run)
 
 
 def drawn_picture_of(
@@ -116,22 +133,28 @@ def drawn_picture_of(
     full: bool = False,
     only: Collection[str] = (),
     field_names: bool = False,
+    summarised: bool = True,
 ) -> Picture:
     """Build the `Picture` for SVG or Mermaid, with names for arguments and record fields.
 
     Either all records have their field names or, if they do not fit, none has; the legend then
     lists them. With `field_names` they have them however long they get, also in the names of steps.
+    With `summarised` it gets a `summary`, which only the SVG and the page need.
     The other options are those of `picture_of`. Cost: up to two calls of it.
     """
+    shown_model, shown_trace = with_proof_variables(model, trace)
     build = partial(
-        picture_of, model, trace, abstract=abstract, full=full, only=only, summarised=True
+        _draft, shown_model, shown_trace, abstract=abstract, full=full, only=only, most=MOST_STEPS
     )
-    picture = build(field_names=field_names)
+    picture, run = build(field_names=field_names)
     if picture.fields and not field_names:
-        named = build(field_names=True)
+        named = build(field_names=True).picture
         lengthened = _values_shown(named) - _values_shown(picture)
         if all(len(text) <= LONGEST_WITH_NAMES for text in lengthened):
             picture = named
+    if summarised and run is not None:
+        summary = summary_of(picture, run, shown_trace, full=full, only=only)
+        picture = evolve(picture, summary=evolve(summary, records=_records(run.model)))
     first, *steps = picture.rows
     rows = [first]
     rows += (evolve(e, text=named_step(trace.steps[e.number - 1], field_names)) for e in steps)

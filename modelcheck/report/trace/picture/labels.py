@@ -23,6 +23,7 @@ _HEIGHT = 13
 _OFFSET = 8  # from an arrow to the middle of its label
 _STEEP = 50  # degrees
 _BAND = 32  # obstacles are indexed by horizontal bands of this height
+_MOST_ROWS = 40  # a taller arrow gets no label: trying each against all others is quadratic
 _SHARES = (0.5, 0.42, 0.58, 0.33, 0.67, 0.22, 0.78)
 """The positions to try between two lanes, the best first."""
 
@@ -44,16 +45,22 @@ class _Obstacles:
     """The outlines that a label must not touch."""
 
     def __init__(self) -> None:
-        self._by_band = defaultdict[int, list[Outline]](list)
+        self._by_band = defaultdict[int, list[tuple[float, float, Outline]]](list)
 
     def add(self, outline: Outline) -> None:
         """Keep later labels off an outline."""
+        left, right = _extent(outline)
         for band in _bands(outline):
-            self._by_band[band].append(outline)
+            self._by_band[band].append((left, right, outline))
 
     def block(self, outline: Outline) -> bool:
         """Return true if any obstacle overlaps an outline."""
-        return any(overlap(e, outline) for band in _bands(outline) for e in self._by_band[band])
+        left, right = _extent(outline)
+        return any(
+            since <= right and left <= to and overlap(obstacle, outline)
+            for band in _bands(outline)
+            for since, to, obstacle in self._by_band[band]
+        )
 
 
 def labels_of(layout: Layout, arrows: Sequence[DrawnArrow]) -> dict[DrawnArrow, ArrowLabel]:
@@ -65,7 +72,8 @@ def labels_of(layout: Layout, arrows: Sequence[DrawnArrow]) -> dict[DrawnArrow, 
     labelled = set[tuple[int, float, str, bool]]()
     for arrow in arrows:
         fan = arrow.steps[0], arrow.start.x, arrow.label, arrow.end.x > arrow.start.x
-        if not arrow.label or fan in labelled:
+        is_tall = arrow.end.y - arrow.start.y > _MOST_ROWS * layout.pitch
+        if not arrow.label or is_tall or fan in labelled:
             continue
         free = (each for each in _candidates(layout, arrow) if not obstacles.block(each.outline))
         if label := next(free, None):
@@ -73,6 +81,11 @@ def labels_of(layout: Layout, arrows: Sequence[DrawnArrow]) -> dict[DrawnArrow, 
             labelled.add(fan)
             obstacles.add(label.outline)
     return placed
+
+
+def _extent(outline: Outline) -> tuple[float, float]:
+    xs = [point.x for point in outline]
+    return min(xs), max(xs)
 
 
 def _bands(outline: Outline) -> range:

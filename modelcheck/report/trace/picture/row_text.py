@@ -9,11 +9,12 @@ from attrs import evolve
 from rich.cells import cell_len
 
 from modelcheck.lazy_attrs import frozen
-from modelcheck.report.trace.picture.activity import FactKind, RowFact, TraceSummary
+from modelcheck.report.trace.picture.activity import FactKind, RowFact, StepActivity, TraceSummary
 from modelcheck.report.trace.picture.data import Picture, Row
 from modelcheck.text import clipped
 
 SEPARATOR = "  "
+_LEFT_OUT = "(…)"
 _LONGEST_NAME = 34
 _LONGEST_WITH_ARGUMENTS = 26
 _SHORTEST_CUT = 18  # a fact is left out if less of it fits
@@ -61,11 +62,10 @@ def row_text(picture: Picture, summary: TraceSummary, row: Row) -> RowText:
         return Phrase(prefix, fact.text, style if row.number else "soft", fact.lane, fact.variable)
 
     facts = sorted([*_operations(picture, row.number), *activity.facts], key=rank)
-    fits = len(activity.name + activity.arguments) <= _LONGEST_WITH_ARGUMENTS
     marks = list(_marks(picture, summary, row))
     return RowText(
-        clipped(activity.name, _LONGEST_NAME),
-        activity.arguments if fits else "",
+        activity.name if summary.is_full else clipped(activity.name, _LONGEST_NAME),
+        _arguments(activity, is_full=summary.is_full),
         tuple(map(phrase, facts)),
         tuple(style for style, _ in marks if style),
         tuple(tag for _, tag in marks if tag),
@@ -96,6 +96,15 @@ def cut(phrases: Sequence[Phrase], columns: int) -> list[Phrase]:
     if left_out := len(phrases) - len(kept):
         kept.append(Phrase("", f"+{left_out} more", "soft"))
     return kept
+
+
+def _arguments(activity: StepActivity, *, is_full: bool) -> str:
+    """Return the longest form of a step's arguments that fits beside its name."""
+    free = max(_LONGEST_WITH_ARGUMENTS - len(activity.name), len(_LEFT_OUT))
+    for text in activity.arguments:
+        if is_full or len(text) <= free:
+            return text
+    return _LEFT_OUT if activity.arguments else ""
 
 
 def _operations(picture: Picture, number: int) -> Iterator[RowFact]:

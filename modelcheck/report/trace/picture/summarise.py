@@ -6,9 +6,11 @@ from collections.abc import Collection, Iterator, Sequence
 
 from attrs import evolve
 
+from modelcheck.model.values import show
 from modelcheck.report.trace.cells import named_arguments, shown_lanes
 from modelcheck.report.trace.picture import facts
 from modelcheck.report.trace.picture.activity import (
+    Condition,
     LaneContact,
     Marker,
     RowFact,
@@ -22,6 +24,9 @@ from modelcheck.report.trace.picture.lifecycle import conditions_of, is_crash, m
 from modelcheck.report.trace.picture.run import Run
 from modelcheck.report.trace.picture.stages import Stages
 from modelcheck.results.trace import Step, Trace
+from modelcheck.text import visible
+
+_NOT_TAKEN = RowFact("misplaced", "(not taken)")
 
 
 def summary_of(
@@ -35,14 +40,20 @@ def summary_of(
         sort = run.groups.get(head, "")
         lanes.setdefault(head, "" if head.startswith(f"{sort} ") else sort)
     labels = {text: caption.label for text, caption in summariser.captions.items()}
-    return TraceSummary(steps, lanes, labels, frozenset([*run.groups, *run.model.collapsed]))
+    ordered = frozenset([*run.groups, *run.model.collapsed])
+    return TraceSummary(steps, lanes, labels, ordered, is_full=full)
 
 
 def plain_summary(picture: Picture) -> TraceSummary:
     """Summarise a picture by its cells alone: a history, a race, or a trace too long to analyse."""
     lanes = {each.name: "" for each in picture.lanes if each.can_act}
     steps = {}
+    conditions: dict[str, Condition] = {}
     for row in picture.rows:
+        if not row.taken:
+            steps[row.number] = StepActivity(row.text, facts=(_NOT_TAKEN,), conditions=conditions)
+            continue
+        conditions = dict.fromkeys(row.down, "down")
         shown = [RowFact("call", call) for call in row.calls]
         for lane, text in row.named.items():
             if lane not in lanes:
@@ -51,7 +62,12 @@ def plain_summary(picture: Picture) -> TraceSummary:
                 shown.append(RowFact("change", text, lane))
         marked = [row.actor] if row.actor else [lane for lane in row.cells if row.number]
         marker: Marker = "fault" if row.fault else "step"
-        steps[row.number] = StepActivity(row.text, "", tuple(shown), dict.fromkeys(marked, marker))
+        steps[row.number] = StepActivity(
+            row.text,
+            facts=tuple(shown),
+            markers=dict.fromkeys(marked, marker),
+            conditions=conditions,
+        )
     return TraceSummary(steps, lanes, records=picture.fields)
 
 
@@ -69,20 +85,22 @@ class _Summariser:
         self._trace = trace
         self._is_full = full or picture.last == 0
         self._lanes = shown_lanes(run.model, only=only)
+        self._is_selection = bool(only)
         self._stages = Stages(run.model, trace)
-        self._conditions = conditions_of(run)
+        self._conditions = conditions_of(run, trace.steps)
 
     def activity(self, row: Row) -> StepActivity:
         """Return what the diagram shows of a row."""
         number = row.number
         if not row.taken:
-            return StepActivity(row.text, facts=(RowFact("misplaced", "(not taken)"),))
+            conditions = self._conditions_after(number - 1)
+            return StepActivity(row.text, facts=(_NOT_TAKEN,), conditions=conditions)
         messages = [m for m in self._picture.messages if number and number in (m.sent, m.ended)]
         activity = StepActivity(
             "initial state",
             facts=(*self._derived(row), *self._values(row, messages)),
             contacts=tuple(self._stages.flows(number)),
-            conditions=self._conditions[number] | self._stages.conditions(number),
+            conditions=self._conditions_after(number),
         )
         if number == 0:
             return activity
@@ -93,7 +111,7 @@ class _Summariser:
         # A write that changes nothing is only drawn if the row says what it wrote.
         explained = {fact.lane for fact in activity.facts if fact.kind == "change"}
         contacts = [e for e in contacts if e.kind == "read" or e.label or e.target in explained]
-        markers = markers_of(self._run, number, step)
+        markers = markers_of(self._run, number, step, self._conditions)
         if any(m.ended == number and m.fate == "lost" and m.sender for m in messages):
             # The cross at the end of the message is this step, so its channel needs no lane.
             markers = {lane: kind for lane, kind in markers.items() if lane in self._run.lanes}
@@ -106,10 +124,13 @@ class _Summariser:
             contacts=(*activity.contacts, *contacts),
         )
 
+    def _conditions_after(self, number: int) -> dict[str, Condition]:
+        return self._conditions[number] | self._stages.conditions(number)
+
     def _of_stage(self, activity: StepActivity, row: Row, step: Step, stage: str) -> StepActivity:
         marker: Marker = "fault" if row.fault else "step"
         return evolve(
-            activity, name=row.text, markers={stage: "crash" if is_crash(step) else marker}
+            activity, name=row.text, markers={stage: "crash" if is_crash(step.action) else marker}
         )
 
     def _derived(self, row: Row) -> Iterator[RowFact]:
@@ -129,6 +150,8 @@ class _Summariser:
             return facts.values(self._lanes, self._run.states[row.number])
         if row.number == 0:
             return facts.initial_values(self._run, self._lanes)
+        if self._is_selection:  # any channel among the lanes was asked for
+            return facts.changes(self._run, self._lanes, row.number)
         # A message is an arrow, and is not shown again as a change of its channel.
         has_arrow = any(m.sent == row.number or m.fate != "cleared" for m in messages)
         lanes = [each for each in self._lanes if not (each.channel and has_arrow)]
@@ -137,7 +160,7 @@ class _Summariser:
     def _traffic(
         self, row: Row, messages: Sequence[Message], contacts: Sequence[LaneContact]
     ) -> Iterator[RowFact]:
-        """Yield what a step calls, sends, loses and reads."""
+        """Yield what a step calls, sends, loses and reads, and what it receives with no arrow."""
         yield from (RowFact("call", call) for call in row.calls)
         texts = []
         for each in messages:
@@ -146,18 +169,28 @@ class _Summariser:
                 texts.append(f"sends {payload}")
             elif each.ended == row.number and each.fate == "lost":
                 texts.append(f"loses {payload}")
+            elif each.ended == row.number and each.fate != "cleared" and not self._has_arrow(each):
+                texts.append(f"receives {payload}")
         yield from (RowFact("sends", text) for text in dict.fromkeys(texts))
         drawn = {each.source for each in contacts if each.kind == "read"}
         for read in row.reads:
             if read.lane in drawn or read.changed:
                 yield RowFact("read", f"reads {read.lane}.{read.text}")
 
-    def _arguments(self, row: Row, step: Step) -> str:
+    def _has_arrow(self, received: Message) -> bool:
+        lanes = {*self.heads, *(each.name for each in self._picture.lanes if each.kind == "module")}
+        return received.arrives and received.sender in lanes and received.receiver in lanes
+
+    def _arguments(self, row: Row, step: Step) -> tuple[str, ...]:
         """Format the arguments other than the actor, whose lane shows it, and records."""
-        texts = named_arguments(step, field_names=False)
-        pairs = zip(step.action.binders, step.arguments, strict=True)
+        named = named_arguments(step, field_names=False)
+        pairs = list(zip(step.action.binders, step.arguments, strict=True))
+        unnamed = [visible(show(binder.type, value)) for binder, value in pairs]
         members = [self._run.members(binder.type, value) for binder, value in pairs]
+        shown = list(range(len(pairs)))
         if row.actor and row.actor in self.heads and [row.actor] in members:
-            del texts[members.index([row.actor])]
-        shown = [each for each in texts if "(" not in each]
-        return f"({', '.join(shown)})" if shown else ""
+            shown.remove(members.index([row.actor]))
+        shown = [at for at in shown if "(" not in named[at]]
+        if not shown:
+            return ()
+        return tuple(f"({', '.join(texts[at] for at in shown)})" for texts in (named, unnamed))

@@ -89,13 +89,62 @@ check it
   expect Unwritten fails
 """
 
+MONITOR = """protocol Monitor
+sort Node
+type Status = Alive | Dead
+type Note = Put(k: 0..3, v: 0..3) | Stop
+state
+  monitor
+    peer: Status = Alive
+    ghost truth: Status = Alive
+  client
+    target: Node? = none
+    total: int = 0
+  each Node
+    status: Status = Alive
+  spare
+    status: Status = Dead
+  channel net
+    notes: set of Note = {Put(1, 2)}
+action suspect
+  monitor.peer := Dead
+action pick(n in Node)
+  client.target := n
+action boot
+  spare.status := Alive
+action remind
+  client.total += 1
+  net.notes += Stop
+action take(m in net.notes)
+  net.notes -= m
+  client.total += 1
+action look
+  client.total := if monitor.peer == Alive then 1 else 2
+action transfer_money(amount in 1..1, fee in 2..2)
+  client.total += amount + fee
+action transfer_money_overseas(amount in 1..1, fee in 2..2)
+  client.total += amount + fee
+fault client_crash at most 1
+  client.target := none
+fault target_crash at most 1
+  client.target := none
+fault spare_crash at most 1
+  spare.status := Dead
+fault kill(n in Node) at most 1
+  n.status := Dead
+  monitor.truth := Dead
+check it
+  Node = 2
+  expect holds
+"""
+
 
 @cache
 def file_of(text: str) -> File:
     return loader.load_source(loader.decode("diagram.model", text.encode()))
 
 
-def _trace(text: str, steps: str) -> Trace:
+def trace_by_hand(text: str, steps: str) -> Trace:
     """For each of the steps, take the first enabled one whose name contains it."""
     stepper = ManualStepper(file_of(text)["it"].model)
     trace = stepper.follow(next(stepper.semantics.initial_states())[0], [])
@@ -106,10 +155,10 @@ def _trace(text: str, steps: str) -> Trace:
     return trace
 
 
-def picture_by_hand(text: str, steps: str) -> Picture:
-    return drawn_picture_of(file_of(text)["it"].model, _trace(text, steps))
+def picture_by_hand(text: str, steps: str, **options) -> Picture:
+    return drawn_picture_of(file_of(text)["it"].model, trace_by_hand(text, steps), **options)
 
 
 def page_of(text: str, steps: str) -> Document:
     file = file_of(text)
-    return run_document(file, file["it"], _trace(text, steps), picture_by_hand(text, steps))
+    return run_document(file, file["it"], trace_by_hand(text, steps), picture_by_hand(text, steps))

@@ -2,27 +2,40 @@
 
 from __future__ import annotations
 
+from unittest.mock import Mock
+
 import pytest
 from attrs import evolve
 
 from modelcheck.browse.diagram import diagram_document
+from modelcheck.report.checks import json_output
 from modelcheck.report.checks.finding_picture import picture_of_finding
+from modelcheck.report.trace.picture import build, labels
 from modelcheck.report.trace.picture.activity import LaneContact
 from modelcheck.report.trace.picture.arrows import arrows_of
-from modelcheck.report.trace.picture.data import Finding
+from modelcheck.report.trace.picture.data import Column, Finding, Message, Operation, Picture, Row
 from modelcheck.report.trace.picture.labels import labels_of
 from modelcheck.report.trace.picture.layout import Layout
 from modelcheck.report.trace.picture.row_text import Phrase, cut
 from modelcheck.report.trace.picture.svg import svg
 from tests.searching import plain_search
 
-from .diagrams import CLUSTER, HITS, PIPELINE, file_of, picture_by_hand
+from .diagrams import (
+    CLUSTER,
+    HITS,
+    MONITOR,
+    PIPELINE,
+    file_of,
+    page_of,
+    picture_by_hand,
+    trace_by_hand,
+)
 
 PINGS = "assign(n1); ping; receive(Envelope(n1; receive(Envelope(n2"
 
 
-def laid_out(text: str, steps: str) -> Layout:
-    return Layout(picture_by_hand(text, steps), fold=False)
+def laid_out(text: str, steps: str, **options) -> Layout:
+    return Layout(picture_by_hand(text, steps, **options), fold=False)
 
 
 def line(layout: Layout, number: int) -> list[str]:
@@ -122,3 +135,101 @@ def test_an_event_that_a_crash_skips_does_not_move() -> None:
     assert line(layout, 3)[0].startswith("read=1")
     assert layout.summary.steps[3].contacts == ()
     assert layout.summary.steps[3].markers == {"app": "crash"}
+
+
+@pytest.mark.parametrize(
+    ("fault", "marker"), [("client_crash", "crash"), ("target_crash", "fault")]
+)
+def test_a_member_that_a_crash_forgets_is_not_marked(fault: str, marker: str) -> None:
+    step = laid_out(MONITOR, f"boot; pick(n1); {fault}").summary.steps[3]
+    assert (step.markers, step.conditions) == ({"client": marker}, {})
+
+
+def test_neither_a_belief_nor_a_ghost_takes_a_lane_down() -> None:
+    steps = laid_out(MONITOR, "boot; suspect; kill(n1); look").summary.steps
+    assert [list(each.conditions) for each in steps.values()] == [["spare"], [], [], ["n1"], ["n1"]]
+    assert steps[3].markers == {"n1": "crash"}
+
+
+def test_a_message_without_an_arrow_is_named_where_it_is_received() -> None:
+    layout = laid_out(MONITOR, "take(Put; remind; take(Stop")
+    assert line(layout, 1) == ["total=1", "receives Put(k=1, v=2)"]
+    assert line(layout, 3) == ["total=3", "receives Stop"]
+    assert "receives Ping(round=1)" in line(laid_out(CLUSTER, PINGS, only=["n1"]), 3)
+
+
+def test_a_channel_that_is_asked_for_shows_its_changes() -> None:
+    assert line(laid_out(CLUSTER, PINGS, only=["net"]), 3)[0].startswith("net.mail")
+
+
+@pytest.mark.parametrize(
+    ("steps", "expected"), [("", ["pending", "pending"]), ("; receive", ["message"])]
+)
+def test_a_broadcast_has_stubs_until_a_copy_arrives(steps: str, expected: list[str]) -> None:
+    arrows = arrows_of(laid_out(CLUSTER, f"assign(n1); ping{steps}"))
+    assert [each.kind for each in arrows if 2 in each.steps] == expected
+
+
+def test_no_place_is_sought_for_the_labels_of_tall_arrows(monkeypatch) -> None:
+    overlap = Mock(wraps=labels.overlap)
+    monkeypatch.setattr(labels, "overlap", overlap)
+    lanes = Column("a", "owner"), Column("b", "owner")
+    rows = tuple(Row(number, "step", {}, {}) for number in range(101))
+    messages = tuple(Message("Put", "a", n, "b", n + 50, "received") for n in range(1, 51))
+    layout = Layout(Picture(lanes, rows, None, {}, messages=messages), fold=False)
+    arrows = arrows_of(layout)
+    assert (len(arrows), labels_of(layout, arrows), overlap.call_count) == (50, {}, 0)
+
+
+def test_a_trace_is_summarised_once_for_a_diagram_and_not_for_json(monkeypatch) -> None:
+    summary_of = Mock(wraps=build.summary_of)
+    monkeypatch.setattr(build, "summary_of", summary_of)
+    outcome = plain_search(file_of(CLUSTER)["it"], engine="reference")
+    assert "'rows'" in str(json_output.check(outcome))
+    assert summary_of.call_count == 0
+    picture_by_hand(CLUSTER, PINGS)  # it has records, so it is built with and without their fields
+    assert summary_of.call_count == 1
+
+
+@pytest.mark.parametrize(
+    ("full", "expected"), [(False, ["(1, 2)", "(…)"]), (True, ["(amount=1, fee=2)"] * 2)]
+)
+def test_long_arguments_lose_their_names_and_then_leave_a_sign(
+    full: bool, expected: list[str]
+) -> None:
+    texts = laid_out(MONITOR, "transfer_money(; overseas", full=full).texts
+    assert [texts[1].arguments, texts[2].arguments] == expected
+
+
+@pytest.mark.parametrize(
+    ("summarised", "expected"), [(True, {"n1": "zombie", "n2": "down"}), (False, {"n2": "down"})]
+)
+def test_a_step_that_is_not_taken_changes_no_lane(
+    summarised: bool, expected: dict[str, str]
+) -> None:
+    trace = trace_by_hand(CLUSTER, "assign(n1); suspect; power_cut(n2); recover(n2)")
+    failed = evolve(trace, states=trace.states[:-1])
+    picture = build.drawn_picture_of(file_of(CLUSTER)["it"].model, failed, summarised=summarised)
+    layout = Layout(picture, fold=False)
+    assert line(layout, 4) == ["(not taken)"]
+    assert layout.summary.steps[3].conditions == layout.summary.steps[4].conditions == expected
+
+
+def test_the_steps_of_the_page_do_not_repeat_its_diagram() -> None:
+    assert {"calls", "actor", "down"}.isdisjoint(page_of(HITS, "read(c1)")["steps"][1])
+
+
+def test_markup_in_lanes_messages_and_operations_is_escaped() -> None:
+    lane = "<img src=lane>"
+    picture = Picture(
+        (Column(lane, "owner"), Column("b", "owner")),
+        tuple(Row(n, "<img src=step>", {}, {lane: "<img src=value>"}, actor="b") for n in range(3)),
+        loop=None,
+        initial={},
+        messages=(Message("<img src=message>", lane, 1, "b", 2, "received"),),
+        operations=(Operation(lane, "<img src=call>", 1, 2, "<img src=answer>", placed=True),),
+        finding=Finding("<img src=title>", violated=True),
+    )
+    for markup in (str(diagram_document(picture)["svgs"]), svg(picture, "")):
+        assert "<img" not in markup
+        assert all(f">&lt;img src={each}&gt;<" in markup for each in ("lane", "message", "call"))

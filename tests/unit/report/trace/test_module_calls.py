@@ -13,7 +13,7 @@ from modelcheck.browse.stepping import ManualStepper
 from modelcheck.loading import loader
 from modelcheck.model.model import Check
 from modelcheck.report.trace.disabled import why_disabled
-from modelcheck.report.trace.picture.build import picture_of
+from modelcheck.report.trace.picture.build import drawn_picture_of, picture_of
 from modelcheck.report.trace.picture.data import Finding, Picture
 from modelcheck.report.trace.picture.mermaid import mermaid
 from modelcheck.report.trace.picture.svg import svg
@@ -40,7 +40,7 @@ def trace(steps: str) -> Trace:
 
 
 def picture(steps: str) -> Picture:
-    return picture_of(check().model, trace(steps), summarised=True)
+    return picture_of(check().model, trace(steps))
 
 
 def arrows(steps: str) -> list[tuple[object, ...]]:
@@ -130,9 +130,13 @@ def test_a_waiting_call_is_explained_without_the_inside_of_its_module() -> None:
 def test_the_page_has_the_calls_and_knows_the_private_variables() -> None:
     steps = trace("enter(h1)")
     page = run_document(
-        loader.load_file(MODEL), check(), steps, picture("enter(h1)"), next_steps=True
+        loader.load_file(MODEL),
+        check(),
+        steps,
+        drawn_picture_of(check().model, steps),
+        next_steps=True,
     )
-    assert page["steps"][1]["calls"] == ("mutex.acquire() -> 1",)
+    assert page["diagram"]["rows"][1]["phrases"][0][1:3] == ("mutex.acquire() -> 1", "call")
     hidden = {(each["lane"], each["name"]): each["hidden"] for each in page["variables"]}
     assert hidden["h1", "holds"] == "private variables"
     (offer,) = (each for each in page["offers"] if each["text"] == "enter(h1)")
@@ -156,6 +160,7 @@ def test_a_wrapped_call_keeps_the_arrow_with_its_result() -> None:
 
 
 def test_a_call_is_a_level_arrow_unless_it_travels_as_a_message() -> None:
-    steps = picture(f"{PAYS}; upload; s3.serve(Uploader); finish").summary.steps
+    taken = trace(f"{PAYS}; upload; s3.serve(Uploader); finish")
+    steps = drawn_picture_of(check().model, taken).summary.steps
     drawn = [(n, e.source, e.target, e.label) for n, step in steps.items() for e in step.contacts]
     assert drawn == [(1, "h1", "mutex", "acquire")]
