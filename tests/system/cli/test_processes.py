@@ -69,7 +69,7 @@ def test_a_picture_draws_a_message_whose_mailbox_is_chosen_by_a_local() -> None:
     out = run("trace", "jobs.model", "small", "--format", "mermaid").out
     assert any(">>" in line and "j1" in line for line in out.splitlines()), out
     assert run("trace", "jobs.model", "small", "--svg", "jobs.svg").code == 0
-    assert "at send" in Path("jobs.svg").read_text("utf-8")
+    assert "boxes j1: sent in step 2, received in step 4" in Path("jobs.svg").read_text("utf-8")
 
 
 def test_json_shows_a_process_as_a_variant_with_its_locals() -> None:
