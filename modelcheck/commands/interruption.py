@@ -30,6 +30,16 @@ class TimeUp(Exception):
     """Raised when the time limit of the whole command (`--total-seconds`) has expired."""
 
 
+class _SignalledKeyboardInterrupt(KeyboardInterrupt):
+    """Raised by a signal handler, and so at any line.
+
+    If exactly KeyboardInterrupt leaves `exec` or `eval` of a string, `python -m` kills itself with
+    SIGINT at its exit, even though the exception was handled. That would replace our exit code.
+
+    The name must contain `KeyboardInterrupt`: only the name is left when ctypes wraps it.
+    """
+
+
 class StopSignals:
     """The signals that this process was sent, and the time limits of the command.
 
@@ -112,7 +122,7 @@ class StopSignals:
 
         def on_error_in_destructor(lost: sys.UnraisableHookArgs) -> None:
             # Python drops a KeyboardInterrupt that hits a destructor, so it is repeated.
-            if lost.exc_type is KeyboardInterrupt and _wake_after(0.01):
+            if issubclass(lost.exc_type, KeyboardInterrupt) and _wake_after(0.01):
                 return
             # One that hits a constructor leaves an object without some attributes, and the
             # destructor of a Z3 context, for example, reads them.
@@ -140,7 +150,7 @@ class StopSignals:
         """
         self._first = None
         self._held = False
-        self._other_reason = lambda: False
+        self._other_reason = never
         self.deadline = Deadline()
         # Not SIG_IGN, which a compiler process would inherit.
         signal.signal(signal.SIGINT, lambda *_: None)
@@ -202,7 +212,7 @@ class StopSignals:
     def _raise(self) -> NoReturn:
         """Interrupt whatever the main thread is doing."""
         self._has_raised = True
-        raise KeyboardInterrupt
+        raise _SignalledKeyboardInterrupt
 
 
 def _release_locals(error: BaseException | None) -> None:

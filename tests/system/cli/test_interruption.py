@@ -305,6 +305,19 @@ def test_the_time_ends_what_asks_nobody_and_a_surprise_still_counts(here: Path) 
     assert (process.returncode, err.strip()) == (1, "stopped by --total-seconds")
 
 
+def test_the_exit_code_is_kept_if_the_time_ends_inside_exec(here: Path) -> None:
+    # attrs and `namedtuple` execute strings while a module is imported.
+    (here / "late.py").write_text(
+        "import time; from modelcheck import cli; from modelcheck.commands.console import Console\n"
+        "Console.empty_ci_files = lambda out: exec('time.sleep(1000)')\n"
+        "cli.main(['short.model', '--total-seconds', '0'])",
+        "utf-8",
+    )
+    process = started(here, "-m", "late")
+    _, err = process.communicate(timeout=120)
+    assert (process.returncode, err.strip()) == (3, "stopped by --total-seconds")
+
+
 # --- what is told while a search goes on --------------------------------------------------------
 
 
