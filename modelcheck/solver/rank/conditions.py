@@ -8,7 +8,27 @@ left aside. `reliable` lists the (fair action, level) pairs whose help fairness 
 and a level is *due* in a state where such an action helps at it.
 
 A condition is named after the way in which it fails, and its query describes that failure: "unsat"
-proves it. `model/rank.py` has the whole rule, and shows that it is sound.
+proves it. The liveness line holds if all of these are ruled out:
+
+    undefined, negative  an expression has no value, or a number in the rank is below 0
+    uncovered            the wait for the goal begins, but the user's `while` expression, which is
+                         to hold throughout the wait, is false
+    dropped              after a step, a pending goal is neither pending nor reached
+    raised               part j + 1 is the first that a step changes and does not fall, while no
+                         level up to j is due
+    stuck                the goal is pending and false, and no level is due
+
+For in a fair run that waits forever, the parts then come to rest one by one, until no level is due.
+`model/rank.py` has the full argument. A pair enters `reliable` if either of these is ruled out:
+
+    disabled             a step keeps the parts of the level, but ends the help of an instance
+    in vain              (strong fairness only) an instance helps in one state, but has a useless
+                         step in another where these parts are the same
+
+`kept`, a step that leaves the whole rank unchanged, is allowed; ruling it out only saves queries.
+
+`ranking.reached` is the goal, except in `eventually always p`. There it is false, since a state
+with `p` does not end the wait. "stuck" tests the goal itself: nothing need be due while `p` holds.
 """
 
 from __future__ import annotations
@@ -70,7 +90,9 @@ class _Fair:
     """A step of a fair action, with variables that a quantifier may bind.
 
     instance  its arguments after `per`
-    helps     for each level: whether it reaches the goal or lowers the rank
+    helps     for each level: in a result of `_fair_steps`, whether this one step would reach the
+              goal or lower the level's parts. In a result of `_helping`, whether it is also taken
+              and does not stutter, and its whole fairness instance helps
     """
 
     step: Transition
@@ -85,11 +107,16 @@ class Conditions:
 
     The encoding of steps may miss a runtime error, and so allow a step that is not taken. The proof
     may count on such a step all the same, since it also shows that no reachable step has an error.
-    `system` has constants for the arguments of steps, and `possible` variables that a quantifier
-    binds. `certain` is for expressions, which must be defined.
 
+    system    encodes the states, and the one step that violates a condition. The arguments of that
+              step are constants, which the solver picks
+    possible  encodes fair steps. Their arguments are variables, so that a formula can speak of
+              some or of all steps of an action
+    certain   encodes the rank, the goal and the like. It misses no runtime error, so an expression
+              is true only where it is defined
     state     the symbolic state from which all queries start
-    lowering  the actions of which every step is proved to reach the goal or lower the rank
+    lowering  the actions of which every step is proved to reach the goal or lower the rank.
+              `Prover` sets it, having ruled out "kept" and "raised" with `reliable` still empty
 
     `start` has the assertions that all queries share, and `pending` says that the goal is pending
     in `state`. A step's `taken` says that it is enabled and has no error. An action's `fair_with`
@@ -354,6 +381,8 @@ class Conditions:
     def _helps(self, fair: _Fair, level: int) -> Expr:
         """Return `fair.helps[level]`, or a simpler formula that is equal in reachable states."""
         step = fair.step
+        # If every step of these actions makes progress, no quantifier over the other steps of the
+        # instance is needed.
         if level == len(self.ranking.parts) and self.lowering.issuperset(step.action.fair_with):
             return both(step.enabled, self._can_be_forced(step, self.state))
         return fair.helps[level]
