@@ -96,6 +96,9 @@ def declare_processes(module: Module, statements: Statements) -> dict[str, Expan
         module.processes.append(entity)
         expansions[entity.name] = Expansion(entity, graph, module, statements)
     # An action may test where any process is, so all types are inferred before any is used.
+    # Until then, a read of a process gives a placeholder. Elaborated `let`s and effects are cached
+    # and may contain one, so `provisionally` discards those `let`s, and `forget_effects` the
+    # effects.
     with terms.provisionally():
         for each in expansions.values():
             each.infer_locals()
@@ -153,11 +156,17 @@ class Expansion(LocalTypes):
     """The expansion of one process. Its methods are called in the order in which they appear.
 
     initial_equation  the `init` line that computes the initial state, if that is not a constant
+    member            (inherited) the member's name, "h"; None for a single process
+    _member           its binder, `h in Handler`, with which each action's parameters start; or ()
+    _outer            the scope that has the member, but no locals
 
     The base class infers the locals: `at_node` and `on_edge` have those on entering a node and on
     an edge of the graph. Their `scope.names` maps each to its type and its `alias`, which is its
     name in the model if that differs. `conditions` and `values` have the elaborated tests and
     `let`s.
+
+    The inherited method `step` elaborates an action's own lines. In its result, `before` maps each
+    local that the action starts with to the name under which these lines read it.
 
     The jumps that end the paths through an action are numbered. For jump n, `exits[n]` is (jump,
     edge), `step.after[n]` has the locals there, and `step.body` has a placeholder.
@@ -233,6 +242,8 @@ class Expansion(LocalTypes):
             entity.owner,
             self._type,
             position=len(self.module.variables),
+            # `lose` restarts every process. It resets a volatile variable to its constant initial
+            # value, and restarts any other process by assigning it `entity.start`.
             volatile=is_constant,
             ghost_locals=self._ghost_locals(),
             span=span,
@@ -369,7 +380,9 @@ class Expansion(LocalTypes):
         if not is_live:
             return value
         inferred = self.on_edge[edge].scope.names[name].type
-        # The inferred type is too small if the value comes from a local of a process.
+        # `type_` rests on `inferred`, which was found while a read such as `h.k` was only a
+        # placeholder. The real type, `bound.type`, may have another structure (`agree`) or more
+        # values (`covers`). The user must then declare the type, as for a stored `{}` or `none`.
         is_inferred = agree(inferred, bound.type) and covers(inferred, bound.type)
         is_stored = isinstance(edge.target, ControlPoint)
         if not is_inferred or (is_stored and _is_incomplete(type_)):
@@ -412,7 +425,12 @@ class Expansion(LocalTypes):
                 yield declared, *self._expanded(action, point, exits, step, guards), step.written
 
     def add_decisive_reads(self, reads: DecisiveReads) -> None:
-        """Record the reads of the actions that are decisive, given those that are known so far."""
+        """Record the reads of the actions that are decisive, given those that are known so far.
+
+        A decisive read makes a local decisive, and so the reads that compute it, perhaps in another
+        process. The caller therefore repeats this for all processes until `reads.spans`, the
+        positions of the decisive reads, stops growing.
+        """
         decisive = self._decisive_locals(reads.spans)
 
         def reading_decisive(
@@ -422,6 +440,8 @@ class Expansion(LocalTypes):
             after = step.after[number].scope.names
             names = (name for name in decisive[exits[number][1].target] if name in after)
             values = tuple(core.Name(after[name].alias or name) for name in names)
+            # This never enters the model. It is merely a statement of which `add_block` takes every
+            # read as decisive, and so follows these locals back through the `let`s above.
             return (stmt.ReturnOperation(core.SeqOf(values), None),)
 
         for step, exits in self._steps:
@@ -433,6 +453,8 @@ class Expansion(LocalTypes):
         """Elaborate the guards that apply to every step. The names that they bind are their own."""
         guards: list[stmt.Statement] = []
         for each in self.entity.declaration.guards:
+            # A `when` becomes a `Guard`, then a `Bind` for each name that its patterns bind. These
+            # are cut off, since the lines of the action cannot read those names.
             guard = self.statements.body((each,), self._outer, BodyWrites())[:1]
             self._reject_names_of_locals(guard, each.span)
             guards += guard
