@@ -12,6 +12,11 @@ target *notices* the mutant if it has a new error or violates a *claim*, a prope
 Mutants are tried in the *main* checks first, and in the *large* ones only for a finding. A
 *control* is a check that expects a failure. A comment in the file can *accept* a finding.
 
+The *queue* calls `awaited`, makes some of the searches, records their results as evidence, and asks
+again. Optional searches are paid from an *allowance*, a number of states, and are skipped once it
+is spent. In a *thorough* audit (`--thorough`), the allowances are unlimited and all audited checks
+are main ones.
+
 The lists are computed from the evidence alone, and anew after each step of the queue. Where the
 result of one search decides whether another is needed, only the first of them is listed.
 """
@@ -74,7 +79,11 @@ class AwaitedSearch:
 
 
 class Need(IntEnum):
-    """Why a search is awaited. If there are several reasons, the queue acts on the highest."""
+    """Why a search is awaited. If there are several reasons, the queue acts on the highest.
+
+    Three reasons are optional, and count only while their allowance lasts. REMARK and SIZES share
+    one, of which a part is reserved for SIZES. INSTANCE has its own.
+    """
 
     DOUBT = auto()
     """A finding stands unless one of many searches refutes it. The allowance does not apply."""
@@ -147,6 +156,8 @@ class PossibleFindings:
                 is_optional = search.method is SearchPurpose.TRIAL and not is_needed
                 yield search, Need.REMARK if is_optional else Need.VERDICT
         yield from self._for_never_broken(mutants)
+        # To say that no check needs a rule, or that the file lacks a property, the audit must be
+        # whole: not restricted to some of the checks or lines.
         if self._audit.is_whole:
             yield from self._for_unneeded_rules()
             yield from self._for_missing_property(mutants)
@@ -165,8 +176,9 @@ class PossibleFindings:
     def audited_mutants(self) -> list[int]:
         """Return the mutants that the audit searches and reports, other than those of constants.
 
-        Each mutant of a `fair` mark must be compiled, and the section on fairness says the same. So
-        they are only the last resort for a liveness property that no other mutant violates.
+        Each mutant of a `fair` mark must be compiled on its own, and another stage of the audit
+        already reports which marks the properties need. So, unless they need a verdict, these
+        mutants are only the last resort for a liveness property that no other mutant violates.
         """
         in_reserve = [
             index
@@ -290,6 +302,9 @@ class PossibleFindings:
         settings = self._audit.settings
         if settings.thorough:
             return waiting
+        # No allowance bounds these searches, so their number is capped. The queue estimates each at
+        # three times the protocol's states (`stored`). Together, those in one target may thus cost
+        # about five times `--states`.
         most = max(_FEWEST_REPEATED, 5 * settings.states // (3 * target.stored + 1))
         return waiting[: most - len(self.made.intersection(searches))]
 
