@@ -7,6 +7,11 @@ the adapter's `observe` reports the values of some variables, the *facts*.
 The facts may leave the state open, so a run keeps *candidates*: all states of the model that agree
 with it so far. The *follower* computes the next candidates, or a *deviation* if there are none. The
 system may also take *own steps* without being asked; a fair one is waited for.
+
+There are two modes. If the *model leads*, the entries are calls, which are planned from a graph of
+the model's states and inputs, and the follower is a `RequestFollower`. If the *code leads*, the
+adapter lists the events that can happen and says which steps each amounts to. There is no graph
+then, and `settled` stays empty.
 """
 
 from __future__ import annotations
@@ -105,6 +110,9 @@ class Session:
     """What all runs against one model share, and the totals of these runs.
 
     patience  the seconds to wait for a fair own step
+    refusals  the number of calls that the model disables, so that the system had to reject them
+    routes    the sequences of contacts with the outside, such as SQL statements, that calls were
+              seen to make, each with a run that leads there. Overlaps are planned from them
     parts     which variables, and which of their entries and fields, were observed
     varied    true once an observation has excluded the states that the system was in before
     taken     the actions that the system has certainly taken
@@ -183,6 +191,9 @@ class SystemRun:
     records       what each entry did, including one that failed
     observations  one for the start, and one for each entry that the adapter completed
     facts         the same, as the follower reads them
+    candidates    maps each to a `History`: one run of the model that ends in it. Its `violated` is
+                  the first property that the run violates, or "", and `taken` has the actions that
+                  the system has certainly taken if it is in that state
     before        the candidates before the last entry
     settled       the candidates in which there is nothing to wait for; plans start from these
     deviation     set when the model cannot follow; no more entries can be given then
@@ -315,6 +326,8 @@ class SystemRun:
             self.settled = [
                 follower.graph.node(each) for each in found if follower.is_settled(each)
             ]
+            # There is one, or `advance` would have returned a deviation. Any will do, since
+            # `parts.record` only needs a state that agrees with the facts.
             state = follower.graph.states[self.settled[0]]
         if not self.records:
             self._initial = first.in_order()[0].state
@@ -326,15 +339,24 @@ class SystemRun:
             self.deviation = Deviation(first, facts, obstacles=obstacles, violated=first.violated)
 
     def _call(self, entry: Input | Overlap) -> None:
-        """Make a call, with those at its stops if it is an overlap, and follow it in the model."""
+        """Make a call, with those at its stops if it is an overlap, and follow it in the model.
+
+        A *stop* pauses or interrupts the call at one of its contacts with the outside. A *phase* is
+        a stop with the calls made there: `release(c1) [pause 3] expire; acquire(c2)` has one, with
+        two calls. `make` fills in `record`, whose `stops` are those that the call has reached.
+        """
         session = self.session
         input_, phases = entry if isinstance(entry, Overlap) else (entry, ())
+        # For each state that the system may be in, what the model predicts of the whole call; None
+        # if it does not offer the call there.
         edges = [session.graph.edges(node).get(input_) for node in self.settled]
         session.refusals += not any(edge and edge.enabled for edge in edges)
         self.records.append(record := CallRecord(input_))
         session.system.overlapper.make(record, phases, self._facts_during_pause)
         # With a `stage`, calls are watched, and `make` has written this one's contacts with the
         # outside into `record`. Overlaps are planned from the contacts of calls that ran alone.
+        # A route is filed under one state. If the system may have been in several, the first is
+        # taken as a guess, which affects only the planning.
         if session.system.overlapper.stage is not None and not record.stops and edges[0]:
             session.routes.add(edges[0], record, self.start, lambda: self.entries[:-1])
         self.follow(record)
