@@ -1,6 +1,23 @@
 """Follows the events of a pipeline from stage to stage, by the values that the stages `show`.
 
-The names below are those of the library in specs/pipeline. Other modules get no arrows.
+A *stage* is a module of a pipeline, and its view's `input` names the stage before it. A module is
+*collapsed* if traces have its `show` lines in place of its variables. A *processor* is a stage that
+reads its input at an offset, such as a Flink job. A *zombie* is an old worker of a processor that
+has been replaced, but still runs. Events are numbers.
+
+The strings in this file are names from the library in specs/pipeline, whose stages show:
+
+    sent                a writer: the events that it has sent
+    log, open, aborted  a topic: the events of its committed, pending and aborted records
+    read, zombies       a processor: the events at the offsets it has read; how many zombies it has
+    rows                a sink: the event of each row
+
+A module that shows none of these gets no arrows. For a topic:
+
+    log  open    arrow from the stage before
+    []   [1]     "event 1"
+    [1]  []      none: a commit only moves the event between the lists
+    [1]  [1, 2]  "events 1,2": event 1 has arrived a second time
 """
 
 from __future__ import annotations
@@ -23,7 +40,11 @@ _JUMPS = {"skip", "roll_back"}
 
 
 class Stages:
-    """The shown values of the collapsed modules in each state of a trace."""
+    """The shown values of the collapsed modules in each state of a trace.
+
+    `_values[stage][name][n]` is the value after step n, which is `_steps[n - 1]`. A list is a
+    tuple, and None means that there has been no value yet.
+    """
 
     def __init__(self, model: Model, trace: Trace) -> None:
         self._steps = trace.steps
@@ -40,9 +61,11 @@ class Stages:
                 continue
             events = self._events(view.name, number)
             if number:
+                # Each old event cancels only one copy, so that a duplicate gets an arrow.
                 for old in self._events(view.name, number - 1):
                     if old in events:
                         events.remove(old)
+                # Only a processor shows `read`, which also grows when it passes over records.
                 if "read" in self._values[view.name] and _jumps(self._steps[number - 1], view.name):
                     continue
             if len(events) == 1:
@@ -51,6 +74,7 @@ class Stages:
                 label = f"events {','.join(map(str, events))}"
                 yield LaneContact("flow", view.input, view.name, label)
             elif number and self._is_overwritten(view.name, number):
+                # Something was written, but the lists do not tell for which event.
                 yield LaneContact("flow", view.input, view.name)
 
     def conditions(self, number: int) -> dict[str, Condition]:
@@ -62,12 +86,16 @@ class Stages:
         }
 
     def _is_overwritten(self, stage: str, number: int) -> bool:
-        """Return true if a step leaves a sink with the same events, but with other values."""
+        """Return true if a step leaves a sink with the same events, but with other values.
+
+        `rows` has only the events, so an overwritten row is seen in another line, such as `sums`.
+        """
         shown = self._values[stage]
         changed = {name for name, values in shown.items() if values[number] != values[number - 1]}
         return "rows" in shown and bool(changed) and "rows" not in changed
 
     def _events(self, stage: str, number: int) -> list[int]:
+        """Return the events that a stage holds after a step, with their duplicates."""
         events = list[int]()
         for name, values in self._values[stage].items():
             value = values[number]
@@ -77,7 +105,13 @@ class Stages:
 
 
 def _jumps(step: Step, stage: str) -> bool:
-    """Return true if a step may move the offset of a processor without reading."""
+    """Return true if a step may move the offset of a processor without reading.
+
+    Only the stage's own actions count, such as `job.task.start` for `job`. One that calls the
+    effect `process`, which handles a record, is taken to read. Otherwise a fault, which may restart
+    the processor at another offset, counts like the effects of `_JUMPS`. All branches of the action
+    are considered, whichever the step took.
+    """
     action = step.action
     if outermost(action.name) != stage:
         return False
