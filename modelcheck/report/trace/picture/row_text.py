@@ -81,7 +81,7 @@ def cut(phrases: Sequence[Phrase], columns: int) -> list[Phrase]:
     """Shorten phrases to about `columns`, and end them with the number of those left out."""
     if length(phrases) <= columns:
         return list(phrases)
-    kept = []
+    kept: list[Phrase] = []
     free = columns - len(f"{SEPARATOR}+9 more") * (len(phrases) > 1)
     for each in phrases:
         if length([each]) > free:
