@@ -36,7 +36,7 @@ _BYTES_PER_WORKER = 256 << 20
 _MOST_WORKERS = 16
 """Each worker may start a thread for every core, and the system limits the number of threads."""
 
-_SMALL_MODEL_CHARACTERS = 20_000
+_SMALL_MODEL_CHARACTERS = 5_000
 """Two checks of a shorter model, with its imports, gain nothing from workers.
 
 Each worker loads the kernel for itself. In the benchmark `search/waiting`, workers made the
