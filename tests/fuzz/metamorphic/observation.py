@@ -10,6 +10,7 @@ from typing import TypeAlias
 
 from attrs import evolve, field, frozen
 
+import modelcheck
 from modelcheck.diagnostics import Severity, SpecError
 from modelcheck.loading import loader, shipped
 from modelcheck.loading.file import File
@@ -21,7 +22,7 @@ from tests.searching import plain_search
 from .project import Project
 
 LIBRARY = shipped.specs_directory()
-STARTERS = Path(shipped.__file__).with_name("starters")
+STARTERS = Path(modelcheck.__file__).with_name("starters")
 
 LIMITS = Limits(states=30)
 """A search ends after a whole level, so its counts do not depend on the order of the actions."""
