@@ -73,7 +73,7 @@ SECTIONS = {
     "One leader for each epoch": [
         ("Fencing tokens", "fencing/tas_epoch", ("OneLeader", "NoStaleEffect")),
         ("Raft", "consensus/raft", ("OnePerTerm",)),
-        ("Zab", "consensus/zab", ("Leaders.OnePerEpoch",)),
+        ("Zab", "consensus/zab", ("OnePerEpoch",)),
         ("Kafka's producer epochs", "streams/kafka_transactions", ("OneInstancePerEpoch",)),
     ],
     "Committed entries are never lost or changed": [
