@@ -244,9 +244,9 @@ _DEPTHS = (
 )
 
 
-def _for_filters(work: int) -> tuple[_Strategy, _Strategy]:
+def _for_filters(work: int, **more: Any) -> tuple[_Strategy, _Strategy]:
     """Return the attempts for a query with a filtered sequence: without its positions, and with."""
-    plain = _Strategy(1.0, {**_MATCHING, "rlimit": work}, filters=True, simple=True)
+    plain = _Strategy(1.0, {**_MATCHING, "rlimit": work, **more}, filters=True, simple=True)
     # With this `case_split`, Z3 follows the structure of the formulas, and finds the cut sooner.
     return plain, plain._replace(options={**plain.options, "case_split": 3}, cuts=True)
 
@@ -289,6 +289,8 @@ _LAST = (
     _Strategy(0.2, {}, order=True),
     _Strategy(1.0, _shallow(5.0, 20.0, rlimit=2_500_000), long=True),
     *(each._replace(long=True) for each in _for_filters(12_000_000)),
+    # With an unlucky seed, more work does not help that query of Zab, but another seed does.
+    *(each._replace(long=True) for each in _for_filters(3_000_000, random_seed=43)),
     _Strategy(0.05, _shallow(2.0, 2.0, mbqi=True)),
     _Strategy(0.15, {"random_seed": 17}, costly=True),
     _Strategy(0.15, {"random_seed": 17}, order=True, costly=True),
