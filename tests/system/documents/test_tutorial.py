@@ -45,8 +45,10 @@ def changed(text: str, diff: str) -> str:
     return text
 
 
-def transcript(command: re.Match[str]) -> str:
-    """The command as the page should show it."""
+def transcript(left_out: tuple[str, ...], command: re.Match[str]) -> str:
+    """The command as the page should show it. It is not run if it begins with one of `left_out`."""
+    if command["words"].startswith(left_out):
+        return command[0]
     words = shlex.split(command["words"])
     done = run(*words)
     output = command["output"]
@@ -56,11 +58,11 @@ def transcript(command: re.Match[str]) -> str:
     return f"{command['call']}{output}{code}"
 
 
-def follow(file: Path, block: re.Match[str]) -> str:
+def follow(file: Path, block: re.Match[str], left_out: tuple[str, ...] = ()) -> str:
     """Do what the block says; the block as the page should show it."""
     kind, text = block["kind"], block["text"]
     if kind == "console":
-        return f"```console\n{COMMAND.sub(transcript, text)}```"
+        return f"```console\n{COMMAND.sub(partial(transcript, left_out), text)}```"
     before = file.read_text("utf-8") if file.exists() else ""
     if kind == "diff":
         file.write_text(changed(before, text), "utf-8")
@@ -82,12 +84,20 @@ def test_a_reader_who_follows_the_tutorial_sees_what_it_shows(
         assert path.read_text("utf-8") == text
 
 
+@pytest.mark.parametrize(
+    "left_out",
+    [
+        # `test_readme.py` proves the same file for the guide, and an audit takes about a minute.
+        pytest.param(("audit docs/", "prove docs/"), id="quick commands"),
+        pytest.param((), id="all commands", marks=pytest.mark.nightly),
+    ],
+)
 def test_a_reader_who_follows_the_readme_sees_what_it_shows(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, accept: bool
+    left_out: tuple[str, ...], tmp_path: Path, monkeypatch: pytest.MonkeyPatch, accept: bool
 ) -> None:
     monkeypatch.chdir(tmp_path)
     shutil.copytree(ROOT / "docs" / "examples", "docs/examples")
-    text = BLOCK.sub(partial(follow, ELECTION), README.read_text("utf-8"))
+    text = BLOCK.sub(partial(follow, ELECTION, left_out=left_out), README.read_text("utf-8"))
     if accept:
         README.write_text(text, "utf-8")
     assert README.read_text("utf-8") == text
