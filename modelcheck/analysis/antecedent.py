@@ -48,7 +48,8 @@ class VacuityTest:
 
     chosen     true where the outermost quantifier's domain is not empty; None if it never is empty
     triggered  true where the antecedent is true; None if the line has no antecedent
-    stronger   the line without its antecedent; None if it has none, or if the rest is just `true`
+    stronger   the line without its antecedent; None if it has none, if the rest is just `true`, or
+               in an imported safety property
     condition  the source position of the antecedent
     """
 
@@ -62,6 +63,9 @@ class VacuityTest:
 def lines_of(each: Property) -> tuple[VacuityTest, ...]:
     """Return the vacuity tests for each line of a property; () if its kind has no such test."""
     match each:
+        case Invariant() | StepProperty() if each.is_imported:
+            # Other users of the library may need an antecedent that this file does not.
+            return tuple(evolve(_line(part), stronger=None) for part in each.parts)
         case Invariant() | StepProperty():
             return tuple(_line(part) for part in each.parts)
         case Liveness():

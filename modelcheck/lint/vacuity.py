@@ -21,7 +21,7 @@ from modelcheck.analysis.antecedent import VacuityTest, lines_of
 from modelcheck.diagnose.after_error import unexpected_errors
 from modelcheck.diagnostics import Diagnostic, Severity, listing
 from modelcheck.lint.lint import always_disabled
-from modelcheck.lint.places import at_use, is_imported, warning_at
+from modelcheck.lint.places import at_use, warning_at
 from modelcheck.model.model import (
     Action,
     Linearizable,
@@ -103,13 +103,6 @@ def _vacuous(outcomes: Sequence[Outcome]) -> list[tuple[Diagnostic, bool]]:
             if these:
                 whole = all(why in _SILENT for why in reasons) or len(lines) == len(these)
                 warning = _warning(prop, these, reason, whole=whole)
-                is_redundant = reason is Vacuity.CONDITION_NOT_NEEDED
-                if (
-                    is_redundant
-                    and not isinstance(prop, Liveness)
-                    and is_imported(warning, model, prop.name)
-                ):
-                    continue  # other users of the template need the condition
                 warning = at_use(warning, model, prop.name, _CHECK_THE_USE)
                 warnings.append((warning if certain else _as_far_as_seen(warning), certain))
     return warnings

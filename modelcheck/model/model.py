@@ -150,11 +150,15 @@ class Formula(Documented):
 
 @frozen
 class Invariant(Formula):
-    """A property or lemma that must hold in every reachable state. `parts` are its lines."""
+    """A property or lemma that must hold in every reachable state. `parts` are its lines.
+
+    is_imported  true if a `use` takes it from another file
+    """
 
     name: str
     parts: tuple[Term, ...] = field(repr=False)
     lemma: bool = False
+    is_imported: bool = field(default=False, eq=False, repr=False)
 
 
 @frozen
@@ -173,12 +177,14 @@ class StepProperty(Formula):
     """A property that must hold for every step, or for every step that matches `events`.
 
     reads_result  if true, only steps that return a value are checked
+    is_imported   true if a `use` takes it from another file
     """
 
     name: str
     events: tuple[EventPattern, ...] | None
     parts: tuple[Term, ...] = field(repr=False)
     reads_result: bool = False
+    is_imported: bool = field(default=False, eq=False, repr=False)
 
     def events_of(self, action: str) -> list[EventPattern | None]:
         """Return the patterns that select the steps of an action; `[None]` if all steps count."""

@@ -24,7 +24,16 @@ from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model.assumption import Assumption
 from modelcheck.model.message import ViolationMessage
-from modelcheck.model.model import Action, Claim, Formula, History, Invariant, Model, Property
+from modelcheck.model.model import (
+    Action,
+    Claim,
+    Formula,
+    History,
+    Invariant,
+    Model,
+    Property,
+    StepProperty,
+)
 from modelcheck.model.proof import Axiom
 from modelcheck.model.scenario import Scenario
 from modelcheck.model.settings import Settings
@@ -582,7 +591,16 @@ class Protocol:
             uses=tuple(((each.alias or each.template).name, _head(each)) for each in uses),
             views=tuple(self._views.values()) if self.terms.is_for_check else (),
         )
+        model = evolve(model, properties=tuple(_with_origin(e, model) for e in model.properties))
         return with_equations(model) if self.terms.instantiated else model
+
+
+def _with_origin(each: Property, model: Model) -> Property:
+    """Mark an invariant or step property that is declared in another file than its `use`."""
+    use = model.use_of(each.name)
+    if not isinstance(each, Invariant | StepProperty) or use is None or each.span is None:
+        return each
+    return each if each.span.source is use.source else evolve(each, is_imported=True)
 
 
 def _stops(lines: Sequence[tuple[str, core.Term]], placed: Sequence[Placed]) -> core.Term | None:

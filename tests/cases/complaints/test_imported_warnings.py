@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from modelcheck.analysis.antecedent import lines_of
+from modelcheck.loading.loader import load_file
 from tests.command import run
 
 LIBRARY = """\
@@ -38,6 +40,19 @@ def warnings(folder: Path, name: str) -> dict[str, str]:
     """The first place of each warning, by its id."""
     ran = run("check", name, cwd=folder)
     return dict(re.findall(r"^warning\[(.*?)\].*\n *--> (.*):\d+", ran.out + ran.err, re.M))
+
+
+@pytest.mark.parametrize("is_own", [False, True])
+def test_only_a_files_own_property_is_tried_without_its_condition(
+    is_own: bool, tmp_path: Path
+) -> None:
+    (tmp_path / "stage.model").write_text(LIBRARY, "utf-8")
+    template = LIBRARY if is_own else 'import "./stage.model" (Stage)\n'
+    (tmp_path / "p.model").write_text(f"protocol P\n{template}{USES}", "utf-8")
+    small, _ = load_file(tmp_path / "p.model")["only"].model.properties
+    (line,) = lines_of(small)
+    assert line.triggered is not None
+    assert (line.stronger is not None) == is_own
 
 
 @pytest.mark.slow
