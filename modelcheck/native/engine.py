@@ -16,7 +16,7 @@ import itertools
 import sys
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Sequence
 from contextlib import ExitStack, closing
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
 from typing import TypeAlias, TypeVar
 
@@ -176,7 +176,7 @@ class NativeRun:
         self.trace_cut: tuple[Stop, ...] = ()
         self.prepared = self._prepare(self.options.tuning, symmetry)
         self.events: Events = self.prepared.lowered.events
-        self._steppers = list[Stepper]()  # at most one, which copies of this run share
+        self._steppers = dict[bool, Stepper]()  # copies of this run share them
         with ExitStack() as self._opened:
             self.explored = self._explore()
             self._so_far = self.explored.snapshot
@@ -584,13 +584,20 @@ class NativeRun:
 
     @property
     def stepper(self) -> Stepper:
-        """The stepper that reports each step of a state in detail, compiled on first use."""
-        if not self._steppers:
-            shape = self.shape
+        """The stepper that reports each step of an expanded state in detail."""
+        has_errors = bool(self._errors_in(self.explored.first_hit))
+        return self._stepper(lists_errors=has_errors or self.prepared.traced is None)
+
+    def _stepper(self, *, lists_errors: bool) -> Stepper:
+        """Return a stepper, made on first use. Only one that lists errors compiles the model."""
+        if lists_errors not in self._steppers:
+            make = partial(
+                Stepper, shape=self.shape, search=None if lists_errors else self.prepared
+            )
             with Budget().applied():  # no memory limit here; `in_time` limits the time
-                made = self.compiled(("stepper", shape), lambda model: Stepper(model, shape))
-            self._steppers.append(made)
-        return self._steppers[0]
+                made = self.compiled(("stepper", self.shape, lists_errors), make)
+            self._steppers[lists_errors] = made
+        return self._steppers[lists_errors]
 
     def in_time(self, work: Callable[[], T]) -> T | None:
         """Run `work` for a trace and return its result, or None if the time limit ends it.
@@ -652,7 +659,7 @@ class NativeRun:
         If `path.end`, the record of the last step, is None, the error is in the last state. If that
         record has no failure, the step was taken, and the error is in a step property.
         """
-        stepper = self.stepper
+        stepper = self._stepper(lists_errors=True)
         end = path.end
         if end is None:
             yield from stepper.check(path.last)

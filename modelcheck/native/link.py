@@ -39,6 +39,11 @@ def with_kernel(
     )
 
 
+def with_adapter(part: str, adapter: Module, shape: KernelShape, **constants: int) -> Native:
+    """Link the kernel file `part`.c with a few lines that call loaded code by its addresses."""
+    return compile_ir("", 0, (part,), text_for_kernel(adapter, shape, **constants))
+
+
 def kernel_for(part: str, shape: KernelShape) -> Native:
     """Compile and optimise a kernel file that needs only to know how states are stored."""
     constants = {name: shape.constants[name] for name in _OF_STORED_STATES}

@@ -1,7 +1,7 @@
 """The format of the record in which machine code describes one step or one runtime error.
 
-The code of a search only counts steps. To build traces, the model is compiled again in *detailed
-mode*, in which it fills in a record for each. A record is an array of 64-bit words:
+A search only counts steps. For a trace, its unoptimised code fills in a record for each, and code
+in *detailed mode* also for each error. A record is an array of 64-bit words:
 
 WHAT      what has happened: see below
 INDEX     the number of the action, or of the property

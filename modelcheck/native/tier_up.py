@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import atexit
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import Future
 from ctypes import c_uint64
 from threading import Thread, get_ident
@@ -48,6 +48,8 @@ class TieredCode:
 
     module  the model's IR, which is compiled at `level`
     write   lowers the model again for a higher level; None if the code is never replaced
+    constants  those of the kernel file that are not in `shape`
+    first   the code to begin with, if `module` has been compiled already
     native  the best code so far. Earlier code stays loaded, because it may still be called
     lent_step  the address of the function that `native` lends to passes; 0 if it lends none
     spent   the processor seconds for which the code has run, in all searches that share it
@@ -61,11 +63,13 @@ class TieredCode:
         module: Module,
         write: Callable[[int], Program] | None,
         level: int = 0,
-        **constants: int,
+        constants: Mapping[str, int] | None = None,
+        first: Native | None = None,
     ) -> None:
+        constants = constants or {}
         self.shape = shape
         self.lent_step = c_uint64()
-        self.first = with_kernel(part, module, shape, level, **constants)
+        self.first = first or with_kernel(part, module, shape, level, **constants)
         self._use(self.first)
         text = module.text()
         self.spent = 0.0

@@ -94,6 +94,8 @@ class Context:
     fair            steps report their fairness instances
     faults          faults take steps too
     lends           other modules may call the steps: see `lending.py`
+    lends_to_traces the code of a search can also describe the steps that it takes: see `lending.py`
+    quotes          the record of a runtime error has the values that its message quotes
     lender          the search whose steps this module calls, instead of having its own
     walks           steps report their actions, for random runs
     symmetry        the sorts whose members are permuted
@@ -125,6 +127,8 @@ class Context:
     fair: bool = False
     faults: bool = True
     lends: bool = False
+    lends_to_traces: bool = False
+    quotes: bool = True
     lender: Lender | None = None
     walks: bool = False
     symmetry: Symmetry = NO_SYMMETRY
@@ -140,6 +144,11 @@ class Context:
     argument_words: int = 0
     result_words: int = 0
     payload_words: int = 0
+
+    @property
+    def describes_steps(self) -> bool:
+        """True if the code can write the record of a step, and names a property's false line."""
+        return self.detailed or self.lends_to_traces
 
     @property
     def reduces(self) -> bool:

@@ -30,7 +30,7 @@ T = TypeVar("T")
 
 _OPTIONS = (
     *("level", "detailed", "fair", "faults", "lends", "walks", "symmetry"),
-    *("at_limits", "argument_words", "result_words"),
+    *("lends_to_traces", "quotes", "at_limits", "argument_words", "result_words"),
 )
 """The fields of a `Context` that a fragment inherits, and that are therefore part of its key."""
 

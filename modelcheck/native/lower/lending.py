@@ -1,19 +1,23 @@
-"""Lets the passes after a search call the search's own machine code for the steps.
+"""Lets passes and traces call the search's own machine code for the steps.
 
 The steps are nearly all of a model's code, and liveness alone needs them in up to three more
 variants. To compile and optimise each would take longer than it saves. So the search *lends* a
 successor function that takes the differences as arguments:
 
     ptr @lent_step(ptr s, ptr ctx, ptr cur, ptr hits, ptr counts,
-                   ptr emit, ptr fair, i64 faults, i64 twins, i64 checks)
+                   ptr emit, ptr fair, i64 faults, i64 twins, i64 checks, ptr rec)
 
     emit, fair  the functions of the caller's kernel; `fair` may be null
     faults      1 if faults take steps too
     twins       1 if one of several interchangeable members takes the steps for all
     checks      1 if step properties and deadlock are checked
+    rec         if not null, unoptimised code describes each step here before it calls `emit`
 
 The `@step` of the search and of each borrower only calls this function. A borrower finds it
 through a cell, so it gets the optimised steps as soon as the search has them.
+
+Unoptimised code always lends to traces, because any check may fail. If no pass will follow, the
+function is called `@traced_step`, and ignores `fair`, `faults` and `checks`.
 """
 
 from __future__ import annotations
@@ -25,12 +29,19 @@ from modelcheck.native.ir import Flag, FunctionBuilder
 from modelcheck.native.lower.context import Context
 
 NAME = "lent_step"
-OPERANDS = "ptr %emit, ptr %fair, i64 %faults, i64 %twins, i64 %checks"
+OPERANDS = "ptr %emit, ptr %fair, i64 %faults, i64 %twins, i64 %checks, ptr %rec"
+
+
+def lent_function(c: Context) -> str | None:
+    """Return the name of the successor function that the module lends; None if it lends none."""
+    if c.lends:
+        return NAME
+    return "traced_step" if c.lends_to_traces else None
 
 
 def is_on(c: Context, switch: Literal["fair", "faults", "twins", "checks"]) -> Flag:
     """Emit a test that the steps have a feature. It is constant unless they are lent."""
-    if not c.lends:
+    if not (c.lends or (c.lends_to_traces and switch == "twins")):
         return _switches(c)[switch]
     if switch == "fair":
         return c.f.value("icmp ne ptr %fair, null", "c")
@@ -39,7 +50,7 @@ def is_on(c: Context, switch: Literal["fair", "faults", "twins", "checks"]) -> F
 
 def kernel_function(c: Context, name: Literal["emit", "fair"]) -> str:
     """Return the operand through which the steps call a function of the kernel."""
-    return f"%{name}" if c.lends else f"@{name}"
+    return f"%{name}" if lent_function(c) else f"@{name}"
 
 
 def _switches(c: Context) -> dict[str, bool]:
@@ -49,9 +60,10 @@ def _switches(c: Context) -> dict[str, bool]:
 def forwarding_step(c: Context, heading: str) -> None:
     """Generate a `@step` that calls the lent function: the module's own, or else `c.lender`."""
     f = c.f = FunctionBuilder(c.module, heading)
-    function = f"@{NAME}"
-    hits = "%hits"
-    if c.lender is not None:
+    if c.lender is None:
+        function = f"@{lent_function(c)}"
+        hits = "%hits"
+    else:
         cell = f.value(f"load ptr, ptr {c.module.address('LENT_STEP', addressof(c.lender.cell))}")
         function = f.value(f"load atomic ptr, ptr {cell} acquire, align 8")
         # The steps report runtime errors by the lender's numbers. The search has seen them all.
@@ -61,5 +73,5 @@ def forwarding_step(c: Context, heading: str) -> None:
     operands = f"ptr %s, ptr %ctx, ptr %cur, ptr {hits}, ptr %counts"
     callbacks = f"ptr @emit, ptr {'@fair' if on['fair'] else 'null'}"
     switches = ", ".join(f"i64 {on[each]:d}" for each in ("faults", "twins", "checks"))
-    f.ret(f"ptr {f.value(f'call ptr {function}({operands}, {callbacks}, {switches})')}")
+    f.ret(f"ptr {f.value(f'call ptr {function}({operands}, {callbacks}, {switches}, ptr null)')}")
     c.module.add(f)

@@ -57,6 +57,7 @@ from modelcheck.native.lower.domains import each_value, require
 from modelcheck.native.lower.enumeration import at_rank
 from modelcheck.native.lower.events import Events
 from modelcheck.native.lower.fragments import outline_of, paste
+from modelcheck.native.lower.lending import lent_function
 from modelcheck.native.lower.member_keys import symmetry_functions
 from modelcheck.native.lower.polls import is_long, write_poll
 from modelcheck.native.lower.properties import report_antecedents, report_unless
@@ -89,6 +90,7 @@ class Program:
 
     site      returns the place of a runtime error by its number. May raise OutOfTime
     lends     true if passes can call the code of the steps: see `lending.py`
+    traced    the name of the successor function that traces can call; None if there is none
     choices   the positions of the variables that have a choice of initial values
     may_meet  the kinds of runtime error that can occur while a state is checked or mapped
     """
@@ -106,6 +108,7 @@ class Program:
     may_meet: frozenset[ErrorKind]
     symmetry: Symmetry
     lends: bool
+    traced: str | None
 
     @property
     def record_words(self) -> int:
@@ -122,6 +125,14 @@ def lower(
     )
     c = context_of(model, level, symmetry, detailed=detailed)
     c.lends = not detailed and any(checked_after_search)
+    c.lends_to_traces = not detailed and level == 0
+    return write_program(c)
+
+
+def lower_without_quotes(model: Model, level: int) -> Program:
+    """Lower a model in detailed mode, with records as short as those of its search's code."""
+    c = context_of(model, level, detailed=True)
+    c.quotes = False
     return write_program(c)
 
 
@@ -171,7 +182,7 @@ def write_program(c: Context, write_check: CheckWriter | None = None) -> Program
     If given, `write_check` emits each state property's check instead of `check_property`.
     """
     _reject_oversized_code(c)
-    returned = enumerate(map(result_type, c.model.actions if c.detailed else ()))
+    returned = enumerate(map(result_type, c.model.actions if c.describes_steps else ()))
     result_types = {number: type_ for number, type_ in returned if type_ is not None}
     c.result_words = max(map(record.words_of, result_types.values()), default=0)
     step_function(c)
@@ -204,6 +215,7 @@ def write_program(c: Context, write_check: CheckWriter | None = None) -> Program
         may_meet=frozenset(c.may_meet),
         symmetry=c.symmetry,
         lends=c.lends,
+        traced=lent_function(c) if c.lends_to_traces else None,
     )
 
 

@@ -38,10 +38,10 @@ _MOST_LINES = 255
 def report_unless(c: Context, number: int, parts: Sequence[Term], scope: Scope, holds: str) -> None:
     """Emit code that jumps to `holds` if all lines of a property hold, else reports a violation.
 
-    In detailed mode the report is the number of the first false line, counted from 1.
+    In code that traces use, the report is the number of the first false line, counted from 1.
     """
     f = c.f
-    if not c.detailed:
+    if not c.describes_steps:
         broken = f.label("broken")
         branch_on(c, And(tuple(parts)), scope, holds, broken)
         f.begin(broken)

@@ -5,9 +5,9 @@ There are two ways to report:
 An *event* is a numbered fact, such as "property 2 is violated" or "a guard had a range error". The
 code reports it by setting byte number `event` of the array `%hits`. `c.events` assigns the numbers.
 
-A *record* describes one step or runtime error fully enough for a trace. Only code that is compiled
-for traces (*detailed mode*, `c.detailed`) writes records. It fills in the word array `%rec`, and
-passes it to the kernel's function `@note`. The array has four sections:
+A *record* describes one step or runtime error fully enough for a trace. Code that is compiled for
+traces (*detailed mode*, `c.detailed`) writes both kinds, and that of a search at most those of
+steps. It fills in the word array `%rec` for the kernel's `@note`. The array has four sections:
 
     fixed fields   `record.ARGUMENTS` words, such as WHAT, INDEX, KIND and SITE
     arguments      `c.argument_words` words for the arguments of the action
@@ -76,9 +76,8 @@ def report_exceeded(c: Context, type_: Type | None) -> None:
 
 
 def set_record(c: Context, index: int, value: Operand) -> None:
-    """Emit a store to field `index` of the step record. Does nothing unless in detailed mode."""
-    if c.detailed:
-        c.f.store(value, c.f.word("%rec", index))
+    """Emit a store to field `index` of the step record."""
+    c.f.store(value, c.f.word("%rec", index))
 
 
 def record_failure(c: Context, site: ErrorSite, quoted: Sequence[Value]) -> None:
@@ -101,7 +100,7 @@ def record_failure(c: Context, site: ErrorSite, quoted: Sequence[Value]) -> None
     c.sites.append(site)
     set_record(c, record.SITE, c.first_site + len(c.sites) - 1)
     payload_start = record.ARGUMENTS + c.argument_words + c.result_words
-    payload_end = put_all(c, "%rec", payload_start, quoted)
+    payload_end = put_all(c, "%rec", payload_start, quoted if c.quotes else ())
     c.payload_words = max(c.payload_words, payload_end - payload_start)
 
 
@@ -139,9 +138,9 @@ def emit_record(c: Context, what: int, index: int, kind: Operand) -> None:
 def hits_operand(c: Context) -> str:
     """Return the LLVM declaration of the `%hits` parameter.
 
-    It is not `noalias` in detailed mode, where the receiver of a record may read the hits too.
+    It is not `noalias` in code that traces use, where the receiver of a record reads the hits too.
     """
-    return "ptr %hits" if c.detailed else "ptr noalias %hits"
+    return "ptr %hits" if c.describes_steps else "ptr noalias %hits"
 
 
 def put_words(c: Context, base: str, at: int, value: Value, type_: Type) -> int:

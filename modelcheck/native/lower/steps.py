@@ -11,7 +11,7 @@ has the number of enabled instances of each action, and then the counts of state
 In *detailed mode*, which is for traces, the function also takes a record. It describes every step
 and every runtime error there, and calls `@note` instead.
 
-If a search *lends* its steps to the passes that follow it, they go into a function with run-time
+If a search *lends* its steps to later passes or to traces, they go into a function with run-time
 switches (tested by `lending.is_on`), and `@step` only calls that.
 
 A *cell* is a word on the stack of the generated code, and a *ghost* is a variable or local whose
@@ -87,10 +87,11 @@ def step_function(c: Context) -> None:
     reports = f"{hits_operand(c)}, ptr noalias %counts{extra}"
     operands = f"ptr noalias readonly %s, ptr %ctx, ptr %cur, {reports}"
     heading = f"ptr @step({operands})"
-    if c.lends:
-        _steps(c, f"ptr @{lending.NAME}({operands}, {lending.OPERANDS})")
+    lent = lending.lent_function(c)
+    if lent is not None:
+        _steps(c, f"ptr @{lent}({operands}, {lending.OPERANDS})")
     # A search that lends its steps and a pass that borrows them both call the shared function.
-    if c.lends or c.lender is not None:
+    if lent is not None or c.lender is not None:
         lending.forwarding_step(c, heading)
     else:
         _steps(c, heading)
@@ -370,9 +371,10 @@ class _Writer:
             c = self.c
             kind = ERROR_KINDS.index(site.kind)
             record_failure(c, site, shown)
-            self._put_arguments(arguments)
-            self._put_process(arguments, None)
-            set_record(c, record.RESULT, 0)
+            if c.detailed:
+                self._put_arguments(arguments)
+                self._put_process(arguments, None)
+                set_record(c, record.RESULT, 0)
             report_event(c, c.events.expanding + kind)
             if not self.action.fault:
                 c.f.store(0, self.rests)
@@ -383,7 +385,7 @@ class _Writer:
 
     def _put_arguments(self, arguments: Sequence[Value]) -> None:
         c = self.c
-        if not c.detailed or not c.f.reachable:
+        if not c.f.reachable:
             return
         set_record(c, record.BOUND, len(arguments))
         at = record.ARGUMENTS
@@ -430,7 +432,8 @@ class _Writer:
         c = self.c
         f = self.c.f
         f.store(f.add(f.load(self.enabled), self.times), self.enabled)
-        self._put_arguments(arguments)
+        if c.detailed:
+            self._put_arguments(arguments)
         out = f.load_pointer("%at", "out")
         step = self._step(out)
         failed_kind = f.alloca(hint="kind")
@@ -478,7 +481,8 @@ class _Writer:
         noted = f.cell(NOTHING_NOTED, "noted")
         kind = f.alloca(hint="kind")
         process = channel = None
-        if c.detailed:
+        # The step of a single `process` is its own, whatever it writes.
+        if c.describes_steps and self.action.process is None and self.action.control_guard is None:
             process = f.cell(-1, "process")
             channel = f.cell(-1, "channel")
         against = f.alloca(hint="against")
@@ -505,9 +509,10 @@ class _Writer:
         report_event(c, f.add(kind, c.events.stepping))
         if not self.action.fault:
             f.store(0, self.rests)
-        self._put_process(arguments, step)
-        set_record(c, record.RESULT, 0)
-        emit_record(c, record.NOT_TAKEN, self.number, kind)
+        if c.detailed:
+            self._put_process(arguments, step)
+            set_record(c, record.RESULT, 0)
+            emit_record(c, record.NOT_TAKEN, self.number, kind)
 
     def _put_process(self, arguments: Sequence[Value], step: StepWrites | None) -> None:
         """Record the acting process: an argument that indexes a group, else the first written.
@@ -520,14 +525,12 @@ class _Writer:
         c = self.c
         f = self.c.f
         position = self.action.process
-        if not c.detailed or not f.reachable:
+        if not f.reachable:
             return
         lane = c.model.lane(self.action)
         who: Operand = record.first_processes(c.model).get(lane, 0)
         if position is not None and position < len(arguments):
             who = f.add(self._member_number(lane, arguments[position]), who)
-        elif self.action.control_guard is not None:
-            pass  # the step of a single `process` is its own, whatever it writes
         elif step is not None and step.process is not None and step.channel is not None:
             channel = f.load(step.channel)
             first = f.load(step.process)
@@ -558,8 +561,11 @@ class _Writer:
             kept, times = step.result
             # The cell is 2 if the step has returned a value, as the field RESULT of a record is.
             result = (kept.get(), f.icmp("eq", f.load(times), 2))
-        self._put_process(arguments, step)
-        self._put_result(step)
+        if c.detailed:
+            self._put_process(arguments, step)
+            self._put_result(step)
+        elif c.lends_to_traces:
+            self._describe_on_request(arguments, step)
         if any(isinstance(each, StepProperty) for each in c.model.properties):
             checks = lending.is_on(c, "checks")
             f.when(checks, lambda: self._check_properties(arguments, out, result))
@@ -571,11 +577,20 @@ class _Writer:
             emit = lending.kernel_function(c, "emit")
             f.store_pointer(f.value(f"call ptr {emit}(ptr %ctx, ptr {out})", "cur"), "%at")
 
+    def _describe_on_request(self, arguments: Sequence[Value], step: StepWrites) -> None:
+        """Emit code that describes a step in the record, if the caller has passed one."""
+        f = self.c.f
+        end = f.label("described")
+        f.leave_if(f.value("icmp eq ptr %rec, null", "c"), end)
+        set_record(self.c, record.INDEX, self.number)
+        self._put_arguments(arguments)
+        self._put_process(arguments, step)
+        self._put_result(step)
+        f.begin(end)
+
     def _put_result(self, step: StepWrites) -> None:
         c = self.c
         f = self.c.f
-        if not c.detailed:
-            return
         if step.result is None:
             set_record(c, record.RESULT, 0)
             return

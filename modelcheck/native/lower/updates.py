@@ -242,7 +242,7 @@ def _touch(c: Context, owner: Owner, slot: Operand | None, step: StepWrites) -> 
     """Record the first owner written, which is the process of a step that names none.
 
     An owner is a single process, an `each` group or a channel, and a group's members are numbered
-    right after it. The two cells are -1 until then, and exist only in the code for traces.
+    right after it. The two cells are -1 until then, and exist only if a trace needs them.
     """
     f = c.f
     if step.process is None or step.channel is None:

@@ -52,7 +52,7 @@ class PassCode:
         **constants: int,
     ) -> None:
         self.program = write(AT_ONCE)
-        self.code = TieredCode(part, shape, self.program.module, write, AT_ONCE, **constants)
+        self.code = TieredCode(part, shape, self.program.module, write, AT_ONCE, constants)
         self.places = [Pass(shape_of(self.program)) for _ in range(threads)]
 
     def passes(self, store: Store, monitor: PassMonitor, *called: TieredCode) -> closing[Passes]:

@@ -417,7 +417,7 @@ class BreadthFirstSearch(Searcher):
         """Record the expansion that first saw each event."""
         for event in events:
             if self.first_hit[event] == NEVER:
-                self.known[event] = 1
+                self.known[event] = 0xFF  # a mask: the byte of a violation may be a line number
                 self.first_hit[event] = expansion
 
     # --- the checkpoint ---

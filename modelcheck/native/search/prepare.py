@@ -54,12 +54,14 @@ class Prepared:
     seconds  the time that compiling took
     lender   lets later checks, such as liveness, call this search's successor function instead of
              compiling their own; None if the code was not generated for that
+    traced   the name of the successor function in `program.first` that traces can call, or None
     """
 
     lowered: Lowered
     program: TieredCode
     seconds: float
     lender: Lender | None = None
+    traced: str | None = None
 
     @property
     def digest(self) -> str:
@@ -147,7 +149,8 @@ def prepare_code(
     program = TieredCode("search", shape, module, write_again, AT_ONCE)
     if lowered.lends:
         lender = Lender(program, program.lent_step, shape.words, shape.hit_words, module.polls)
-    return Prepared(lowered, program, time.perf_counter() - began, lender)
+    traced = lowered.traced if AT_ONCE == 0 else None  # the optimiser inlines what traces call
+    return Prepared(lowered, program, time.perf_counter() - began, lender, traced)
 
 
 def combinations(lowered: Lowered, native: Native) -> Combinations:

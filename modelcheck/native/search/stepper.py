@@ -5,7 +5,8 @@ the reason for a failure. It is used for traces, and by tests that compare engin
 cost is Python work in proportion to the size of a state's successors.
 
 For this the model is compiled in *detailed mode*, in which it writes a record for each step and
-runtime error. The kernel collects them in a list, whose entries have three parts:
+runtime error. If only steps are needed, the code of a search can write their records instead. The
+kernel collects the records in a list, whose entries have three parts:
 
     the record     fixed fields such as `record.WHAT`; then the action's arguments, its result, and
                    the values that an error message quotes
@@ -31,10 +32,12 @@ from modelcheck.native import record
 from modelcheck.native.histories import histories_of
 from modelcheck.native.kernel.abi import Struct, struct
 from modelcheck.native.layout import StateLayout
-from modelcheck.native.lower.program import Program, lower
+from modelcheck.native.link import with_adapter
+from modelcheck.native.lower.program import Program, lower, lower_without_quotes
 from modelcheck.native.memory import as_bytes
 from modelcheck.native.record import joined, value_at
-from modelcheck.native.search.prepare import shape_of
+from modelcheck.native.search.borrowed_steps import adapter_for
+from modelcheck.native.search.prepare import Prepared, shape_of
 from modelcheck.native.shape import KernelShape
 from modelcheck.native.threads import stoppable
 from modelcheck.native.tier_up import TieredCode
@@ -91,6 +94,7 @@ class Stepper:
 
     shape  the shape of a search's store, if the stepper is also to mark paths through that store
     write  generates the detailed code for an optimisation level, if it is not that of the model
+    search lends its code, so that the model is not compiled. No runtime error is then listed
     tiers  the code for work on many states. Optimised code numbers its failures differently, so
            records that are decoded come from `native`
     """
@@ -101,9 +105,17 @@ class Stepper:
         shape: KernelShape | None = None,
         write: Callable[[int], Program] | None = None,
         level: int = 0,
+        search: Prepared | None = None,
     ) -> None:
-        self._write = write or partial(lower, model, detailed=True)
-        program = self.program = self._write(level)
+        self._search = search  # keeps its code loaded
+        self._write: Callable[[int], Program]
+        if search is None:
+            self._write = write or partial(lower, model, detailed=True)
+            program = self._write(level)
+        else:
+            self._write = partial(lower_without_quotes, model)
+            program = search.lowered
+        self.program = program
         self.model = program.model
         self._histories = None if model.history is None else histories_of(model.history)
         self.processes = record.processes(model)
@@ -113,7 +125,14 @@ class Stepper:
         self.entry_words = program.record_words + shape.words + -(-properties // _WORD_BYTES)
         constants = {"RECORD_WORDS": program.record_words, "ENTRY_WORDS": self.entry_words}
         constants |= {"PROPERTIES": properties, "PROCESSES": len(self.processes) + 1}
-        self.tiers = TieredCode("stepper", shape, program.module, self._again, level, **constants)
+        first = None
+        if search is not None:
+            assert search.traced is not None
+            adapter = adapter_for(search.program.first, search.traced)
+            first = with_adapter("stepper", adapter, shape, **constants)
+        self.tiers = TieredCode(
+            "stepper", shape, program.module, self._again, level, constants, first
+        )
         self.native = self.tiers.first
         self._shape = own
         self.c = self.new_struct()

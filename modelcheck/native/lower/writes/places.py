@@ -62,8 +62,8 @@ class StepWrites:
     noted       a cell with the order of the first failure recorded so far
     noted_kind  a cell with that failure's kind
     against     a cell with the order of the earlier update that it conflicts with, else 0
-    process     in detailed mode, a cell with the first owner written that is not a channel
-    channel     in detailed mode, a cell with the first channel written
+    process     if traces need it, a cell with the first owner written that is not a channel
+    channel     if traces need it, a cell with the first channel written
     clock       a cell with the order of the latest update in a loop
     result      storage for the returned value, and a cell that says if the step has returned
     orders      the number of updates emitted so far
