@@ -95,7 +95,8 @@ def is_dense(type_: Type) -> bool:
         case Union():
             return type_.is_enum
         case Option(item):
-            return is_dense(item)
+            # A dense code is computed in one register, which must have a spare value for `none`.
+            return is_dense(item) and cardinality(item) < 1 << WORD
         case _:
             return False
 
