@@ -69,6 +69,8 @@ def _of_locals(model: Model, layout: StateLayout) -> Iterator[GhostLocalBits]:
             fields = union.variants[point].fields
             offsets = field_offsets(union, point)
             mask = sum(low_bits(width(fields[each].type)) << offsets[each] for each in ghosts)
-            for member in range((entry.copies or 1) if mask else 0):
+            if not mask:
+                continue
+            for member in range(1 if entry.copies is None else entry.copies):
                 at = entry.offset + member * entry.stride
                 yield GhostLocalBits(at + tag_offset(union), tag_width(union), point, mask << at)

@@ -362,7 +362,9 @@ class Native:
         state = layout.unpack(int.from_bytes(bytes(room)[: 8 * layout.words], "little"))
         values: list[list[Value]] = []
         for position, entry in enumerate(layout.entries):
-            if position in self.stepper.program.choices:
+            if entry.copies == 0:
+                values.append([])
+            elif position in self.stepper.program.choices:
                 values.append(sorted(self._choices(position)))
             elif entry.copies is None:
                 values.append([state[position]])
@@ -420,7 +422,10 @@ class Comparison:
             for variable, first in zip(model.variables, model.initial, strict=True)
         ]
         for native in self.natives:
-            _same(wanted, native.first()[: len(wanted)], "first values")
+            # A group without members has no copy that could show its initial value.
+            pairs = zip(wanted, native.layout.entries, strict=False)
+            shown = [[] if entry.copies == 0 else values for values, entry in pairs]
+            _same(shown, native.first()[: len(shown)], "first values")
         for number, state in enumerate(semantics.combinations()):
             if number == most:
                 break
