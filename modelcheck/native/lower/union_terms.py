@@ -20,7 +20,7 @@ from modelcheck.native.lower.parts import (
     tag_of,
 )
 from modelcheck.native.lower.scope import Scope, Value
-from modelcheck.native.lower.values import merge_arms
+from modelcheck.native.lower.values import merge_arms, retype
 from modelcheck.source import Span
 
 UnionTerm: TypeAlias = Make | Present | Item | Get | Replace
@@ -86,9 +86,10 @@ def get_field(
 
 
 def _with(c: Context, term: Replace, scope: Scope) -> Value:
-    old = c.evaluate(c, term.subject, scope)
     union = term.type
     assert isinstance(union, Union)
+    # The value's fields may have narrower bounds than the expression's, and so other codes.
+    old = retype(c, c.evaluate(c, term.subject, scope), union)
     return _by_variant(c, old, lambda variant: _with_in(c, term, union, variant, old, scope), union)
 
 

@@ -14,6 +14,9 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import reduce
 from typing import Literal, NamedTuple, TypeAlias, assert_never
 
+from attrs import evolve
+
+from modelcheck.model.subtypes import agree
 from modelcheck.model.types import (
     INT,
     NOTHING,
@@ -29,6 +32,7 @@ from modelcheck.model.types import (
     Sort,
     Type,
     Union,
+    Variant,
 )
 from modelcheck.model.values import cardinality, misfit, values_of
 from modelcheck.model.visit import walk
@@ -137,8 +141,15 @@ def join(a: Type, b: Type) -> Type:
             return Seq(join(x, y), None if m is None or n is None else max(m, n))
         case Map(k, x), Map(l, y) if k == l:
             return Map(k, join(x, y))
+        case Union(_, variants) as union, Union(_, others) if agree(a, b):
+            return evolve(union, variants=tuple(map(_joined_variant, variants, others)))
         case _:
             raise Unsupported("values of several types in one place")
+
+
+def _joined_variant(a: Variant, b: Variant) -> Variant:
+    pairs = zip(a.fields, b.fields, strict=True)
+    return evolve(a, fields=tuple(evolve(x, type=join(x.type, y.type)) for x, y in pairs))
 
 
 def join_all(types: Iterable[Type]) -> Type:
