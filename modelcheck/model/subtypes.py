@@ -149,8 +149,8 @@ def agree(left: Type, right: Type) -> bool:
 
 def keys_agree(left: Type, right: Type) -> bool:
     """Return true if two key types of maps have the same keys; known bounds must be equal."""
-    if isinstance(left, Option) and isinstance(right, Option):
-        return keys_agree(left.item, right.item)
+    if parts := _corresponding_parts(left, right):
+        return all(keys_agree(a, b) for a, b in parts)
     if isinstance(left, Range) and isinstance(right, Range):
         return left == right
     if isinstance(left, Int) and isinstance(right, Int) and INT not in (left, right):
@@ -160,9 +160,24 @@ def keys_agree(left: Type, right: Type) -> bool:
 
 def _equal_only_for_some_sizes(left: Type, right: Type) -> bool:
     """Return true if a proof leaves the bounds of one range open, and those of the other not."""
-    if isinstance(left, Option) and isinstance(right, Option):
-        return _equal_only_for_some_sizes(left.item, right.item)
+    if parts := _corresponding_parts(left, right):
+        return any(_equal_only_for_some_sizes(a, b) for a, b in parts)
     return {type(left), type(right)} == {Int, Range} and INT not in (left, right)
+
+
+def _corresponding_parts(left: Type, right: Type) -> list[tuple[Type, Type]]:
+    """Pair the items of two options, or the fields of two unions that agree; else return []."""
+    match left, right:
+        case Option(item), Option(other):
+            return [(item, other)]
+        case Union(_, variants), Union(_, others) if agree(left, right):
+            return [
+                (a.type, b.type)
+                for one, another in zip(variants, others, strict=True)
+                for a, b in zip(one.fields, another.fields, strict=True)
+            ]
+        case _:
+            return []
 
 
 def _variants_agree(left: Variant, right: Variant) -> bool:

@@ -37,6 +37,7 @@ from modelcheck.resolve.declarations.properties import validate_values
 from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.expressions.constructors import universe
 from modelcheck.resolve.expressions.context import CONSTANT
+from modelcheck.resolve.expressions.mismatch import help_for_keys
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.copies import unelaborated
 from modelcheck.resolve.symbols.duplicates import twice
@@ -54,6 +55,10 @@ from modelcheck.resolve.symbols.types import describe, fits
 from modelcheck.source import Span
 
 MAPPING = ExpressionSite("a mapping", ghosts=True)
+
+_MATCHING_TYPES = (
+    "types of the two protocols match if their variants and fields have the same names"
+)
 
 
 def refine(concrete: Protocol, declared: tree.Refines) -> Property | None:
@@ -485,9 +490,7 @@ def _mapped(
             f"expected {wanted} for `{name}`, found {found}",
             mapping.value.span,
             labels=() if variable.span is None else (Label(variable.span, "declared here"),),
-            help=(
-                "types of the two protocols match if their variants and fields have the same names",
-            ),
+            help=help_for_keys(term.type, variable.type) or (_MATCHING_TYPES,),
         )
         return member, concrete.terms.wrong(mapping.value.span)
     return member, concrete.terms.fit(term, variable.type, mapping.value.span)

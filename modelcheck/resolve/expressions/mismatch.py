@@ -32,9 +32,9 @@ def help_for_mismatch(found: Type, wanted: Type) -> tuple[str, ...]:
             return (f"write `{_simplest_value(wanted)}` instead",)
     if found == Option(NOTHING):
         return ("to allow `none`, make the declared type optional by adding `?`",)
+    if about_keys := help_for_keys(found, wanted):
+        return about_keys
     match wanted:
-        case Map(Int() | Range(), value) if isinstance(found, Map) and agree(found.value, value):
-            return ("the two maps must have the same keys, for all sizes; use one key type",)
         case Set(element) | Bag(element) if agree(found, element):
             return ("to make a set of one element, put it in braces",)
         case Seq(element) if agree(found, element):
@@ -58,12 +58,19 @@ def help_for_initial_entry(found: Type, entry: Type) -> tuple[str, ...]:
     return (f"{_TOTAL}; write `= {value}`",)
 
 
+def help_for_keys(left: Type, right: Type) -> tuple[str, ...]:
+    """Return help for two mismatched maps that differ only in their keys; else nothing."""
+    if isinstance(left, Map) and isinstance(right, Map) and agree(left.value, right.value):
+        return ("the two maps must have the same keys, for all sizes; use one key type",)
+    return ()
+
+
 def help_for_comparison(left: Type, right: Type) -> tuple[str, ...]:
-    """Return help for comparing a value with the wrong kind of empty literal; else nothing."""
+    """Return help for comparing two maps, or a value with the wrong empty literal; else nothing."""
     for literal, other in ((left, right), (right, left)):
         if _is_empty_literal(literal) and isinstance(other, Set | Bag | Seq | Option | Map):
             return help_for_mismatch(literal, other)
-    return ()
+    return help_for_keys(left, right)
 
 
 def _is_empty_literal(type_: Type) -> bool:

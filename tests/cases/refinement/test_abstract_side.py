@@ -75,3 +75,35 @@ def test_a_fair_action_of_a_module_is_no_liveness_property() -> None:
     module = "template Spec\n  state\n    s\n      f: 0..1 = 0\n  fair action go\n    s.f := 1\n"
     claim = "refines Spec with (s.f = 0) and its liveness\n"
     assert refused(COUNTER + module + claim) == ["no-abstract-liveness"]
+
+
+@pytest.mark.parametrize(
+    ("bounds", "is_accepted"), [("1..2", True), ("0..1", False), ("1..3", False)]
+)
+def test_a_mapped_map_needs_the_same_records_as_keys(
+    tmp_path: Path, bounds: str, is_accepted: bool
+) -> None:
+    """Entries were matched by position, so `Key(0)` passed for the abstract `Key(1)`."""
+    body = "state\n  w\n    m: map Key to bool = false\naction mark(k in Key)\n  w.m[k] := true\n"
+    spec = f"protocol Spec\ntype Key(n: 1..2)\n{body}"
+    main = (
+        f'protocol Impl\nimport "./spec.model" (Spec)\ntype Key(n: {bounds})\n{body}'
+        "stops when true\nrefines Spec with (w.m = w.m)\ncheck small\n  expect Spec holds\n"
+    )
+    path = beside(tmp_path, spec=spec, main=main)
+    if is_accepted:
+        assert plain_search(loader.load(path)["small"], engine="reference").as_expected
+    else:
+        with pytest.raises(SpecError) as rejected:
+            loader.load(path)["small"]
+        assert "the same keys" in rejected.value.diagnostics[0].help[0]
+
+
+@pytest.mark.parametrize(("high", "errors"), [(1, []), (3, ["type-mismatch"])])
+def test_a_map_copied_between_modules_needs_the_same_keys(high: int, errors: list[str]) -> None:
+    text = (
+        "template Table(HIGH: int)\n  type Key = Row(n: 0..HIGH) | Header\n"
+        "  state\n    table\n      m: map Key? to bool = false\n"
+        f"use Table(HIGH = 1) as a\nuse Table(HIGH = {high}) as b\naction copy\n  b.m := a.m\n"
+    )
+    assert refused(text) == errors
