@@ -99,6 +99,8 @@ class RefinementChecker:
             place.c.allocate("mapped", self.words + 1)
             place.c.allocate("after", self.words + 1)
             place.c.abstract = context.address
+            # A restarted partition of a cluster uses `goal` without having checked any level.
+            place.c.leads = self.abstract.native.address("leads")
 
     def passes(self, store: Store, monitor: PassMonitor) -> closing[Passes]:
         """Start the threads for `check` or `level`, as a context manager."""
@@ -150,7 +152,7 @@ class RefinementChecker:
         """
         places = [place.c for place in self.places]
         for c in places:
-            c.leads = self.abstract.native.address("leads")
+            c.leads = self.abstract.native.address("leads")  # it may be optimised by now
             c.steps = steps
             c.failed = 0
             c.misfit = False

@@ -276,6 +276,17 @@ def test_a_mapping_without_a_value_or_outside_its_type(mapped: str, broken: str 
     assert outcome.as_expected if broken is None else outcome[broken].steps == 4
 
 
+@pytest.mark.slow
+def test_restarted_partitions_trace_a_wrong_step_that_they_have_not_checked() -> None:
+    text = CHOOSER.replace("MAPPED", "world.n mod 2")  # the choice changes from n = 4 to n = 5
+    check = loader.load_source(Source("chooser.model", text))["small"]
+    whole = Losing()
+    straight = plain_search(check, cluster=whole, hand_over=1)
+    restarted = plain_search(check, cluster=Losing(whole.calls.index("mark")), hand_over=1)
+    assert restarted["Consensus"].steps == 5
+    assert said(restarted) == said(straight)
+
+
 def test_a_part_that_hangs_in_a_refinement_leaves_it_undecided(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
