@@ -53,6 +53,7 @@ from modelcheck.native import record
 from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
 from modelcheck.native.histories import histories_of
 from modelcheck.native.lower.events import Events
+from modelcheck.native.lower.properties import MOST_LINES
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.search.breadth_first import (
     NEVER,
@@ -454,6 +455,8 @@ class NativeRun:
             line = self.stepper.hits[number]
         else:
             line = path.end.lines.get(number, 0)
+        if line == MOST_LINES < len(parts):
+            return None
         return parts[line - 1] if 0 < line <= len(parts) else None
 
     def _of_reachable(self, number: int, each: Reachable) -> PropertyResult:

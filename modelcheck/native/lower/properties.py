@@ -32,7 +32,8 @@ from modelcheck.native.lower.reporting import report_event, report_failure
 from modelcheck.native.lower.scope import ErrorSite, Memory, Scope, Value, Word
 from modelcheck.native.lower.terms import branch_on
 
-_MOST_LINES = 255
+MOST_LINES = 255
+"""The greatest line number that fits into an event's byte. It stands for all later lines too."""
 
 
 def report_unless(c: Context, number: int, parts: Sequence[Term], scope: Scope, holds: str) -> None:
@@ -53,7 +54,7 @@ def report_unless(c: Context, number: int, parts: Sequence[Term], scope: Scope, 
         broken = f.label("broken")
         branch_on(c, part, scope, further, broken)
         f.begin(broken)
-        report_event(c, number, min(index + 1, _MOST_LINES))
+        report_event(c, number, min(index + 1, MOST_LINES))
         f.jump(after)
         f.begin(further)
     f.jump(holds)

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import pytest
 
+from modelcheck.model.terms import Not
 from modelcheck.native.layout import Unsupported, layout_of
 from modelcheck.native.lower.program import lower
 from modelcheck.native.search.stepper import Stepper
+from tests.cases.language.small import run
 
 from .agreement import compare, compare_at
 from .small import model
@@ -344,3 +346,12 @@ def test_a_property_counts_towards_the_size_of_the_code(kind, monkeypatch):
     condition = " and ".join(f"s.x != {n}" for n in range(40))
     with pytest.raises(Unsupported, match="expands to more than"):
         lower(model(f"{counter}{kind} Long\n  {condition}\n"), 0)
+
+
+@pytest.mark.parametrize(("lines", "is_named"), [(255, True), (256, False)])
+def test_a_true_line_of_a_long_invariant_is_never_blamed(lines: int, is_named: bool) -> None:
+    """The code reports the false line in one byte, so it cannot tell later ones from line 255."""
+    true_lines = "  v.is_on\n" * (lines - 1)
+    text = f"state\n  v\n    is_on: bool = true\ninvariant Long\n{true_lines}  not v.is_on\n"
+    part = run(f"{text}action flip\n  v.is_on := not v.is_on\n")["Long"].part
+    assert isinstance(part, Not) if is_named else part is None
