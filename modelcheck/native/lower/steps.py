@@ -232,7 +232,7 @@ def _report_fairness(c: Context, action: Action, arguments: Sequence[Value], sam
     # Only code that checks liveness needs this, or a search whose steps such code may borrow.
     if not (c.fair or c.lends) or fairness is None:
         return
-    key = f.alloca(max(1, instance_words(action)), "key")
+    key = f.alloca(instance_words(action) + 1, "key")  # writing a wide value needs a spare word
 
     def call() -> None:
         at = 0
