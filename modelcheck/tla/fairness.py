@@ -1,0 +1,78 @@
+"""Translates the fairness assumptions of a model."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from modelcheck.model.model import Action, Model
+from modelcheck.model.terms import Binder, Name
+from modelcheck.model.values import cardinality, is_finite
+from modelcheck.model.visit import read_in, walk
+from modelcheck.tla import build
+from modelcheck.tla import syntax as tla
+from modelcheck.tla.actions import TlaAction
+from modelcheck.tla.behaviour import TlaBehaviour
+from modelcheck.tla.binders import domain_set
+from modelcheck.tla.scope import TlaScope
+from modelcheck.tla.syntax import Expr, Symbol
+
+MOST_ARGUMENTS = 10_000
+"""TLC expands a quantifier around a fairness condition, with one condition for each value."""
+
+
+def has_too_many_arguments(model: Model) -> bool:
+    """Return true if an action is fair for each value of a type that is too large to list."""
+    binders = (action.binders[n] for action in model.actions for n in _fair_positions(action))
+    types = (each.type for each in binders if _varies(each))
+    return any(not is_finite(each) or cardinality(each) > MOST_ARGUMENTS for each in types)
+
+
+def fairness(behaviour: TlaBehaviour) -> Expr:
+    """Build the conjunction of all fairness conditions."""
+    groups: dict[tuple[str, ...], list[TlaAction]] = {}
+    for each in behaviour.actions.values():
+        if each.action.fairness is not None:
+            groups.setdefault(each.action.fair_with, []).append(each)
+    return build.all_of(_of_group(group, behaviour) for group in groups.values())
+
+
+def _of_group(group: Sequence[TlaAction], behaviour: TlaBehaviour) -> Expr:
+    """Build the condition for the actions that share one assumption."""
+    per_action = ([e.action.binders[n] for n in _fair_positions(e.action)] for e in group)
+    arguments: list[tuple[Symbol, Expr]] = []
+    for binders in zip(*per_action, strict=True):
+        sets = dict.fromkeys(_possible_values(each, behaviour.scope) for each in binders)
+        arguments.append((tla.BoundName(binders[0].name), build.combined("\\cup", sets)))
+    step = build.any_of(
+        each.step_with(dict(zip(_fair_positions(each.action), arguments, strict=True)))
+        for each in group
+    )
+    assumed = group[0].action.fairness
+    assert assumed is not None
+    subscript = behaviour.vars if assumed.counts_stuttering else behaviour.visible
+    condition: Expr = tla.Subscripted("SF" if assumed.strong else "WF", step, subscript)
+    if assumed.counts_stuttering:
+        # TLA+ cannot see a step that changes nothing. Where one is possible, it may have happened.
+        stutters = build.all_of([step, tla.Prefixed("UNCHANGED", behaviour.vars)])
+        often = tla.Prefixed("[]<>", tla.Prefixed("ENABLED", stutters))
+        condition = build.any_of([condition, often])
+    for name, values in reversed(arguments):
+        condition = build.for_all(name, values, condition)
+    return condition
+
+
+def _fair_positions(action: Action) -> tuple[int, ...]:
+    return () if action.fairness is None else action.fairness.per
+
+
+def _varies(binder: Binder) -> bool:
+    """Return true if a parameter's domain may depend on the state or on other arguments."""
+    reads_name = any(isinstance(each, Name) for each in walk(binder.domain, called=False))
+    return reads_name or read_in(binder.domain) is not None
+
+
+def _possible_values(binder: Binder, scope: TlaScope) -> Expr:
+    """Build a constant set with all values that a parameter can have in any state."""
+    if _varies(binder):
+        return scope.sets.universe(binder.type, binder.span)
+    return domain_set(binder.domain, scope)

@@ -1,0 +1,58 @@
+"""What the variables and local names of a model stand for, at one place of its translation."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+
+from attrs import Factory, evolve
+
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.terms import Term
+from modelcheck.tla import build
+from modelcheck.tla.syntax import BoundName, Expr, LocalName, Symbol
+from modelcheck.tla.type_sets import TypeSets
+
+
+@frozen(eq=False)
+class TlaScope:
+    """The context in which an expression is translated.
+
+    variables  for each variable of the model, by position: a state variable, its value if it is
+               constant, or in the abstract model of a refinement its mapping
+    is_primed  true inside a primed expression
+    """
+
+    translate: Callable[[Term, TlaScope], Expr]
+    sets: TypeSets
+    variables: Mapping[int, Expr]
+    names: Mapping[str, Expr] = Factory(dict)
+    is_primed: bool = False
+
+    def of(self, term: Term) -> Expr:
+        """Translate an expression."""
+        return self.translate(term, self)
+
+    def knowing(self, name: str, value: Expr) -> TlaScope:
+        """Return the scope in which a name of the model stands for `value`."""
+        return evolve(self, names={**self.names, name: value})
+
+    def binding(self, name: str) -> tuple[Symbol, TlaScope]:
+        """Return a new variable for a quantifier, and the scope in which `name` stands for it."""
+        symbol = BoundName(name)
+        return symbol, self.knowing(name, symbol)
+
+    def naming(self, name: str, value: Expr) -> tuple[build.Lets, TlaScope]:
+        """Return the `LET` for a value, unless it needs none, and the scope inside it."""
+        if build.is_atom(value):
+            return [], self.knowing(name, value)
+        symbol = LocalName(name)
+        return [(symbol, value)], self.knowing(name, symbol)
+
+    def letting(self, definitions: Iterable[tuple[str, Term]]) -> tuple[build.Lets, TlaScope]:
+        """Do as `naming` for expressions of the model, each of which may read the earlier ones."""
+        lets: list[tuple[Symbol, Expr]] = []
+        scope = self
+        for name, term in definitions:
+            more, scope = scope.naming(name, scope.of(term))
+            lets += more
+        return lets, scope
