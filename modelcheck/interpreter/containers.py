@@ -44,8 +44,8 @@ from modelcheck.model.terms import (
     Slice,
     Subset,
 )
-from modelcheck.model.types import Map
-from modelcheck.model.values import make_bag, make_set, values_of
+from modelcheck.model.types import Map, Range
+from modelcheck.model.values import cardinality, make_bag, make_set, values_of
 
 Container: TypeAlias = (
     SetOf | BagOf | AsBag | SeqOf | MapOf | In | Subset | Combine | Size | IsEmpty | Extreme
@@ -91,9 +91,7 @@ def container_evaluator(term: Container, of: Of) -> Evaluator:
             why = empty_message(term.which, "collection")
             return unless_empty(of(term.collection), choose, why, term.span)
         case Majority():
-            members = of(term.members)
-            universe = frozenset(values_of(term.of))
-            return lambda frame: 2 * len(universe.intersection(members(frame))) > len(universe)
+            return _majority(term, of(term.members))
         case At():
             return _at(term, of)
         case Slice():
@@ -131,6 +129,15 @@ def _map(term: MapOf, body: Evaluator) -> Evaluator:
         return tuple(values)
 
     return each
+
+
+def _majority(term: Majority, members: Evaluator) -> Evaluator:
+    half = cardinality(term.of) // 2
+    if isinstance(term.of, Range):  # it may have too many values to list
+        numbers = range(term.of.low, term.of.high + 1)
+        return lambda frame: sum(each in numbers for each in members(frame)) > half
+    universe = frozenset(values_of(term.of))
+    return lambda frame: len(universe.intersection(members(frame))) > half
 
 
 def _combine(term: Combine, of: Of) -> Evaluator:

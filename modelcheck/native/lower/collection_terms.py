@@ -212,11 +212,11 @@ def is_majority(c: Context, term: Majority, scope: Scope) -> Flag:
     """Emit a test that a collection contains more than half of the values of a type."""
     f = c.f
     members = c.evaluate(c, term.members, scope)
-    total = cardinality(term.of)
+    half = cardinality(term.of) // 2  # up to 2^63, so the comparisons are unsigned
     assert isinstance(members.type, Set | Bag | Seq)
     # A set without a bound is a bit set, and here all its elements are of the right type.
     if members.type == Set(term.of):
-        return f.icmp("sgt", f.shl(bit_count(c, members), 1), total)
+        return f.icmp("ugt", bit_count(c, members), half)
     count = f.cell(0, "members")
 
     def one(element: Value) -> None:
@@ -224,7 +224,7 @@ def is_majority(c: Context, term: Majority, scope: Scope) -> Flag:
 
     # A repeated element counts once, and one outside the type not at all. 8 is the weight of `one`.
     each_member(c, members, one, 8, occurrences=False)
-    return f.icmp("sgt", f.shl(f.load(count), 1), total)
+    return f.icmp("ugt", f.load(count), half)
 
 
 def _lookup(c: Context, term: Lookup, scope: Scope) -> Value:
