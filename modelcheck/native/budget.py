@@ -18,7 +18,7 @@ from modelcheck.model.stopping import OutOfTime, poll
 
 __all__ = ["Budget", "OutOfMemory", "OutOfTime", "current_budget"]
 
-_BLOCKS_BETWEEN_LOOKS = 5_000
+_BLOCKS_BETWEEN_CHECKS = 5_000
 """Basic blocks generated between two checks of the budget: about a tenth of a second's work."""
 
 
@@ -51,7 +51,7 @@ class Budget:
     def count_block(self) -> None:
         """Count one generated basic block, and call `check` every few thousand blocks."""
         self._blocks += 1
-        if self._blocks % _BLOCKS_BETWEEN_LOOKS == 0:
+        if self._blocks % _BLOCKS_BETWEEN_CHECKS == 0:
             self.check()
 
     def count_subprocess(self, pid: int) -> None:

@@ -272,7 +272,7 @@ class NativeRun:
         explored = search.run(initial, has_failed=self.watch.has_failed)
         # Nothing is left to resume if random runs have ended the search.
         if checkpoint is not None and search.cut and not self.watch.is_decided_by_runs:
-            checkpoint.say_what_is_kept()
+            checkpoint.log_saved_levels()
         return explored
 
     def _undecidable_on_disk(self) -> Undecidable:

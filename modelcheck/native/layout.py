@@ -220,13 +220,13 @@ def stride_of(type_: Set | Bag | Seq | Map) -> int:
     return -bits if is_small(type_) else bits
 
 
-def contains_sequence(type_: Type) -> bool:
+def contains_collection(type_: Type) -> bool:
     """Return true if the type contains a collection or map, so its codes do not sort as values."""
     match type_:
         case Union(_, variants):
-            return any(contains_sequence(f.type) for variant in variants for f in variant.fields)
+            return any(contains_collection(f.type) for variant in variants for f in variant.fields)
         case Option(item):
-            return contains_sequence(item)
+            return contains_collection(item)
         case Seq() | Set() | Bag() | Map():
             return True
         case _:

@@ -60,7 +60,7 @@ UNEVEN_WHEN_FULL = 1.1
 
 _LOST = Stop(StopReason.MACHINE_LOST)
 _MIN_STATES_FOR_BALANCE = 10_000
-_PACKETS_A_TURN = 32
+_PACKETS_PER_TURN = 32
 _TABLE_BYTES = 9
 """A lower bound on the hash table's bytes per state."""
 
@@ -234,7 +234,7 @@ class ClusterSearch(BreadthFirstSearch):
         for first, end in ((0, last), (last, last + 1)):
             packets = iter(self._packed(first, end))
             partitions = len(self._names)
-            while some := list(islice(packets, partitions * _PACKETS_A_TURN)):
+            while some := list(islice(packets, partitions * _PACKETS_PER_TURN)):
                 self._work(
                     "load", [(some[partition::partitions],) for partition in range(partitions)]
                 )

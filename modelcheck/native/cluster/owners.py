@@ -24,7 +24,7 @@ ALL_BITS = -1
 
 _GROUPS_PER_PARTITION = 8
 """The minimum number of groups per partition. States that agree in the hashed bits form a group."""
-_SAMPLE_A_GROUP = 32
+_SAMPLES_PER_GROUP = 32
 _LEAST_SAMPLE = 1 << 12
 _MOST_SAMPLE_BITS = 1 << 26
 _STEPPED = 512
@@ -61,7 +61,7 @@ class Owners:
 
 def by_all_bits(shares: Sequence[float]) -> Owners:
     """Partition the states by a hash of all their bits, giving each machine its share."""
-    return Owners(ALL_BITS, _dealt([1.0] * C.BUCKETS, shares))
+    return Owners(ALL_BITS, _assign_buckets([1.0] * C.BUCKETS, shares))
 
 
 def learned(
@@ -78,9 +78,9 @@ def learned(
     """
     groups = round(_GROUPS_PER_PARTITION / min(shares))
     bits = store.shape.bits
-    size = min(max(_LEAST_SAMPLE, _SAMPLE_A_GROUP * groups), _MOST_SAMPLE_BITS // max(1, bits))
+    size = min(max(_LEAST_SAMPLE, _SAMPLES_PER_GROUP * groups), _MOST_SAMPLE_BITS // max(1, bits))
     indices = _evenly(ranges, size)
-    if len(indices) < _SAMPLE_A_GROUP // 4 * groups:
+    if len(indices) < _SAMPLES_PER_GROUP // 4 * groups:
         return by_all_bits(shares)
     states = [store.state(index) for index in indices]
     changes = _changes(store, indices[:: -(-len(indices) // _STEPPED)], polls=polls)
@@ -92,7 +92,7 @@ def learned(
     chooses, *arrays = (state_words(code, words) for code in (mask, *states))
     seen = Counter(bucket(ctypes.addressof(each), ctypes.addressof(chooses)) for each in arrays)
     unseen = len(states) / C.BUCKETS / 4  # with weight 0, they would all go to one partition
-    return Owners(mask, _dealt([seen[each] + unseen for each in range(C.BUCKETS)], shares))
+    return Owners(mask, _assign_buckets([seen[each] + unseen for each in range(C.BUCKETS)], shares))
 
 
 def _evenly(ranges: Sequence[Range], count: int) -> list[int]:
@@ -166,7 +166,7 @@ def _chosen(ones: Sequence[int], changes: Sequence[int], states: int, groups: in
     return mask
 
 
-def _dealt(weights: Sequence[float], shares: Sequence[float]) -> list[int]:
+def _assign_buckets(weights: Sequence[float], shares: Sequence[float]) -> list[int]:
     """Assign buckets to partitions, heaviest first, each to the least loaded for its share."""
     partitions = [0] * len(weights)
     loads = [(0.0, partition) for partition in range(len(shares))]

@@ -88,7 +88,7 @@ from modelcheck.native.lower.parts import (
 from modelcheck.native.lower.polls import is_long, write_poll
 from modelcheck.native.lower.scope import Scope, Value, Word
 from modelcheck.native.lower.values import (
-    WRITTEN_OUT,
+    MOST_UNROLLED_KEYS,
     if_fits,
     join_all,
     map_of,
@@ -148,13 +148,13 @@ def _literal(c: Context, term: SetOf | BagOf | SeqOf, items: Sequence[Term], sco
 
 
 def _map_of(c: Context, term: MapOf, scope: Scope) -> Value:
-    """Emit `each k in K: body`: a loop for more than `WRITTEN_OUT` keys, else code for each key.
+    """Emit `each k in K: body`: code for each key up to `MOST_UNROLLED_KEYS`, else a loop.
 
     `map_of` calls back with the rank of a key, which is a Python int unless it emits a loop.
     """
     assert isinstance(term.type, Map)
     key = term.type.key
-    if cardinality(key) > WRITTEN_OUT:
+    if cardinality(key) > MOST_UNROLLED_KEYS:
 
         def entry(index: Operand, scope: Scope = scope) -> Value:
             if is_long(c, c.weights.of(term)):

@@ -29,9 +29,9 @@ from modelcheck.native.lower.polls import is_long, write_poll
 from modelcheck.native.lower.scope import Scope, Value, Word
 from modelcheck.native.lower.values import are_equal, retype
 
-_LITTLE = 40
-_MUCH = 600
-"""The largest weight unrolled at one binder: `_LITTLE` without optimisation, `_MUCH` with it."""
+_MOST_UNROLLED = 40
+_MOST_UNROLLED_IF_OPTIMISED = 600
+"""The largest weight unrolled at one binder, without and with optimisation."""
 
 Body = Callable[[Scope], None]
 
@@ -133,7 +133,9 @@ def _after_poll(c: Context, body: Callable[[Value], None], weight: int, value: V
 
 
 def _is_unrolled(c: Context, count: int, weight: int) -> bool:
-    return count <= 1 or count * weight <= (_MUCH if c.level else _LITTLE)
+    return count <= 1 or count * weight <= (
+        _MOST_UNROLLED_IF_OPTIMISED if c.level else _MOST_UNROLLED
+    )
 
 
 def _each_of_type(c: Context, type_: Type, body: Callable[[Value], None], weight: int) -> None:

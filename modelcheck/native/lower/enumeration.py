@@ -23,7 +23,7 @@ from modelcheck.native.ir import Operand, low_bits
 from modelcheck.native.layout import (
     WORD,
     Unsupported,
-    contains_sequence,
+    contains_collection,
     entry_offset,
     is_bit_set,
     is_dense,
@@ -112,12 +112,11 @@ def _by_variant(c: Context, value: Value, of: Callable[[int], Operand]) -> Opera
     tag = tag_of(c, value)
     if isinstance(tag, int):
         return of(tag)
-    # `contains_sequence` is true for any collection or map in a field. Ranking one takes a loop,
-    # which must not run on the bits of another variant.
-    result = of(0) if not contains_sequence(value.type) else 0
+    # Ranking a collection takes a loop, which must not run on the bits of another variant.
+    result = of(0) if not contains_collection(value.type) else 0
     for variant in range(len(variants)):
         here = f.icmp("eq", tag, variant)
-        if contains_sequence(value.type):
+        if contains_collection(value.type):
             before = result
             result = f.choose(
                 here,

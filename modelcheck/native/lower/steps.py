@@ -103,25 +103,25 @@ def _steps(c: Context, heading: str) -> None:
     f.line("%at = alloca ptr, align 8")
     f.store_pointer("%cur", "%at")
     # Cleared when an action other than a fault changes more than ghosts, or has a runtime error.
-    rests = f.cell(1, "rests")
+    stuck = f.cell(1, "stuck")
     c.at_limits = tuple(f.cell(0, "limit") for _ in range(c.model.limit_counts))
     for number, action in enumerate(c.model.actions):
         counter = None if action.counter is None else c.layout.entries[action.counter]
         # This emits what `_action` does, but may reuse code that was cached for the same inputs.
-        paste(c, _action, number, action, counter, rests)
+        paste(c, _action, number, action, counter, stuck)
     for number, cell in enumerate(c.at_limits, len(c.model.actions)):
         f.store(f.add(f.fetch("%counts", number), f.load(cell)), f.word("%counts", number))
-    _rest(c, rests)
+    _check_deadlock(c, stuck)
     f.ret(f"ptr {f.load_pointer('%at', 'cur')}")
     c.module.add(f)
 
 
-def _rest(c: Context, rests: str) -> None:
+def _check_deadlock(c: Context, stuck: str) -> None:
     """Emit the deadlock check, for a state in which no action changes a non-ghost variable."""
     f = c.f
     end = f.label("moves")
     deadlock = f.label("deadlock")
-    f.leave_unless(f.both(f.icmp("ne", f.load(rests), 0), lending.is_on(c, "checks")), end)
+    f.leave_unless(f.both(f.icmp("ne", f.load(stuck), 0), lending.is_on(c, "checks")), end)
     if c.model.stops is not None:
 
         def fail(site: ErrorSite, shown: Sequence[Value]) -> None:
@@ -137,7 +137,7 @@ def _rest(c: Context, rests: str) -> None:
 # --- actions ---
 
 
-def _action(c: Context, number: int, action: Action, counter: Entry | None, rests: str) -> None:
+def _action(c: Context, number: int, action: Action, counter: Entry | None, stuck: str) -> None:
     """Emit the steps of one action, and add the number of its enabled instances to `%counts`.
 
     A fault with `at most` is skipped once its `counter` in the state has reached that number.
@@ -152,7 +152,7 @@ def _action(c: Context, number: int, action: Action, counter: Entry | None, rest
         f.leave_unless(f.icmp("slt", _counter(c, counter, "%s"), action.at_most), end)
     if f.reachable:
         with placed(action.span):
-            _Writer(c, number, action, counter, rests, enabled).write()
+            _Writer(c, number, action, counter, stuck, enabled).write()
     f.begin(end)
     count = f.word("%counts", number)
     f.store(f.add(f.load(count), f.load(enabled)), count)
@@ -272,7 +272,7 @@ class _Writer:
     """Emits the code of one action into `@step`.
 
     counter  where the state counts the steps of a bounded fault; None for other actions
-    rests    a cell that stays 1 while the state may be a deadlock
+    stuck    a cell that stays 1 while the state may be a deadlock
     enabled  a cell that counts the action's enabled instances
     """
 
@@ -282,14 +282,14 @@ class _Writer:
         number: int,
         action: Action,
         counter: Entry | None,
-        rests: str,
+        stuck: str,
         enabled: str,
     ) -> None:
         self.c = c
         self.number = number
         self.action = action
         self.counter = counter
-        self.rests = rests
+        self.stuck = stuck
         self.enabled = enabled
         # Only the guards before the first `limit` may move out of the parameter loops.
         whens = tuple(takewhile(lambda g: not (isinstance(g, Guard) and g.limit), action.guards))
@@ -377,7 +377,7 @@ class _Writer:
                 set_record(c, record.RESULT, 0)
             report_event(c, c.events.expanding + kind)
             if not self.action.fault:
-                c.f.store(0, self.rests)
+                c.f.store(0, self.stuck)
             emit_record(c, record.GUARD, self.number, kind)
             c.f.jump(then)
 
@@ -508,7 +508,7 @@ class _Writer:
         f = self.c.f
         report_event(c, f.add(kind, c.events.stepping))
         if not self.action.fault:
-            f.store(0, self.rests)
+            f.store(0, self.stuck)
         if c.detailed:
             self._put_process(arguments, step)
             set_record(c, record.RESULT, 0)
@@ -555,7 +555,7 @@ class _Writer:
         same: Operand = 0
         if not self.action.fault:
             same = f.widen(_is_stuttering(c, out))
-            f.store(f.and_(f.load(self.rests), same), self.rests)
+            f.store(f.and_(f.load(self.stuck), same), self.stuck)
         result = None
         if step.result is not None:
             kept, times = step.result
@@ -596,7 +596,7 @@ class _Writer:
             return
         kept, times = step.result
         set_record(c, record.RESULT, f.load(times))
-        if not isinstance(kept.type, type(NOTHING)):
+        if kept.type != NOTHING:
             at = record.ARGUMENTS + c.argument_words
             returned = f.icmp("eq", f.load(times), 2)
             f.when(returned, lambda: put_words(c, "%rec", at, kept.get(), kept.type))
@@ -609,9 +609,8 @@ class _Writer:
         for number, each in enumerate(c.model.properties):
             if not isinstance(each, StepProperty):
                 continue
-            for event in each.events or (None,):
-                if event is None or event.action == self.action.name:
-                    self._check_step_property(number, each, event, arguments, out, result)
+            for event in each.events_of(self.action.name):
+                self._check_step_property(number, each, event, arguments, out, result)
 
     def _check_step_property(
         self,

@@ -332,7 +332,7 @@ def apply_deferred(c: Context, step: StepWrites) -> None:
     if not step.tables and not step.waiting:
         return
     # Read the updates back from their cells. `executed` says whether the step has reached each.
-    writes = [waiting.taken_up(c) for waiting in step.waiting]
+    writes = [waiting.loaded(c) for waiting in step.waiting]
     targets: list[WriteTarget | None] = []
     for index, write in enumerate(writes):
         writes[index], target = _placed(c, write, step)
@@ -348,7 +348,7 @@ def apply_deferred(c: Context, step: StepWrites) -> None:
         if write.operator == ":=":
             f.when(write.executed, partial(apply_update, c, [write], step))
         else:
-            _do_together(c, index, writes, targets, step)
+            _apply_changes(c, index, writes, targets, step)
     f.begin(end)
 
 
@@ -388,7 +388,7 @@ def _placed(c: Context, write: Update, step: StepWrites) -> tuple[Update, WriteT
 # --- applying deferred updates ---
 
 
-def _do_together(
+def _apply_changes(
     c: Context,
     index: int,
     writes: list[Update],

@@ -43,7 +43,7 @@ from modelcheck.native.layout import (
     WORD,
     Unsupported,
     capacity,
-    contains_sequence,
+    contains_collection,
     entry_offset,
     is_bit_set,
     is_small,
@@ -108,7 +108,7 @@ Misfit: TypeAlias = 'Callable[[Literal["range", "capacity"], Operand, Exceeded],
 """A callback that emits the handling of a failed bounds check. It must terminate the block."""
 
 
-WRITTEN_OUT = WORD
+MOST_UNROLLED_KEYS = WORD
 """A map with more keys is built in a loop. It is in memory, unless its values have no bits."""
 
 
@@ -213,7 +213,7 @@ def precedes(c: Context, a: Value, b: Value) -> Flag:
         assert isinstance(a, Word) and isinstance(b, Word)
         return f.icmp("slt", a.operand, b.operand)
     # The first part has the highest bits, so the packed words compare as the values do.
-    if is_small(type_) and not contains_sequence(type_):
+    if is_small(type_) and not contains_collection(type_):
         return f.icmp("ult", code_of(c, a), code_of(c, b))
     match type_:
         case Option():
@@ -457,7 +457,7 @@ def map_of(c: Context, to: Map, entry: Callable[[Operand], Value]) -> Value:
     """Emit code that builds a map whose value for the key at position i is `entry(i)`."""
     f = c.f
     keys = cardinality(to.key)
-    if keys <= WRITTEN_OUT:
+    if keys <= MOST_UNROLLED_KEYS:
         return assemble(c, to, [(entry_offset(to, i), entry(i)) for i in range(keys)])
     bits = width(to.value)
     base = new_buffer(c, to)

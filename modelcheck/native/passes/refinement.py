@@ -37,7 +37,7 @@ from modelcheck.native.threads import stoppable
 from modelcheck.native.tier_up import TieredCode
 
 _CACHE_WORDS = 1 << 16
-_BETWEEN_LOOKS_AT_THE_CLOCK = 1 << 10
+_STATES_BETWEEN_CHECKS = 1 << 10
 
 
 @frozen(eq=False)
@@ -185,7 +185,7 @@ class RefinementChecker:
         abstract = place.c.abstract
         for first, stop in ranges:
             for index in range(first, stop):
-                if (index - first) % _BETWEEN_LOOKS_AT_THE_CLOCK == 0:
+                if (index - first) % _STATES_BETWEEN_CHECKS == 0:
                     passes.monitor.check()
                 state = state_words(store.state(index), store.shape.words)
                 # 0 is success, 1 a misfit, and anything else a runtime error, which `level`

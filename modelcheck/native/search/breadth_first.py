@@ -59,7 +59,7 @@ NEVER = -2
 
 _LARGE_LEVEL = 1 << 12
 _LOG_CAPACITY = 1 << 16
-_STATES_A_RECORD = 1 << 20
+_STATES_PER_RECORD = 1 << 20
 """Small levels are written to the checkpoint together once they hold about this many states."""
 _NO_LIMIT = (1 << 63) - 1
 
@@ -380,7 +380,7 @@ class BreadthFirstSearch(Searcher):
         small.log_capacity = capacity
         small.most_inside = self.most_inside
         if self.checkpoint is not None:
-            small.most_inside = min(self.most_inside, store.inside + _STATES_A_RECORD)
+            small.most_inside = min(self.most_inside, store.inside + _STATES_PER_RECORD)
         self._begin_level()
         finished = self._run([partial(self._kernel, "levels", worker.address, small.address)])
         self._place_level()

@@ -252,7 +252,7 @@ class Checkpoint:
         else:
             self._note(record, line, len(origins))
 
-    def say_what_is_kept(self) -> None:
+    def log_saved_levels(self) -> None:
         """Log how many levels the checkpoint holds, when a search stops early."""
         if self._records:
             _log.info(f"the checkpoint has {self.end} levels; run the same command again to resume")

@@ -13,10 +13,10 @@ from collections.abc import Sequence
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.native.simulation.replay import Label, Replayer
 
-_LEAVING_OUT = 1 << 25
-_FROM_FIRST = 1 << 18
-_ROUND = 1 << 11
-_ALL_ROUND = 1 << 18
+_DELETING_WORK = 1 << 25
+_FROM_INITIAL_WORK = 1 << 18
+_SHORTCUT_WORK = 1 << 11
+_ALL_SHORTCUTS_WORK = 1 << 18
 """Budgets in units of `Replayer.work`: for deleting steps, for the search from the initial states,
 for the search from one state of the path, and for all searches of that last kind together."""
 
@@ -98,7 +98,7 @@ class Shortener:
 
     def leave_out(self) -> None:
         """Delete runs of steps, halving their length until no single step can be deleted."""
-        limit = self.replayer.work + _LEAVING_OUT
+        limit = self.replayer.work + _DELETING_WORK
         size = max(1, len(self.path) // 2)
         while len(self.path):
             shorter = False
@@ -132,15 +132,15 @@ class Shortener:
     def take_shortcuts(self) -> bool:
         """Search for shortcuts along the path and from initial states; return true if any helps."""
         along_path = self._find_local_shortcuts()
-        from_initial = self._find_shortcut(0, _FROM_FIRST, self.starts)
+        from_initial = self._find_shortcut(0, _FROM_INITIAL_WORK, self.starts)
         return along_path or from_initial
 
     def _find_local_shortcuts(self) -> bool:
-        limit = self.replayer.work + _ALL_ROUND
+        limit = self.replayer.work + _ALL_SHORTCUTS_WORK
         shorter = False
         first = 0
         while first < len(self.path) - 1 and self.replayer.work < limit:
-            if self._find_shortcut(first, _ROUND):
+            if self._find_shortcut(first, _SHORTCUT_WORK):
                 shorter = True
             else:
                 first += 1

@@ -39,7 +39,7 @@ from modelcheck.native.simulation.walker import (
     Leg,
     Tally,
     Walker,
-    nothing,
+    empty_tally,
 )
 from modelcheck.native.simulation.walks import Walks
 from modelcheck.native.threads import start_threads
@@ -171,7 +171,7 @@ class Simulation:
         self._busy: list[Walker] = []
         self._finished: dict[int, Tally] = {}
         """The counts of finished series, by their first run, until they are added to `_counted`."""
-        self._counted = nothing(walks)
+        self._counted = empty_tally(walks)
         self._counted_runs = 0
         self._starts: array[int] | None = None
         self._cancellation = Cancellation()
@@ -343,7 +343,7 @@ class Simulation:
         *suspect* if it may be either such an overflow or a real error.
         """
         exceeded = set[Inferred]()
-        for event in walker.news():
+        for event in walker.new_events():
             met = self._occurrence(walker, event)
             bounds = self.bounds.exceeded(event, met.state)
             exceeded |= bounds

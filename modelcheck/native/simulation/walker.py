@@ -98,7 +98,7 @@ class Tally:
         )
 
 
-def nothing(walks: Walks) -> Tally:
+def empty_tally(walks: Walks) -> Tally:
     """Return the tally of zero runs, with all counts at zero."""
     zeros = (0,) * len(walks.program.model.actions)
     return Tally(
@@ -304,7 +304,7 @@ class Walker:
 
     # --- events ---
 
-    def news(self) -> list[int]:
+    def new_events(self) -> list[int]:
         """Return the events that were seen and are not ignored."""
         events = range(self.shape.hits)
         return [event for event in events if self.hits[event] and not self.known[event]]

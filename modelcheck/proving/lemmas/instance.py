@@ -240,7 +240,7 @@ class FiniteInstance:
             walker.ignore(range(len(named), walks.shape.hits))
             walker.begin(0, _RUNS)
             while walker.walk() is not KernelStatus.DONE:
-                if violated := walker.news():
+                if violated := walker.new_events():
                     code = int.from_bytes(walker.state, "little")
                     found.append(walks.program.layout.unpack(code))
                     walker.ignore(violated)

@@ -73,7 +73,7 @@ class Checks:
             return 1 << 62  # the caller asks first how many there are
         if name == "%s" and "@accept(" in f.heading:
             return self.rooms["%out"]  # it solves the equations in place
-        return 8 if re.fullmatch(r"%(rests|limit)\.\d+", name) else self.rooms.get(name)
+        return 8 if re.fullmatch(r"%(stuck|limit)\.\d+", name) else self.rooms.get(name)
 
     def place(self, f: Any, pointer: str) -> Place | None:
         places: dict[str, Place] = f.__dict__.setdefault("places", {})

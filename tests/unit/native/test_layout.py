@@ -30,7 +30,7 @@ from modelcheck.native.layout import (
     Entry,
     StateLayout,
     Unsupported,
-    contains_sequence,
+    contains_collection,
     is_bit_set,
     is_dense,
     is_small,
@@ -142,7 +142,7 @@ def test_equal_bits_are_equal_values(typed):
 @given(_typed(2))
 def test_small_values_without_sequences_compare_as_their_codes(typed):
     type_, a, b = typed
-    assume(is_small(type_) and not contains_sequence(type_))
+    assume(is_small(type_) and not contains_collection(type_))
     assert (pack(type_, a) < pack(type_, b)) == (a < b)
 
 

@@ -86,7 +86,7 @@ class Deferred:
         f.store(1, waiting.executed)
         return waiting
 
-    def taken_up(self, c: Context) -> Update:
+    def loaded(self, c: Context) -> Update:
         """Emit code that loads the saved update back from its cells, at the end of the step."""
         f = c.f
 

@@ -193,7 +193,7 @@ def test_small_levels_are_kept_when_time_is_up(tmp_path: Path, expansions: list[
     check = loader.load(ROOT / "benchmarks/search/models/window.model")["l50000"]
     with patch.object(BreadthFirstSearch, "_ending", ending):
         cut = plain_search(check, checkpoint=tmp_path)
-    assert cut.stats.depth > 100 and cut.stats.distinct < breadth_first._STATES_A_RECORD / 2
+    assert cut.stats.depth > 100 and cut.stats.distinct < breadth_first._STATES_PER_RECORD / 2
     expansions.clear()
     limits = Limits(depth=cut.stats.depth + 10)
     assert said(plain_search(check, limits, checkpoint=tmp_path)) == said(

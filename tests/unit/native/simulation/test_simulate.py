@@ -417,8 +417,8 @@ def test_a_shortcut_to_a_later_state_keeps_the_rest_of_the_run(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     # The search for shortcuts must not get as far as the violation.
-    monkeypatch.setattr(shorten, "_ROUND", 50)
-    monkeypatch.setattr(shorten, "_FROM_FIRST", 50)
+    monkeypatch.setattr(shorten, "_SHORTCUT_WORK", 50)
+    monkeypatch.setattr(shorten, "_FROM_INITIAL_WORK", 50)
     check = texts.check_of(LADDER)
     sampled = run_simulation(check, NO_JUMPS)
     assert sampled.outcome["Low"].steps == 1 + 197
