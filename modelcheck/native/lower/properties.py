@@ -25,6 +25,7 @@ from modelcheck.model.terms import (
 )
 from modelcheck.model.types import Type
 from modelcheck.native.ir import FunctionBuilder
+from modelcheck.native.layout import placed
 from modelcheck.native.lower.bits import from_operand, placeholder
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.fragments import define
@@ -52,7 +53,8 @@ def report_unless(c: Context, number: int, parts: Sequence[Term], scope: Scope, 
     for index, part in enumerate(parts):
         further = f.label("further")
         broken = f.label("broken")
-        branch_on(c, part, scope, further, broken)
+        with placed(part.span):
+            branch_on(c, part, scope, further, broken)
         f.begin(broken)
         report_event(c, number, min(index + 1, MOST_LINES))
         f.jump(after)

@@ -355,3 +355,11 @@ def test_a_true_line_of_a_long_invariant_is_never_blamed(lines: int, is_named: b
     text = f"state\n  v\n    is_on: bool = true\ninvariant Long\n{true_lines}  not v.is_on\n"
     part = run(f"{text}action flip\n  v.is_on := not v.is_on\n")["Long"].part
     assert isinstance(part, Not) if is_named else part is None
+
+
+@pytest.mark.parametrize("level", [0, 2])
+def test_too_wide_a_value_is_reported_at_its_line_of_the_property(level: int) -> None:
+    text = "state\n  v\n    q: seq of bool up to 600000 = []\n"
+    with pytest.raises(Unsupported) as rejected:
+        lower(model(f"{text}invariant Short\n  true\n  empty(v.q ++ v.q)\n"), level)
+    assert rejected.value.span is not None and rejected.value.span.text == "empty(v.q ++ v.q)"
