@@ -14,10 +14,13 @@ from pathlib import Path
 from modelcheck.writing import remove_inside, require_inside, write_inside
 
 _MARKUP = b"<!-- written by modelcheck: %b -->\n"
+_TLA = b"\\* written by modelcheck: %b\n"
 _SEALS = {
     ".html": _MARKUP,
     ".md": _MARKUP,
     ".svg": _MARKUP,
+    ".tla": _TLA,
+    ".cfg": _TLA,
     ".smt2": b"; written by modelcheck: %b\n",
     ".json": b',\n "checksum": "%b"}\n',
 }

@@ -40,6 +40,7 @@ nav:
       - Run with pytest: docs/how-to/pytest.md
       - Run in CI: docs/how-to/ci.md
       - Skip unchanged checks: docs/how-to/cache.md
+      - Export to TLA+: docs/how-to/tla.md
   - Reference:
       - Syntax sheet: docs/reference/syntax.md
       - The language: docs/reference/language.md

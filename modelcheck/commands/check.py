@@ -9,6 +9,7 @@ import sys
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import closing, suppress
 from functools import partial
+from pathlib import Path
 from typing import Any, TypeVar
 
 from attrs import evolve, field
@@ -45,11 +46,15 @@ T = TypeVar("T")
 
 @define
 class Checking:
-    """The `check` command: gives files to the runner, with a reporter that prints."""
+    """The `check` command: gives files to the runner, with a reporter that prints.
+
+    tla  the directory into which `check_files` exports each check; None for no export
+    """
 
     options: CheckOptions
     out: Console
     may_fork: bool = True
+    tla: Path | None = None
     _has_suggested_growth: bool = field(default=False, init=False)
 
     def check_files(
@@ -58,6 +63,13 @@ class Checking:
         on_result: Callable[[FileResult], object] | None = None,
     ) -> None:
         """Run the named checks of each file, or all, in parallel, and print them in order."""
+        exports = None
+        if self.tla is not None:
+            from modelcheck.commands.tla_files import TlaFiles  # slow to load
+
+            exports = TlaFiles(self.tla, files, self.out)
+            if not exports.prepare():
+                return
         turns = Turns()
         # Only the first check that is too large goes on to search smaller instances. `turns` makes
         # that the first in the order of the output, whichever worker is fastest.
@@ -69,7 +81,10 @@ class Checking:
         with closing(schedule):
             try:
                 for (file, names), tasks in remaining:
-                    result = self._show_file(file, names, schedule.results(tasks))
+                    outcomes = schedule.results(tasks)
+                    if exports is not None:
+                        outcomes = exports.exporting(file, outcomes)
+                    result = self._show_file(file, names, outcomes)
                     if result is not None and on_result is not None:
                         on_result(result)
             except KeyboardInterrupt:

@@ -37,8 +37,10 @@ Results: TypeAlias = dict[tuple[str, str], str]
 """The result text of each check or proof, by file path and name."""
 
 
-def watch_checks(options: CheckOptions, out: Console, selection: Selection) -> None:
-    """Run the checks after every save, as `watch` does."""
+def watch_checks(
+    options: CheckOptions, out: Console, selection: Selection, tla: Path | None = None
+) -> None:
+    """Run the checks after every save, as `watch` does. `tla` is as in `Checking`."""
     # The first round runs in this process, so that the workers of later ones inherit a loaded
     # compiler. Loading it in each round would take longer than the checks of a small file.
     is_warm = False
@@ -47,7 +49,7 @@ def watch_checks(options: CheckOptions, out: Console, selection: Selection) -> N
     def check(console: Console) -> Results:
         nonlocal is_warm
         began = effort_so_far()
-        checking = Checking(options, console, may_fork=is_warm)
+        checking = Checking(options, console, may_fork=is_warm, tla=tla)
         results = Results()
 
         def remember(checked: FileResult) -> None:

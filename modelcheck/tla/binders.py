@@ -163,7 +163,7 @@ def _fold(term: terms.Fold, scope: TlaScope) -> Expr:
         case terms.Values(sequence) if isinstance(sequence.type, Seq):
             return build.apply(prelude.FOLD_SEQ, step, initial, scope.of(sequence))
     pair = tla.LocalName("a"), tla.LocalName("b")
-    left, right = (scope.sets.representation.sort_key(each, term.binder.type) for each in pair)
-    is_less = tla.Lambda(pair, build.compare(left, "<", right))
+    of_a, of_b = (scope.sets.representation.sort_key(each, term.binder.type) for each in pair)
+    is_less = tla.Lambda(pair, build.compare(of_a, "<", of_b))
     ascending = build.apply(prelude.SORTED, binder.domain, is_less)
     return build.apply(prelude.FOLD_SEQ, step, initial, ascending)

@@ -58,7 +58,7 @@ class TlaModule:
     def text(self, name: str, head: str) -> str:
         """Return the module, which begins with the comment `head`. Raises SpecError."""
         paragraphs = [
-            [f" MODULE {name} ".center(WIDTH, "-"), *comment(head)],
+            [f"---- MODULE {name} ----".center(WIDTH, "-"), *comment(head)],
             [f"EXTENDS {', '.join(STANDARD_MODULES)}"],
             *self._prelude(),
             [_RULE],

@@ -6,8 +6,6 @@ import re
 from collections.abc import Container
 from itertools import count
 
-LONGEST = 60
-
 _KEYWORDS = """
     ACTION ACTIONS ASSUME ASSUMPTION AXIOM BOOLEAN BY CASE CHOOSE CONSTANT CONSTANTS COROLLARY DEF
     DEFINE DEFS DOMAIN ELSE ENABLED EXCEPT EXTENDS FALSE HAVE HIDE IF IN INSTANCE LAMBDA LEMMA LET
@@ -29,13 +27,13 @@ _OF_STANDARD_MODULES = """
 RESERVED = frozenset((_KEYWORDS + _KEYWORDS_OF_CONFIGURATIONS + _OF_STANDARD_MODULES).split())
 
 
-def identifier(name: str, taken: Container[str] = ()) -> str:
+def identifier(name: str, taken: Container[str] = (), longest: int = 60) -> str:
     """Return an identifier that resembles a name, and is neither reserved nor taken.
 
     >>> identifier("store.fence"), identifier("Len"), identifier("WF_x"), identifier("n", {"n"})
     ('store_fence', 'Len_2', 'xWF_x', 'n_2')
     """
-    stem = "_".join(re.findall("[A-Za-z0-9]+", name))[:LONGEST]
+    stem = "_".join(re.findall("[A-Za-z0-9]+", name))[:longest]
     # `WF_` and `SF_` are tokens by themselves, wherever a word begins with them.
     if not stem[:1].isalpha() or stem.partition("_")[0] in ("WF", "SF"):
         stem = f"x{stem}"

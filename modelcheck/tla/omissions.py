@@ -11,6 +11,7 @@ from modelcheck.model.model import (
     Liveness,
     Model,
     Property,
+    Reachable,
     Refinement,
     StepProperty,
 )
@@ -22,6 +23,7 @@ class OmissionKind(Enum):
     """The reasons for leaving something out. The values appear in JSON."""
 
     ALWAYS_POSSIBLE = "always-possible"
+    REACHABLE = "reachable"
     RESULT = "result"
     GHOST_LOCALS = "ghost-locals"
     FAIRNESS = "fairness"
@@ -35,6 +37,7 @@ class OmissionKind(Enum):
 
 _PHRASES = {
     OmissionKind.ALWAYS_POSSIBLE: "{} (TLA+ has no `always possible`)",
+    OmissionKind.REACHABLE: "{} (`reachable` needs a run of its own: see the configuration)",
     OmissionKind.RESULT: "{} (a step in TLA+ has no `result`)",
     OmissionKind.GHOST_LOCALS: "{} (a process has locals that only ghosts or properties read)",
     OmissionKind.FAIRNESS: "{} (an action is fair for too many arguments)",
@@ -79,6 +82,8 @@ def omissions_of(model: Model) -> Iterator[Omission]:
     for prop in model.properties:
         if (kind := why_left_out(prop, model)) is not None:
             yield Omission(kind, prop.name)
+        elif isinstance(prop, Reachable):
+            yield Omission(OmissionKind.REACHABLE, prop.name)
         elif isinstance(prop, Refinement) and prop.liveness:
             yield Omission(OmissionKind.REFINED_LIVENESS, prop.name)
         elif isinstance(prop, StepProperty):

@@ -128,8 +128,10 @@ class TypeSets:
 
 def has_inferred_bound(type_: Type) -> bool:
     """Return true if a type has a range or capacity that the file does not write."""
-    bounded = types.Range | types.Set | types.Bag | types.Seq
-    return any(isinstance(each, bounded) and each.inferred for each in types_in(type_))
+    return any(
+        isinstance(each, types.Range | types.Set | types.Bag | types.Seq) and each.inferred
+        for each in types_in(type_)
+    )
 
 
 def has_collection(type_: Type) -> bool:

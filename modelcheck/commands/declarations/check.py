@@ -59,6 +59,10 @@ if TYPE_CHECKING:
     metavar="DIR",
     help="Write a report into DIR that needs no server: an index, and a page for each trace.",
 )  # fmt: skip
+@click.option(
+    "--tla", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",
+    help="Also write each check into DIR as a TLA+ module, with a configuration for TLC.",
+)  # fmt: skip
 @reports()
 @shared(*SETTINGS, *LIMITS, *SEARCH, STATS, COLOR)
 @selection("check")
@@ -72,6 +76,7 @@ def run(
     cache: Path | None,
     hunt: Literal["on", "off"],
     watch: bool,
+    tla: Path | None,
 ) -> None:
     """Run all checks in the files, or only the named ones.
 
@@ -94,15 +99,17 @@ def run(
     options = evolve(options, search=search, vacuity=vacuity, grow=grow)
     if (emit or watch) and out.wants_ci:
         raise click.UsageError("`--emit` and `--watch` cannot be combined with reports")
+    if emit and tla is not None:
+        raise click.UsageError("`--emit` cannot be combined with `--tla`")
     if watch:
         from modelcheck.commands.watch import watch_checks
 
         if emit or out.format != "text":
             raise click.UsageError("`--watch` cannot be combined with `--emit` or `--format`")
-        watch_checks(options, out, selected)
+        watch_checks(options, out, selected, tla)
         return
     files = Loader(out).to_check(selected)
-    checking = Checking(options, out)
+    checking = Checking(options, out, tla=tla)
     if emit is not None:
         for file, names in files:
             checking.emit(file, names, emit)

@@ -83,6 +83,7 @@ TOPICS: Final = (
     Topic("setting", "How reports present a module", "summary, safest", "reference/language.md"),
     Topic("watch", "Check on every save", "save", "how-to/watch.md"),
     Topic("cache", "Skip unchanged checks with a cache", "cached", "how-to/cache.md"),
+    Topic("export", "Export to TLA+", "second opinion", "how-to/tla.md"),
     Topic("spill", "When memory is full", "tmpfs, swap", "how-to/scale.md"),
     Topic("checkpoint", "Checkpoints", "resume", "how-to/scale.md"),
     Topic("cluster", "A cluster", "ray, distributed, machines", "how-to/scale.md"),

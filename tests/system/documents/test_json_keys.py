@@ -33,6 +33,7 @@ SECTIONS = {
     "smaller_instances": SIZES,
     "estimate": SIZES,
     "causes": "Causes",
+    "tla": "Exported modules",
     "stats": "Statistics",
     "assumptions": "Assumptions of checks",
     "picture": PICTURE,
@@ -105,7 +106,7 @@ def documented_keys() -> set[tuple[str, str]]:
 
 def test_the_keys_of_each_status_are_documented(here: Path) -> None:
     (here / "counter.model").write_text(MODEL, "utf-8")
-    printed = printed_keys("counter.model", "--states", "20000", "--grow", "500")
+    printed = printed_keys("counter.model", "--states", "20000", "--grow", "500", "--tla", "tla")
     expected = {
         (SIZES, "not_increased"),
         (SIZES, "tried"),
