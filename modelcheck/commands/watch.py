@@ -14,6 +14,8 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TypeAlias
 
+from attrs import Factory
+
 from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
@@ -29,7 +31,10 @@ from modelcheck.running.options import CheckOptions
 from modelcheck.running.result import FileResult
 from modelcheck.text import visible
 
-_POLL_SECONDS = 0.01
+_POLL_SECONDS = 0.1
+_SETTLE_SECONDS = 0.01
+_READING_SHARE = 0.005
+"""The share of the time for reading files whose status shows no change."""
 _LONGEST_SAVE_SECONDS = 0.5
 _CLEAR = "\x1b[H\x1b[2J"
 
@@ -116,22 +121,35 @@ class _Files:
     arguments: Sequence[str]
     _checked: str | None = None
     _saved: bool = True
+    _statuses: dict[Path, tuple[int, ...]] = Factory(dict)
     _next_look: float = 0.0
+    _next_reading: float = 0.0
 
     def were_saved(self) -> bool:
         """Return true if a file has changed since the last `wait_for_save`.
 
-        Polling is throttled to a tenth of the elapsed time.
+        To read all imports takes long, so most calls only look at the status of the files. Now and
+        then they are read all the same, because the clock of a disk may be too coarse for a save.
         """
-        if not self._saved and (began := time.monotonic()) >= self._next_look:
+        now = time.monotonic()
+        if self._saved or now < self._next_look:
+            return self._saved
+        self._next_look = now + _POLL_SECONDS
+        is_touched = any(_status(path) != known for path, known in self._statuses.items())
+        if is_touched or now >= self._next_reading:
+            began = time.thread_time()
+            self._note_statuses()  # first, so that a save during the reading changes one
             self._saved = self._stamp() != self._checked
-            self._next_look = began + 10 * (time.monotonic() - began)
+            seconds = time.thread_time() - began
+            self._next_reading = now + seconds / _READING_SHARE
+            # Another program may keep changing a folder.
+            self._next_look = now + max(_POLL_SECONDS, 10 * seconds)
         return self._saved
 
     def wait_for_save(self) -> None:
         """Wait until a file is saved and the write is complete; an editor may truncate it first."""
         while not self.were_saved():
-            _pause()
+            _pause(_POLL_SECONDS)
         while (stamp := self._stamp()) != self._checked:
             self._checked = stamp
             _pause()
@@ -139,6 +157,13 @@ class _Files:
             while any(map(_is_empty, self._paths())) and time.monotonic() < patience:
                 _pause()
         self._saved = False
+        self._next_reading = 0.0  # the save may have added an import
+
+    def _note_statuses(self) -> None:
+        files = [path for path, _ in import_paths.with_imports(self._paths())]
+        # A new file changes the status of its folder.
+        watched = {*files, *(each.parent for each in files), *map(Path, self.arguments)}
+        self._statuses = {each: _status(each) for each in watched}
 
     def _stamp(self) -> str:
         return import_paths.stamp(self._paths())
@@ -151,12 +176,19 @@ class _Files:
         return paths
 
 
+def _status(path: Path) -> tuple[int, ...]:
+    with suppress(OSError, ValueError):
+        status = path.stat()
+        return status.st_ino, status.st_size, status.st_mtime_ns, status.st_ctime_ns
+    return ()
+
+
 def _is_empty(path: Path) -> bool:
     with suppress(OSError):
         return path.stat().st_size == 0
     return False
 
 
-def _pause() -> None:
+def _pause(seconds: float = _SETTLE_SECONDS) -> None:
     interruption.leave()
-    time.sleep(_POLL_SECONDS)
+    time.sleep(seconds)

@@ -19,7 +19,8 @@ from modelcheck.diagnostics import SpecError
 from modelcheck.loading import shipped
 from modelcheck.source import NotAModelFile, is_local, real_path
 
-_IMPORT = re.compile(r'\bimport\s*"([^"\n]*)"')
+# The word boundary is tested afterwards: a pattern that begins with a literal is found much faster.
+_IMPORT = re.compile(r'import(?<!\wimport)\s*"([^"\n]*)"')
 
 
 def find_import(importing: str, path: str) -> Path | None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import os
 import re
 import signal
@@ -10,6 +11,7 @@ import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
@@ -170,6 +172,26 @@ def test_a_file_that_was_emptied_is_checked_when_it_is_written(
     monkeypatch.setattr(watch, "_LONGEST_SAVE_SECONDS", float("inf"))
     watch._Files([str(path)]).wait_for_save()
     assert path.read_text("utf-8") == COUNTER
+
+
+@pytest.mark.parametrize("saved", ["a.model", "most.model"])
+def test_idle_files_are_not_read_and_a_save_is_noticed_at_the_next_look(
+    saved: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    save(tmp_path / "a.model", COUNTER)
+    save(tmp_path / "most.model", "let most = 2\n")
+    # A look comes every second, and a reading takes 0.05 s.
+    clock = Mock(
+        monotonic=itertools.count().__next__, thread_time=itertools.count(0, 0.05).__next__
+    )
+    monkeypatch.setattr(watch, "time", clock)
+    files = watch._Files([str(tmp_path / "a.model")])
+    files.wait_for_save()
+    monkeypatch.setattr(import_paths, "stamp", stamp := Mock(wraps=import_paths.stamp))
+    assert not any(files.were_saved() for _ in range(15))
+    assert stamp.call_count == 2, "at first, and after ten seconds"
+    save(tmp_path / saved, "let most = 31\n")
+    assert files.were_saved()
 
 
 def test_a_save_is_noticed_where_the_clock_of_the_disk_is_coarse(tmp_path: Path) -> None:
