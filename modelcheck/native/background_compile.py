@@ -21,9 +21,10 @@ from functools import cache, lru_cache
 from hashlib import sha256
 from threading import Thread
 
-from modelcheck.cache import cached, user_folder, write_entry
+from modelcheck.cache import cached, read_entry, user_folder, write_entry
 from modelcheck.model.effort import charged_to, count_one
 from modelcheck.native.budget import Budget, OutOfMemory, current_budget
+from modelcheck.native.compiler_lock import CompilerLock
 from modelcheck.native.handover import Handover, is_given, supervise
 from modelcheck.native.jit import BadIR, Native, cache_key, link, object_code
 
@@ -163,7 +164,7 @@ def _run_compiler(
         return process.returncode, output.read()
 
 
-def _watch(budget: Budget, parent: int, handover: int | None, job: str) -> None:
+def _watch(budget: Budget, parent: int, handover: int | None, lock: CompilerLock) -> None:
     """Exit this process when it exceeds a limit, or its parent has died without a handover."""
     try:
         while True:
@@ -171,7 +172,7 @@ def _watch(budget: Budget, parent: int, handover: int | None, job: str) -> None:
             # between the two processes, and the answer never changes.
             is_orphan = os.name != "nt" and os.getppid() != parent
             if handover is not None and is_given(handover):
-                supervise(job, budget)
+                supervise(lock, budget)
                 break
             if is_orphan:
                 break
@@ -181,6 +182,11 @@ def _watch(budget: Budget, parent: int, handover: int | None, job: str) -> None:
         os._exit(_OUT_OF_MEMORY)
     finally:
         os._exit(1)
+
+
+def _has_cache() -> bool:
+    """Return true if the cache folder exists. One that the user has deleted must not come back."""
+    return user_folder(create=False) is not None
 
 
 def main() -> int:
@@ -196,17 +202,20 @@ def main() -> int:
     object_code("define void @warm() { ret void }", level)  # load LLVM before measuring
     budget = Budget(memory=float(memory))
     text = sys.stdin.buffer.read().decode()
-    job = sha256(text.encode()).hexdigest()
-    Thread(target=_watch, args=(budget, int(parent), handover, job), daemon=True).start()
     try:
         if digest != _digest(level, parts):  # the installed version has changed
             return 1
-        code = object_code(text, level, parts)
+        key = cache_key(text, level, parts)
+        lock = CompilerLock(key)
+        Thread(target=_watch, args=(budget, int(parent), handover, lock), daemon=True).start()
+        lock.acquire()
+        code = read_entry(key) if _has_cache() else None
+        code = code or object_code(text, level, parts)
     except BadIR:
         return 1
-    # Even if no handover has been given yet: one may come before the parent has read the output.
-    if handover is not None and user_folder(create=False) is not None:
-        write_entry(cache_key(text, level, parts), code)
+    # Not left to the parent: it may have ended, and the next holder of the lock looks at once.
+    if _has_cache():
+        write_entry(key, code)
     sys.stdout.buffer.write(code)
     return 0
 

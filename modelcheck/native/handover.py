@@ -16,6 +16,7 @@ from pathlib import Path
 
 from modelcheck.cache import user_folder
 from modelcheck.native.budget import Budget, OutOfMemory
+from modelcheck.native.compiler_lock import CompilerLock
 
 try:
     import fcntl
@@ -28,6 +29,10 @@ MOST_CPU_SECONDS = 120
 MOST_SECONDS = 600
 MOST_BYTES = 1 << 30
 """The limits of each: its processor time, the time since the handover, and its growth in memory."""
+
+MOST_STARVED_SECONDS = 2
+"""A search on all cores leaves no time for the lowest priority, and a process cannot raise its own.
+So a compiler that has delayed a waiting one by this much exits, and the other takes over."""
 
 _LOWEST_PRIORITY = 19
 _BETWEEN_LOOKS_SECONDS = 0.1
@@ -68,40 +73,42 @@ def is_given(descriptor: int) -> bool:
     return os.fstat(descriptor).st_size > 0
 
 
-def supervise(job: str, budget: Budget) -> None:
+def supervise(lock: CompilerLock, budget: Budget) -> None:
     """Watch a compiler that was handed over, from a thread of its own; return when it must exit.
 
-    That is at once if enough compilers are running, or one for the same `job`; otherwise at a
-    limit, or when the cache folder is deleted.
+    That is at once if enough compilers are running, or another has the `lock`; otherwise at a
+    limit, when the cache folder is deleted, or when it holds up a search.
     """
     folder = user_folder(create=False)
     with suppress(OSError, OutOfMemory):
-        if folder is None or not _take_slot(folder, job):
+        if folder is None or not lock.is_held or not _take_slot(folder):
             return
         os.chdir(os.sep)  # do not keep the user's directory busy
         os.setpriority(os.PRIO_PROCESS, os.getpid(), _LOWEST_PRIORITY)
         budget.memory = min(budget.memory, MOST_BYTES)
         end = time.monotonic() + MOST_SECONDS
+        starved = 0.0
         while time.process_time() < MOST_CPU_SECONDS and time.monotonic() < end and folder.exists():
             budget.check()
-            time.sleep(_BETWEEN_LOOKS_SECONDS)
+            without_processor = _pause()
+            starved = starved + without_processor if lock.is_awaited() else 0.0
+            if starved >= MOST_STARVED_SECONDS:
+                return
 
 
-def _take_slot(folder: Path, job: str) -> bool:
-    """Lock one of the slot files until this process exits; return false if it should not run."""
-    taken = None
+def _pause() -> float:
+    """Sleep briefly; return the seconds of it in which no thread of this process has run."""
+    before = time.monotonic() - time.process_time()
+    time.sleep(_BETWEEN_LOOKS_SECONDS)
+    return time.monotonic() - time.process_time() - before
+
+
+def _take_slot(folder: Path) -> bool:
+    """Lock one of the slot files until this process exits; return false if none is free."""
     for number in range(MOST_PROCESSES):
         slot = os.open(folder / f"compiler-{number}", os.O_RDWR | os.O_CREAT, 0o600)
-        try:
+        with suppress(BlockingIOError):
             fcntl.flock(slot, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            if os.read(slot, len(job)) == job.encode():
-                return False
-        else:
-            if taken is None:
-                taken = slot
-                continue
+            return True
         os.close(slot)
-    if taken is not None:
-        os.write(taken, job.encode())
-    return taken is not None
+    return False

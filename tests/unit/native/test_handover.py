@@ -10,6 +10,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import psutil
 import pytest
@@ -102,7 +103,8 @@ def test_the_next_search_starts_with_optimised_code(
         if not _has_ended(pid):
             os.kill(pid, 9)
     model = loader.load_source(loader.decode("p.model", TEXT.encode()))["c"].model
-    assert prepare(model).program.is_final == is_kept
+    code = prepare(model).program
+    assert (code.native is not code.first) == is_kept
 
 
 def test_only_an_interrupted_search_cancels_its_compiler(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -159,11 +161,27 @@ def test_an_unattended_compiler_ends_at_each_limit(
         clock.process_time = lambda: clock.now
     elif limit == "folder":
         clock.each = lambda: shutil.rmtree(folder)
-    handover.supervise("job", Budget(memory=1 << 40))
+    handover.supervise(Mock(is_held=True, is_awaited=lambda: False), Budget(memory=1 << 40))
     ends = {"seconds": handover.MOST_SECONDS, "processor": handover.MOST_CPU_SECONDS}
     assert (clock.now, clock.priority) == ((ends | {"memory": 5, "folder": 1})[limit], 19)
 
 
+@pytest.mark.parametrize("is_starved", [False, True])
+def test_an_awaited_compiler_gives_way_only_if_it_gets_no_processor(
+    is_starved: bool, clock: SimpleNamespace
+) -> None:
+    clock.process_time = lambda: 0 if is_starved else clock.now
+    handover.supervise(Mock(is_held=True, is_awaited=lambda: True), Mock(memory=0))
+    assert clock.now == (handover.MOST_STARVED_SECONDS if is_starved else handover.MOST_CPU_SECONDS)
+
+
+def test_a_compiler_that_only_waits_for_another_ends_with_its_search(
+    clock: SimpleNamespace,
+) -> None:
+    handover.supervise(Mock(is_held=False), Budget())
+    assert clock.now == 0
+
+
 @pytest.mark.usefixtures("clock")
-def test_two_compilers_run_unattended_and_not_for_the_same_job(folder: Path) -> None:
-    assert [handover._take_slot(folder, job) for job in "aabc"] == [True, False, True, False]
+def test_two_compilers_run_unattended(folder: Path) -> None:
+    assert [handover._take_slot(folder) for _ in range(3)] == [True, True, False]
