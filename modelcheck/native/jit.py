@@ -20,6 +20,8 @@ from modelcheck.native.kernel.abi import CHECKSUM, FOLDER
 NativeFunction: TypeAlias = Callable[..., int]
 """A compiled function that takes addresses and integers and returns an i64. Releases the GIL."""
 
+LIGHT = 1
+"""The level that gives small code most of the speed of level 2, in a third of the time."""
 
 _BITCODE = FOLDER / "bitcode"
 
@@ -153,12 +155,27 @@ def linked_text(text: str, parts: Sequence[str]) -> str:
 
 
 def object_code(text: str, level: int, parts: Sequence[str] = ()) -> bytes:
-    """Compile LLVM IR and kernel files to an object file for the host CPU. Raises BadIR."""
+    """Compile LLVM IR and kernel files to an object file for the host CPU. Raises BadIR.
+
+    level  LLVM's optimisation level, except that `LIGHT` runs only a few passes
+    """
     with _linked(text, parts, level) as (module, machine):
         if text:  # the kernel alone is already optimised by clang
             builder = llvm.create_pass_builder(machine, llvm.create_pipeline_tuning_options(level))
-            builder.getModulePassManager().run(module, builder)
+            passes = _light_passes() if level == LIGHT else builder.getModulePassManager()
+            passes.run(module, builder)
         return bytes(machine.emit_object(module))
+
+
+def _light_passes() -> Any:
+    """Return the passes that keep values in registers, and specialise the kernel for the model."""
+    passes = llvm.create_new_module_pass_manager()
+    passes.add_always_inliner_pass()
+    passes.add_sroa_pass()
+    passes.add_sccp_pass()
+    passes.add_simplify_cfg_pass()
+    passes.add_global_dead_code_eliminate_pass()
+    return passes
 
 
 def link(*codes: bytes) -> Native:

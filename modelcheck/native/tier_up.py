@@ -5,6 +5,8 @@ optimiser starts in the background once the time for which the code has run, plu
 estimated remaining time, is as long as optimising will take. The caller switches between two calls
 of the kernel: all state is in memory that both versions share. If the work ends first, the compiler
 finishes for the next run: see `handover.py`.
+
+Small code passes through a middle tier, with the same IR as the last but only a few of its passes.
 """
 
 from __future__ import annotations
@@ -15,6 +17,7 @@ from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import Future
 from ctypes import c_uint64
 from threading import Thread, get_ident
+from typing import NamedTuple
 
 from modelcheck.cache import cached, is_cached
 from modelcheck.callbacks import do_nothing
@@ -22,7 +25,7 @@ from modelcheck.native.background_compile import compile_ir, optimise_ir
 from modelcheck.native.budget import Budget, OutOfTime
 from modelcheck.native.handover import Handover, new_handover
 from modelcheck.native.ir import Module
-from modelcheck.native.jit import Native, cache_key
+from modelcheck.native.jit import LIGHT, Native, cache_key
 from modelcheck.native.link import text_for_kernel, with_kernel
 from modelcheck.native.lower import lending
 from modelcheck.native.lower.program import Program
@@ -36,11 +39,27 @@ _KERNEL_SECONDS = 0.7
 _LINES_PER_SECOND = 3_000
 """The optimiser's measured time for the kernel, and its speed in lines of the unoptimised IR."""
 
+_LIGHT_SHARE = 0.3
+_MOST_LIGHT_LINES = 10_000
+"""The middle tier's share of that time. For more lines it saves too little to be worth a step."""
+
+_PATIENCE_AFTER_LIGHT = 2
+"""The last tier gains little over the middle one, so the code must first run for this many times
+its cost. That does not apply to a middle tier from the cache, since such work is being repeated."""
+
 _TRUSTED = 30
 """Early estimates are poor, so the remaining time counts as at most this times the time so far."""
 
 _LEAST_BYTES = 1 << 26
 """The free memory needed to start the compiler without starving the search."""
+
+
+class _Source(NamedTuple):
+    """The input of both optimised tiers, as `compile_ir` takes it."""
+
+    text: str
+    parts: tuple[str, ...]
+    addresses: str
 
 
 class TieredCode:
@@ -53,7 +72,6 @@ class TieredCode:
     native  the best code so far. Earlier code stays loaded, because it may still be called
     lent_step  the address of the function that `native` lends to passes; 0 if it lends none
     spent   the processor seconds for which the code has run, in all searches that share it
-    cost    the estimated processor seconds of optimising it
     """
 
     def __init__(
@@ -70,29 +88,50 @@ class TieredCode:
         self.shape = shape
         self.lent_step = c_uint64()
         self.first = first or with_kernel(part, module, shape, level, **constants)
+        self._loaded = list[Native]()
         self._use(self.first)
         text = module.text()
         self.spent = 0.0
-        self.cost = _KERNEL_SECONDS + text.count("\n") / _LINES_PER_SECOND
-        self.is_final = write is None or level > 0
         self._part = part
         self._write = write
         self._constants = constants
+        self._lines = text.count("\n")
         self._job: _Job | None = None
+        self._source: _Source | None = None
+        self._has_switched = False
+        self._levels = list[int]()  # those that are still to come
+        if write is not None and level == 0:
+            self._levels = [LIGHT] if self._lines <= _MOST_LIGHT_LINES else []
+            self._levels.append(FOR_LONG_SEARCHES)
         self._was_long = ["optimised", part, text]  # a hint: avoids lowering again in vain
         if not self.is_final and is_cached(self._was_long):
-            inputs = self._lowered_again()
-            if is_cached(cache_key(*inputs[:3])):
-                self._use(compile_ir(*inputs))
-                self.is_final = True
+            self._use_cached()
+
+    @property
+    def is_final(self) -> bool:
+        """True if `native` will not be replaced."""
+        return not self._levels
+
+    @property
+    def cost(self) -> float:
+        """The estimated processor seconds of the next optimisation."""
+        full = _KERNEL_SECONDS + self._lines / _LINES_PER_SECOND
+        return full * _LIGHT_SHARE if LIGHT in self._levels else full
+
+    @property
+    def is_optimising(self) -> bool:
+        """True from the start of an optimisation until `advance` has taken its result."""
+        return self._job is not None
 
     def is_due(self, remaining: float = 0.0) -> bool:
         """Return true if the optimiser should start, with `remaining` seconds of work expected.
 
         At a cost of 2 s, it is due after 2 s without an estimate, or after 0.5 s if 3 s remain.
         """
-        if self.is_final or self._job is not None:
+        if self.is_final or self.is_optimising:
             return False
+        if self._has_switched:
+            return self.spent >= _PATIENCE_AFTER_LIGHT * self.cost
         return self.spent + min(remaining, _TRUSTED * self.spent) / 2 >= self.cost
 
     def advance(self, memory: int, remaining: float = 0.0) -> bool:
@@ -101,8 +140,10 @@ class TieredCode:
         memory  the bytes that the compiler may use
         """
         if self.is_due(remaining):
-            self.is_final = available_memory() < _LEAST_BYTES
-            self._job = None if self.is_final else _Job(self._optimised, memory)
+            if available_memory() < _LEAST_BYTES:
+                self._levels = []
+            else:
+                self._job = _Job(self._optimised, memory)
         if self._job is None or not self._job.result.done():
             return False
         job = self._job
@@ -111,26 +152,40 @@ class TieredCode:
         if isinstance(job.result.exception(), OutOfTime):  # it was stopped, and may start again
             self.spent = 0.0
             return False
-        self.is_final = True
-        if job.result.exception() is None:  # without memory, thread or process, the code stays
-            self._use(job.result.result())
-        return self.native is not self.first
+        if job.result.exception() is not None:  # without memory, thread or process, the code stays
+            self._levels = []
+            return False
+        self._use(job.result.result())
+        del self._levels[0]
+        self._has_switched = True
+        return True
 
     def _use(self, native: Native) -> None:
+        self._loaded.append(native)
         self.native = native
         self.lent_step.value = native.address(lending.NAME)
 
-    def _lowered_again(self) -> tuple[str, int, tuple[str, ...], str]:
-        """Return the arguments of `compile_ir` for the optimised code."""
+    def _use_cached(self) -> None:
+        """Switch to the best code that an earlier run has left, if there is any."""
+        text, parts, addresses = self._lowered_again()
+        for level in reversed(self._levels):
+            if is_cached(cache_key(text, level, parts)):
+                self._use(compile_ir(text, level, parts, addresses))
+                self._levels = [each for each in self._levels if each > level]
+                return
+
+    def _lowered_again(self) -> _Source:
         assert self._write is not None
-        module = self._write(FOR_LONG_SEARCHES).module
-        text = text_for_kernel(module, self.shape, **self._constants)
-        return text, FOR_LONG_SEARCHES, (self._part, *module.parts), module.addresses
+        if self._source is None:
+            module = self._write(FOR_LONG_SEARCHES).module
+            text = text_for_kernel(module, self.shape, **self._constants)
+            self._source = _Source(text, (self._part, *module.parts), module.addresses)
+        return self._source
 
     def _optimised(self, memory: int, handover: Handover | None) -> Native:
-        inputs = self._lowered_again()
+        text, parts, addresses = self._lowered_again()
         cached(self._was_long, bytes)  # before compiling, which may outlast this process
-        return optimise_ir(*inputs, memory, handover)
+        return optimise_ir(text, self._levels[0], parts, addresses, memory, handover)
 
 
 class TierUp:
@@ -161,7 +216,11 @@ class TierUp:
         factor  the estimated size of the whole work, divided by that of the work so far
         """
         self.charge()
-        code = next((each for each in self._codes if not each.is_final), None)
+        # One at a time, and no code gets a second optimisation while another lacks its first.
+        waiting = (each for each in self._codes if not each.is_final)
+        code = min(
+            waiting, key=lambda e: (not e.is_optimising, e.native is not e.first), default=None
+        )
         remaining = (self._charged - self._began) * (factor - 1)
         if code is not None and code.advance(self._memory, remaining):
             self._on_switch()

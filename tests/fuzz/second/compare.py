@@ -14,6 +14,7 @@ from modelcheck.checking import search as engines
 from modelcheck.loading import loader
 from modelcheck.model.model import Check
 from modelcheck.native.engine import NativeRun
+from modelcheck.native.jit import LIGHT
 from modelcheck.native.lower.program import lower
 from modelcheck.native.search import prepare
 from modelcheck.native.tier_up import FOR_LONG_SEARCHES
@@ -170,10 +171,10 @@ def tier(protocol: Protocol) -> tuple[int, int]:
     """For which level the code of its search is written, and at which it is compiled.
 
     No drawn search lasts until better code takes over. So every other one begins with the code
-    that is written for long searches; one in sixteen has it optimised, which takes longest.
+    that is written for long searches; one in sixteen has it optimised, lightly or fully.
     """
     long = FOR_LONG_SEARCHES
-    return long * (protocol.seed % 2), long * (protocol.seed % 16 == 1)
+    return long * (protocol.seed % 2), {1: long, 17: LIGHT}.get(protocol.seed % 32, 0)
 
 
 def by_tool(protocol: Protocol, engine: str) -> Result:

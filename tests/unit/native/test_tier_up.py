@@ -100,7 +100,7 @@ def test_what_is_found_does_not_depend_on_the_code(
     assert not first.prepared.program.is_final
     changed = change_over_early(monkeypatch)
     second = NativeRun(check)
-    assert changed == ["search"]
+    assert changed == ["search", "search"], "to the middle tier, and to the last"
     assert second.explored.counts == first.explored.counts
     assert second.explored.first_hit == first.explored.first_hit
     later = prepare(check.model, None, symmetry_of(check.model)).program
@@ -139,11 +139,40 @@ def test_nothing_waits_for_the_optimiser(monkeypatch: pytest.MonkeyPatch) -> Non
     [(9, 0, False), (10, 0, True), (1, 17, False), (1, 18, True), (0.5, math.inf, False)],
 )
 def test_the_optimiser_is_due_when_it_takes_no_longer_than_the_work(
-    spent: float, remaining: float, is_due: bool
+    spent: float, remaining: float, is_due: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr(TieredCode, "cost", 10)
     code = prepare(check_of(FLIP).model).program
-    code.spent, code.cost = spent, 10
+    code.spent = spent
     assert code.is_due(remaining) == is_due
+
+
+@pytest.mark.parametrize(("most_lines", "levels"), [(10_000, [1, 2]), (10, [2])])
+def test_only_small_code_passes_through_the_middle_tier(
+    most_lines: int, levels: list[int], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(tier_up, "_MOST_LIGHT_LINES", most_lines)
+    code = prepare(check_of(FLIP).model).program
+    monkeypatch.setattr(tier_up, "optimise_ir", optimise := mock.Mock(return_value=code.first))
+    change_over_early(monkeypatch)
+    while not code.is_final:
+        code.advance(1 << 30)
+    assert [call.args[1] for call in optimise.call_args_list] == levels
+
+
+@pytest.mark.slow
+def test_the_last_tier_waits_for_long_or_repeated_work(monkeypatch: pytest.MonkeyPatch) -> None:
+    model = check_of(FLIP).model
+    first = prepare(model).program
+    change_over_early(monkeypatch)
+    while not first.advance(1 << 30):
+        pass
+    repeated = prepare(model).program
+    assert repeated.native is not repeated.first, "it begins with the middle tier"
+    first.spent = repeated.spent = first.cost
+    assert repeated.is_due() and not first.is_due(math.inf)
+    first.spent *= 2
+    assert first.is_due()
 
 
 def test_searches_that_share_code_add_up_their_times(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -156,10 +185,16 @@ def test_searches_that_share_code_add_up_their_times(monkeypatch: pytest.MonkeyP
 
 
 def test_a_pass_has_the_code_of_its_search_optimised_first() -> None:
-    search, own = (mock.Mock(spent=0.0, is_final=False) for _ in range(2))
+    search, own = (
+        mock.Mock(spent=0.0, is_final=False, is_optimising=False, first=0, native=0)
+        for _ in range(2)
+    )
     work = TierUp(1 << 30, [search, own])
     work.tick()
     assert search.advance.called and not own.advance.called
-    search.is_final = True
+    search.native = 1
     work.tick()
-    assert own.advance.called
+    assert own.advance.call_count == 1, "before the search's last tier"
+    search.is_optimising = True
+    work.tick()
+    assert own.advance.call_count == 1, "but not beside it"
