@@ -283,6 +283,7 @@ OTHER_WRITERS = {
     ("lsp.server", "shutil.rmtree"): "the server's own temporary directory",
     ("cache", "folder.mkdir"): "the user's own cache",
     ("native.handover", "os.open"): "lock files in the user's own cache",
+    ("native.compiler_lock", "os.open"): "lock files in the user's own cache",
     ("native.handover", "tempfile.mkstemp"): "a new temporary file",
     ("native.handover", "os.unlink"): "the same temporary file",
     ("native.search.checkpoint", "folder.rmdir"): "it follows no link",
