@@ -21,6 +21,7 @@ Wrap: TypeAlias = Callable[[Symbol, Expr, Expr], Expr]
 
 _ZERO = tla.Numeral(0)
 _ONE = tla.Numeral(1)
+_MOST_FOLDED_ROUNDS = 32
 
 
 class TlaBinder(NamedTuple):
@@ -85,7 +86,7 @@ def ranging_expression(term: Ranging, scope: TlaScope) -> Expr:
             chosen = build.filtered(only.name, only.domain, _satisfies(only, body))
             return build.apply(prelude.THE, chosen)
         case terms.Fold():
-            return _fold(term, scope)
+            return _constant_fold(term, scope) or _fold(term, scope)
         case _:
             assert_never(term)
 
@@ -135,6 +136,25 @@ def _total(term: terms.Count | terms.Sum, binders: Sequence[Binder], scope: TlaS
         return _ZERO
     summands = tla.Construction("function", key, keys, build.let_in(element, summand))
     return build.apply(prelude.SUM, summands)
+
+
+def _constant_fold(term: terms.Fold, scope: TlaScope) -> tla.Numeral | None:
+    """Compute a short fold of constant numbers, such as a sum of backoff times; else None."""
+    binder = term.binder
+    if not isinstance(binder.domain, terms.Interval) or binder.where is not None:
+        return None
+    low, high = scope.of(binder.domain.low), scope.of(binder.domain.high)
+    if not (isinstance(low, tla.Numeral) and isinstance(high, tla.Numeral)):
+        return None
+    if high.value - low.value >= _MOST_FOLDED_ROUNDS:
+        return None
+    value = scope.of(term.initial)
+    for number in range(low.value, high.value + 1):
+        if not isinstance(value, tla.Numeral):
+            return None
+        inner = scope.knowing(term.name, value).knowing(binder.name, tla.Numeral(number))
+        value = inner.of(term.body)
+    return value if isinstance(value, tla.Numeral) else None
 
 
 def _fold(term: terms.Fold, scope: TlaScope) -> Expr:

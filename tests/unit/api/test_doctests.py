@@ -15,6 +15,7 @@ import modelcheck
 from modelcheck.api import checks, histories, logs, readable, simulations
 from modelcheck.loading import file, loader
 from modelcheck.model import plain
+from modelcheck.tla import naming
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -22,7 +23,7 @@ ROOT = Path(__file__).resolve().parents[3]
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "module",
-    [checks, histories, logs, simulations, readable, file, loader, plain],
+    [checks, histories, logs, simulations, readable, file, loader, plain, naming],
     ids=lambda m: m.__name__,
 )
 def test_the_examples_of_a_module_run(module: ModuleType, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -51,6 +51,7 @@ def test_type_ok_has_the_declared_bounds_and_not_the_inferred_ones() -> None:
     ("guard", "expected"),
     [
         ("MS > 5000000000 and s.x < MS div 3000000000", "s_x < 2"),
+        ("s.x < (fold t = MS for i in 1..3: 2 * t + i) - 8 * MS", "s_x < 11"),
         ("MS < 0 or not (s.x <= 1)", "s_x > 1"),
         ("s.x - (s.n - 1) == (s.x + 1) * 2", "s_x - (s_n - 1) = (s_x + 1) * 2"),
         ("0 - s.x < 0", "0 - s_x < 0"),
