@@ -36,6 +36,8 @@ def caveat_phrases(result: Result, stated: Collection[str] = ()) -> list[str]:
     """
     caveats = result.caveats
     phrases = [f"not examined: {gap.description}" for gap in _shown_gaps(result)]
+    if phrases and len(caveats.open) > len(phrases):
+        phrases.append(f"not examined: {len(caveats.open) - len(phrases):,} more")
     return [*phrases, *_conditions(caveats, stated)]
 
 
@@ -64,7 +66,10 @@ def _notes(result: Result, stated: Collection[str], is_command: bool) -> Iterato
     if names := [name for name in dict.fromkeys(gap.name for gap in shown) if name is not None]:
         options = " ".join(f"--waive {name}" for name in names)
         addition = options if is_command else f"waive={json.dumps(names, ensure_ascii=False)}"
-        yield f"help: to accept the result nevertheless, add `{addition}`"
+        if all(gap.name in names for gap in caveats.open):
+            yield f"help: to accept the result nevertheless, add `{addition}`"
+        else:
+            yield f"help: `{addition}` would accept only some of these gaps"
     yield from _conditions(caveats, stated)
     # A run that failed may have ended before it came to the gap that a waiver names.
     if caveats.unused_waivers and result.status is not Status.FAIL:

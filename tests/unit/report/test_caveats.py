@@ -95,3 +95,10 @@ def test_many_gaps_are_counted_in_the_text_and_listed_in_the_data() -> None:
     undecided = report(Status.PASS, Caveats(gaps))
     assert "not examined: 3 more" in undecided.text()
     assert len(undecided.data["gaps"]) == len(gaps)
+    assert undecided.summary.endswith("not examined: 3 more")
+    assert "to accept the result" not in undecided.text()
+
+
+def test_a_waiver_is_not_said_to_be_enough_if_another_gap_cannot_be_waived() -> None:
+    text = report(Status.PASS, Caveats((RETRY, TIME))).text()
+    assert "`--waive Retry` would accept only some" in text and "to accept the result" not in text
