@@ -77,7 +77,6 @@ def picture_of_finding(
             summary,
             lanes=dict.fromkeys(stateless, "") | summary.lanes,
             focus=_variables_of(model, result.name),
-            blocked_at=result.steps if result.is_blocked else None,
         )
         picture = evolve(picture, summary=summary)
     finding = _finding(model, result)
@@ -152,6 +151,7 @@ def _finding(model: Model, result: PropertyResult) -> Finding:
         notes=kept,
         fairness=fair,
         message=explanation.message or "",
+        blocked_at=result.steps if result.is_blocked else None,
     )
 
 

@@ -88,7 +88,6 @@ class TraceSummary:
     ordered  the lanes that must keep their order: members of sorts, and stages
     records  the variants with several fields, such as `Write(by, token)`
     focus    the full names of the variables that the property reads
-    blocked_at  the step after which a goal is out of reach; the trace may go on from there
     is_full  true if the names and arguments of steps are shown however long they are
     """
 
@@ -98,5 +97,4 @@ class TraceSummary:
     ordered: frozenset[str] = frozenset()
     records: tuple[str, ...] = ()
     focus: frozenset[str] = frozenset()
-    blocked_at: int | None = None
     is_full: bool = False

@@ -151,6 +151,7 @@ class Finding:
     lines     the source lines that decide the verdict
     fairness  phrases that explain why a loop is fair
     message   what went wrong in the property's own words; "" if it has no `otherwise` line
+    blocked_at  the step after which a goal is out of reach; the trace may go on from there
     """
 
     title: str
@@ -160,6 +161,7 @@ class Finding:
     notes: tuple[str, ...] = ()
     fairness: tuple[str, ...] = ()
     message: str = ""
+    blocked_at: int | None = None
 
 
 @frozen
@@ -219,6 +221,13 @@ class Picture:
         return self.loop not in (None, self.last)
 
     @property
+    def violated_at(self) -> int | None:
+        """The number of the step that is marked as the violation; None for a loop or a witness."""
+        if self.finding is None or not self.finding.violated or self.loops:
+            return None
+        return self.last if self.finding.blocked_at is None else self.finding.blocked_at
+
+    @property
     def blamed(self) -> int | None:
         """The number of the deciding step; None if there is none, or if a step is missing."""
         return None if self.deciding is None or self.deciding.is_exit else self.deciding.step
@@ -245,6 +254,8 @@ class Picture:
 
     def unchanged(self, lanes: Iterable[Column]) -> str:
         """Format the `unchanged:` line, with the values of hidden lanes; "" if there are none."""
+        if len(self.rows) <= self.last:  # they may change in the steps that are left out
+            return ""
         alike: dict[str, list[str]] = {}
         for lane in lanes:
             if lane.name in self.initial:  # the others have no variable to show

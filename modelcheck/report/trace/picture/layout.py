@@ -192,6 +192,7 @@ def _quiet(picture: Picture) -> set[int]:
     if picture.last <= _FOLD_FROM:
         return set()
     events = {_CONTEXT, picture.last - 2 * _CONTEXT, picture.last, picture.loop or 0}
+    events.add(picture.violated_at or 0)
     events |= {row.number for row in picture.rows if row.fault}
     events |= {picture.deciding.step} if picture.deciding else set()
     events |= {number for steps, _ in picture.remarks() for number in steps}

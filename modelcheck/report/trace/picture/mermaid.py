@@ -27,11 +27,12 @@ def mermaid(picture: Picture) -> str:
 
 
 def _lines(picture: Picture, kept: int) -> Iterator[str]:
-    """Yield the lines of the diagram, with `kept` steps at each end and the deciding step."""
+    """Yield the lines of the diagram, with `kept` steps at each end and the marked steps."""
+    marked = picture.blamed, picture.violated_at
     rows = [
         row
         for row in picture.rows[1:]
-        if not kept < row.number <= picture.last - kept or row.number == picture.blamed
+        if not kept < row.number <= picture.last - kept or row.number in marked
     ]
     names = [lane.name for lane in picture.involved()][:_MOST_LANES] or ["state"]
     lanes = {name: f"p{i}" for i, name in enumerate(names)}
@@ -50,8 +51,7 @@ def _lines(picture: Picture, kept: int) -> Iterator[str]:
             yield f"  Note over {everybody}: {plural(row.number - before - 1, 'step')} left out"
         lines = list(_step(picture, row, lanes, everybody))
         before = row.number
-        breaks = row.number == picture.last and finding and finding.violated and not picture.loops
-        if breaks or row.number == picture.blamed:
+        if row.number in marked:
             lines = ["rect rgba(220, 40, 60, 0.15)", *(f"  {line}" for line in lines), "end"]
         yield from (f"  {line}" for line in lines)
     if picture.loops:

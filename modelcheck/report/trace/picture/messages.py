@@ -150,9 +150,17 @@ def _addressed(run: Run, arrow: Message, content: Content, on_behalf: bool) -> M
     before, after = (
         Counter(contents(run, s)) for s in run.states[arrow.ended - 1 : arrow.ended + 1]
     )
-    has_effect = any(lane != sender or lane == receiver for lane in act.written) or after - before
+    writes = any(lane != sender or lane == receiver for lane in act.written)
+    has_effect = writes or after - before or _changes_private_state(run, act, content)
     fate: Fate = "received" if has_effect else "ignored"
     return evolve(arrow, sender=sender, receiver=receiver, fate=fate)
+
+
+def _changes_private_state(run: Run, act: Act, content: Content) -> bool:
+    """Return true if a step changes a module other than the one that has carried the message."""
+    carrier = run.model.variables[content.box.variable].module
+    changed = (slot.variable for slot in act.hidden_changes)
+    return any(each.module != carrier and not each.ghost for each in changed)
 
 
 def contents(run: Run, state: State) -> Iterator[Content]:

@@ -62,7 +62,7 @@ def row_text(picture: Picture, summary: TraceSummary, row: Row) -> RowText:
         return Phrase(prefix, fact.text, style if row.number else "soft", fact.lane, fact.variable)
 
     facts = sorted([*_operations(picture, row.number), *activity.facts], key=rank)
-    marks = list(_marks(picture, summary, row))
+    marks = list(_marks(picture, row))
     return RowText(
         activity.name if summary.is_full else clipped(activity.name, _LONGEST_NAME),
         _arguments(activity, is_full=summary.is_full),
@@ -116,7 +116,7 @@ def _operations(picture: Picture, number: int) -> Iterator[RowFact]:
             yield RowFact("call", each.text)
 
 
-def _marks(picture: Picture, summary: TraceSummary, row: Row) -> Iterator[tuple[str, str]]:
+def _marks(picture: Picture, row: Row) -> Iterator[tuple[str, str]]:
     """Yield what is special about a row, as pairs of a CSS class and a tag; either may be ""."""
     number = row.number
     if row.fault:
@@ -126,8 +126,7 @@ def _marks(picture: Picture, summary: TraceSummary, row: Row) -> Iterator[tuple[
             yield "exit", "next step is missing"
         else:
             yield "deciding", "deciding step"
-    violated_at = picture.last if summary.blocked_at is None else summary.blocked_at
-    if picture.finding and picture.finding.violated and number == violated_at and not picture.loops:
+    if number == picture.violated_at:
         yield "violation", "" if picture.loop == number else "violation"
     if picture.loop is not None and number == picture.last:
         yield "", f"repeats from step {picture.loop + 1}" if picture.loops else "stays forever"

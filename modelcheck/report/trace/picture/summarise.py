@@ -47,7 +47,7 @@ def summary_of(
 def plain_summary(picture: Picture) -> TraceSummary:
     """Summarise a picture by its cells alone: a history, a race, or a trace too long to analyse."""
     lanes = {each.name: "" for each in picture.lanes if each.can_act}
-    steps = {}
+    steps: dict[int, StepActivity] = {}
     conditions: dict[str, Condition] = {}
     for row in picture.rows:
         if not row.taken:
@@ -60,7 +60,9 @@ def plain_summary(picture: Picture) -> TraceSummary:
                 shown.append(RowFact("change", f"{lane}: {text}"))
             elif text:
                 shown.append(RowFact("change", text, lane))
-        marked = [row.actor] if row.actor else [lane for lane in row.cells if row.number]
+        # The first row, and the one after steps that are left out, have all values of the state.
+        changed = list(row.cells) if row.number - 1 in steps else []
+        marked = [row.actor] if row.actor else changed
         marker: Marker = "fault" if row.fault else "step"
         steps[row.number] = StepActivity(
             row.text,

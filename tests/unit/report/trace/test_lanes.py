@@ -93,10 +93,10 @@ def test_a_long_trace_is_elided_and_goes_on_with_a_whole_state() -> None:
     states = tuple(there if i % 2 == 0 else back for i in range(1001))
     steps = tuple(step("acquire" if i % 2 == 0 else "suspect", 0) for i in range(1000))
     lines = table(MODEL, Trace(states, steps)).splitlines()
-    assert len(lines) == 4 + 99 + 1 + 100 + 1
+    assert len(lines) == 4 + 99 + 1 + 100
     assert lines[103] == "       ... 801 steps left out; --format json has all of them"
     assert lines[104].startswith("  901  acquire(n1)  1, n1     0, 0    Elected(1)  Idle")
-    assert lines[-2].startswith(" 1000! suspect(n1)")
+    assert lines[-1].startswith(" 1000! suspect(n1)")
 
 
 def test_a_value_without_its_name_has_it_at_the_top_of_its_column() -> None:
