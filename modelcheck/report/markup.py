@@ -23,6 +23,15 @@ def paragraph(doc: str | None) -> str:
     return "".join(pieces)
 
 
+def code_span(text: str) -> str:
+    """Format text as inline code that nothing in the text can close; "" if it is empty."""
+    text = visible(text)
+    if "`" not in text:
+        return text and f"`{text}`"
+    fence = max(re.findall("`+", text), key=len) + "`"
+    return f"{fence} {text} {fence}"
+
+
 def code_block(text: str, language: str = "") -> str:
     """Wrap text in a Markdown code fence that nothing in the text can close."""
     text = "\n".join(visible_lines(text))

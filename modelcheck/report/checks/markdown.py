@@ -10,7 +10,7 @@ from attrs import evolve
 from modelcheck.model.model import Check
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.words import finding
-from modelcheck.report.markup import code_block, paragraph, plain
+from modelcheck.report.markup import code_block, code_span, paragraph, plain
 from modelcheck.report.trace.cells import Cell
 from modelcheck.report.trace.deciding import blamed_stage
 from modelcheck.report.trace.picture.data import Picture
@@ -19,7 +19,7 @@ from modelcheck.report.trace.table import busy_lanes, footnotes, heading, left_o
 from modelcheck.report.trace.violation import by_trace, violation
 from modelcheck.results.outcome import VIOLATED, PropertyResult
 from modelcheck.results.recorded import Recorded, RecordedRun
-from modelcheck.text import command_line, plural, visible
+from modelcheck.text import command_line, plural
 
 
 def pages(
@@ -44,7 +44,7 @@ def pages(
         parts.append(paragraph(check.doc))
     instance = f"{file} {check.name}"
     settings = str(check.model.settings)
-    parts.append(f"{paragraph(about)}  \n{_code(instance)} {_code(settings)}".rstrip())
+    parts.append(f"{paragraph(about)}  \n{code_span(instance)} {code_span(settings)}".rstrip())
     parts.append(f"To step through [the recorded run]({record}):")
     parts.append(code_block(command_line(["modelcheck", "browse", f"{folder}/{record}"])))
     for group in by_trace(findings):
@@ -81,17 +81,17 @@ def _table(picture: Picture) -> str:
             lines.append(f"| | {gaps[row.number]} |")
         cells = " | ".join(_lines(row.cells.get(lane.name, ())) for lane in lanes)
         fault = "!" if row.fault else ""
-        lines.append(f"| {row.number}{fault} | {_code(row.label)} | {cells} |")
-    notes = [f"- {_code(note)}" for note in footnotes(picture, lanes, ())]
+        lines.append(f"| {row.number}{fault} | {_in_cell(row.label)} | {cells} |")
+    notes = [f"- {code_span(note.replace('`', ''))}" for note in footnotes(picture, lanes, ())]
     return "\n".join([*lines, "", *notes]).rstrip()
 
 
 def _lines(cell: Cell) -> str:
-    return "<br>".join(map(_code, cell))
+    return "<br>".join(map(_in_cell, cell))
 
 
-def _code(text: str) -> str:
-    return f"`{visible(text)}`".replace("|", "\\|") if text else ""
+def _in_cell(text: str) -> str:
+    return code_span(text).replace("|", "\\|")
 
 
 # --- the index -----------------------------------------------------------------------
