@@ -47,7 +47,7 @@ def conclude(
     outside  the number of states that the constraint cut off
     """
     as_expected, unmet = check_expectations(check, results, stats, complete=complete)
-    warnings = tuple(_warnings(check.model, results, outside))
+    warnings = tuple(_warnings(check.model, results, outside, complete=complete))
     return Outcome(check, stats, complete, limits, results, as_expected, unmet, warnings, outside)
 
 
@@ -99,7 +99,9 @@ def all_undecided(model: Model, reason: Reason | None) -> list[PropertyResult]:
     return [PropertyResult(name, kind, Verdict.UNDECIDED, reason=reason) for name, kind in kinds]
 
 
-def _warnings(model: Model, results: Sequence[PropertyResult], outside: int) -> list[Diagnostic]:
+def _warnings(
+    model: Model, results: Sequence[PropertyResult], outside: int, *, complete: bool
+) -> list[Diagnostic]:
     holding = {each.name for each in results if each.verdict is Verdict.HOLDS}
     warnings = [
         note("no-fairness", f"`{name}`: no action is fair, so a run may stop anywhere")
@@ -109,13 +111,19 @@ def _warnings(model: Model, results: Sequence[PropertyResult], outside: int) -> 
     wide = too_many(model)
     if wide is not None:
         warnings.append(note("fairness-per-choice", wide))
-    if model.constraint is not None and outside == 0:
-        warnings.append(note("constraint-cuts-nothing", "the constraint excluded no state"))
-    elif model.constraint is not None:
-        states = "1 state" if outside == 1 else f"{outside} states"
-        headline = f"the verdicts cover only states within the constraint; it excluded {states}"
-        warnings.append(note("within-constraint", headline))
+    if model.constraint is not None:
+        warnings.append(_constraint_note(outside, complete=complete))
     return warnings
+
+
+def _constraint_note(outside: int, *, complete: bool) -> Diagnostic:
+    # An unfinished search may not have come to such a state, and a bounded search counts none.
+    if complete and not outside:
+        return note("constraint-cuts-nothing", "the constraint excluded no state")
+    headline = "the verdicts cover only states within the constraint"
+    if outside:
+        headline += "; it excluded 1 state" if outside == 1 else f"; it excluded {outside} states"
+    return note("within-constraint", headline)
 
 
 def without_fairness(model: Model) -> list[str]:

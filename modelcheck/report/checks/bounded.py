@@ -48,6 +48,6 @@ def record(outcome: Outcome, bound: int) -> dict[str, Any]:
     entry = json_output.check(outcome)
     # A bounded search does not count states.
     entry |= {"verdict": _verdict_word(outcome, bound), "distinct": None, "depth": None}
-    entry |= {"generated": None, "bound": bound}
+    entry |= {"generated": None, "bound": bound, "summary": result_text(outcome, bound)}
     entry.pop("stats", None)
     return entry

@@ -34,6 +34,8 @@ def _headline(each: FairnessNeeded) -> str:
         return f"holds, and without any fairness it {_result_text(each.without_any)}:"
     if each.without_any.verdict is Verdict.HOLDS:
         return "holds without fairness:"
+    if any(mark.undecided is not None for mark in each.marks):
+        return f"holds, but without any fairness it {_result_text(each.without_any)}:"
     return (
         f"needs no single `fair` mark, but without any of them it {_result_text(each.without_any)}:"
     )
@@ -64,7 +66,9 @@ def _result_text(result: PropertyResult) -> str:
     """
     match result.verdict:
         case Verdict.LIVELOCKS:
-            assert result.trace is not None and result.trace.loop is not None
+            if result.trace is None:  # it was too long, or there was no time to build it
+                return "livelocks"
+            assert result.trace.loop is not None
             away = result.trace.loop
             where = f"looping after {plural(away, 'step')}" if away else "looping from the start"
             if result.trace.loop == len(result.trace.states) - 1:

@@ -30,7 +30,7 @@ from modelcheck.report.reasons import stopped_by
 from modelcheck.report.status import INDENT
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.results.reasons import UndecidedReason
+from modelcheck.results.reasons import NoFormula, SolverGaveUp, UndecidedReason
 from modelcheck.results.sample import SimulationResult
 from modelcheck.text import plural, visible, wrap_values
 
@@ -124,6 +124,9 @@ def _left_open(outcome: Outcome) -> list[str]:
 def _undecided(result: PropertyResult) -> str:
     if result.kind in _NOT_CHECKED or result.reason is UndecidedReason.BEYOND_BOUNDED:
         return f"{result.name} is not checked"
+    has_no_answer = isinstance(result.reason, SolverGaveUp | NoFormula)
+    if has_no_answer or result.reason is UndecidedReason.NO_TIME:
+        return f"{result.name} is not decided"
     if result.kind == "reachable":
         return f"{result.name} was not reached"
     if result.kind == "deadlock" or result.kind in ERROR_KINDS:
@@ -149,6 +152,7 @@ def record(sampled: SimulationResult) -> dict[str, Any]:
     violated = outcome.verdict == "violated"
     # A simulation does not count distinct states.
     entry |= {"verdict": "violated" if violated else "sampled", "distinct": None, "depth": None}
+    entry["summary"] = result_text(sampled)
     entry.pop("stats", None)
     entry["sample"] = {
         "seed": sampled.seed,
