@@ -20,6 +20,7 @@ from modelcheck.model.statements import Effect
 from modelcheck.model.terms import Function
 from modelcheck.model.values import State
 from modelcheck.model.visit import walk
+from modelcheck.report.caveats import caveat_phrases
 from modelcheck.report.checks import matrix as tables
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.replay import NOT_SEARCHED, picture_of_departure
@@ -277,6 +278,7 @@ def matrix_document(file: File, matrix: Matrix) -> Document:
         "file": called,
         "about": prose(file.about),
         "settings": str(matrix.common),
+        "notes": caveat_phrases(matrix),
         "axes": [asdict(axis) for axis in matrix.axes],
         "cells": [_cell(matrix, cell, outcome) for cell, outcome in matrix.cells],
     }

@@ -613,6 +613,7 @@ function showMatrix() {
     h("div.scrolls", h("table.matrix",
       h("tr", data.axes.slice(0, -1).map((axis) => h("th", axis.name)), across.values.map((v) => h("th", `${across.name} = ${v}`))),
       [...rows.values()].map((row) => h("tr", row.map((v) => h("th", v)), across.values.map((v) => entry(`${[...row, v]}`)))))),
+    data.notes.map((note) => h("p.remark.soft", prose(note))),
     h("section"));
   onhashchange = () => {
     const id = decodeURIComponent(location.hash.slice(1));

@@ -46,7 +46,6 @@ from modelcheck.model.model import Check, Model
 from modelcheck.model.values import State, show
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report import snippet
-from modelcheck.report.caveats import declared_lines
 from modelcheck.report.checks import summary, words
 from modelcheck.report.trace.cells import merged_lanes
 from modelcheck.report.trace.picture.build import drawn_picture_of
@@ -195,9 +194,8 @@ class Website:
             found = _chosen_run(outcome, wanted, live)
             trace = None if found is None else found.result.trace
             if trace is None or not outcome:  # otherwise it would repeat the title
-                live["verdict"] = "\n".join(
-                    [summary.result_text(outcome), *declared_lines(outcome, in_full=True)]
-                )
+                notes = summary.standalone_notes(outcome, in_full=True)
+                live["verdict"] = "\n".join([summary.result_text(outcome), *notes])
             # The trace belongs to the model that was searched.
             searched = outcome.check if found is None else found.outcome.check
             check = evolve(searched, model=evolve(searched.model, shown=check.model.shown))

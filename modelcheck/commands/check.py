@@ -27,7 +27,6 @@ from modelcheck.loading import shipped
 from modelcheck.loading.file import File, selected_checks
 from modelcheck.model.effort import Effort, effort_so_far
 from modelcheck.model.model import Check
-from modelcheck.report.caveats import declared_lines
 from modelcheck.report.checks import summary
 from modelcheck.report.status import Columns
 from modelcheck.results.outcome import Outcome
@@ -212,5 +211,4 @@ def search(
 def remarks(outcome: Outcome) -> list[str]:
     """Return the notes to print below a check's line, except those printed before its search."""
     already_warned = no_fairness(outcome.check) is not None
-    notes = summary.remarks(outcome, ("no-fairness",) if already_warned else (), is_brief=True)
-    return [*notes, *declared_lines(outcome)]
+    return summary.standalone_notes(outcome, ("no-fairness",) if already_warned else ())

@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path, PurePath
 
-from modelcheck.commands.check import Checking, chosen_checks
+from modelcheck.commands.check import Checking, chosen_checks, remarks
 from modelcheck.commands.console import Console, rejecting_unwritable
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.terminal import line_width
@@ -15,7 +15,6 @@ from modelcheck.lazy_attrs import define
 from modelcheck.loading import shipped
 from modelcheck.loading.file import File
 from modelcheck.model.model import ExpectHolds
-from modelcheck.report.caveats import declared_lines
 from modelcheck.report.checks import markdown, recorded, summary
 from modelcheck.report.reports import Report
 from modelcheck.results.expectations import fails_as_expected, is_listed, wanted
@@ -84,7 +83,7 @@ class Recording:
             self.out.tally(
                 Report(file.path, name, outcome.status, line, is_expected_failure=is_xfail)
             )
-            self.out.say("\n".join([line, *declared_lines(outcome)]))
+            self.out.say("\n".join([line, *remarks(outcome)]))
             if not outcome.as_expected or outcome.limits:  # a limit may have cost it a trace
                 others.append(name)
                 continue

@@ -125,9 +125,9 @@ def claims_all_runs(outcome: Outcome) -> bool:
     return outcome.as_expected is False and any(e.verdict is Verdict.HOLDS for e in listed)
 
 
-def declared_lines(outcome: Outcome, *, in_full: bool = False) -> list[str]:
+def declared_lines(outcome: Outcome) -> list[str]:
     """Return the `file_notes` of a single check, as lines to print below its line."""
-    return [INDENT + note for note in file_notes([outcome], in_full=in_full)]
+    return [INDENT + note for note in file_notes([outcome])]
 
 
 def file_notes(outcomes: Sequence[Outcome], *, in_full: bool = False) -> tuple[str, ...]:

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from attrs import field
 
 from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import Check
+from modelcheck.model.model import Check, has_only_scenarios
 from modelcheck.model.settings import Settings
 from modelcheck.results.caveats import Caveats, Gap
 from modelcheck.results.outcome import Outcome
@@ -84,10 +84,10 @@ class Matrix(Result):
     def caveats(self) -> Caveats:
         """A gap if cells are violated, and no check of the file was compared with anything.
 
-        The assumptions are the declared ones on which any cell rests.
+        The assumptions are those on which any cell or other check rests.
         """
-        declared = (each for _, outcome in self.cells for each in outcome.caveats.declared)
-        assumed = tuple(dict.fromkeys(declared))
+        outcomes = (*(outcome for _, outcome in self.cells), *self.others)
+        assumed = tuple(dict.fromkeys(each for outcome in outcomes for each in _assumed(outcome)))
         if self.checked or all(outcome.verdict != "violated" for _, outcome in self.cells):
             return Caveats((), assumed, self.waivers)
         gap = Gap(
@@ -122,3 +122,11 @@ class Matrix(Result):
         """The settings that all cells of the matrix share."""
         first = self.cells[0][0].check.model.settings
         return first.excluding({axis.name for axis in self.axes}).excluding_properties()
+
+
+def _assumed(outcome: Outcome) -> tuple[str, ...]:
+    """Return the assumptions of an outcome; its limits and constraint only if something holds."""
+    # A check with only scenarios "assumes" that no property is checked, which its own line says.
+    if outcome.says_holds and not has_only_scenarios(outcome.check.expectations):
+        return outcome.caveats.assumptions
+    return outcome.caveats.declared

@@ -27,7 +27,7 @@ from modelcheck.model.model import (
     has_only_scenarios,
 )
 from modelcheck.model.settings import Settings
-from modelcheck.report.caveats import claims_all_runs
+from modelcheck.report.caveats import claims_all_runs, file_notes
 from modelcheck.report.checks.words import (
     beside,
     few,
@@ -220,6 +220,19 @@ def remarks(outcome: Outcome, known: Collection[str] = (), *, is_brief: bool = F
     if names := _short_of_memory(outcome):
         notes.append(f"to check only the rest, add `without {', '.join(names)}` to the check")
     return [f"{INDENT}note: {visible(note)}" for note in notes]
+
+
+def standalone_notes(
+    outcome: Outcome, known: Collection[str] = (), *, in_full: bool = False
+) -> list[str]:
+    """Return all lines that qualify a verdict, for a view that has no `Report` of the check.
+
+    known    as for `remarks`
+    in_full  as for `file_notes`
+    """
+    assumed = [f"assumed: {each}" for each in outcome.unchecked_budgets]
+    assumed += file_notes([outcome], in_full=in_full)
+    return [*remarks(outcome, known, is_brief=True), *(INDENT + each for each in assumed)]
 
 
 def _is_detail(warning: Diagnostic, outcome: Outcome) -> bool:

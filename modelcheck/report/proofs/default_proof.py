@@ -36,7 +36,13 @@ def scope_notes(proof: Proof) -> Iterator[str]:
         yield f"kept fixed: {', '.join(settings)} ({reason})"
     if scope.constants:
         yield f"fixed in the file: {', '.join(scope.constants)}"
-    if scope.other_checks:
+    yield from uncovered_checks_note(proof)
+
+
+def uncovered_checks_note(proof: Proof) -> Iterator[str]:
+    """Yield a note on the checks that a default proof does not generalise, if there are any."""
+    scope = proof.chosen
+    if scope is not None and scope.other_checks:
         yield f"not covered: the settings or fault budgets of {listing(scope.other_checks)}"
 
 

@@ -12,7 +12,7 @@ from typing import Any
 from attrs import evolve
 
 from modelcheck.model.pipeline_proof import SinkProof
-from modelcheck.report.caveats import library_note, prerequisite_notes
+from modelcheck.report.caveats import declared_notes, library_note, prerequisite_notes
 from modelcheck.report.checks import json_output as check_json
 from modelcheck.report.checks import modules
 from modelcheck.report.checks.other_runs import Reproduce
@@ -45,7 +45,10 @@ def pipeline_report(
             message = f"{result.proof.name}: not examined: {gap.description}"
             yield Problem("not-proved", "not proved", message, gap.at or result.proof.span)
 
-    phrases = (f"{sink.name}: {e}" for sink in result.sinks for e in _statements(result, sink))
+    phrases = [f"{sink.name}: {e}" for sink in result.sinks for e in _statements(result, sink)]
+    # Of a proof that passes, CI files have only the summary, so it needs what `_notes` says.
+    phrases += text.uncovered_note(result)
+    phrases += declared_notes([each for each in result.caveats.declared if each.module])
     report = assemble(
         result,
         options,

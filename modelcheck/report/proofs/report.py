@@ -7,6 +7,7 @@ from attrs import evolve
 from modelcheck.report.checks.other_runs import Reproduce
 from modelcheck.report.proofs import json_output as proof_json
 from modelcheck.report.proofs import text as proof_text
+from modelcheck.report.proofs.default_proof import uncovered_checks_note
 from modelcheck.report.proofs.pipeline import pipeline_report
 from modelcheck.report.proofs.problems import proof_problems
 from modelcheck.report.reports import Report, ReportOptions, assemble
@@ -30,13 +31,14 @@ def proof_report(
     if isinstance(result, PipelineProofResult):
         return pipeline_report(result, options, path, trace)
     headline = f"{result.verdict.value}: {proof_text.title(result.proof)}"
+    uncovered = [*uncovered_checks_note(result.proof), *proof_text.uncovered_note(result)]
     report = assemble(
         result,
         options,
         path=path,
         name=result.proof.name,
         at=at,
-        summary="; ".join([headline, *proof_text.uncovered_note(result)]),
+        summary="; ".join([headline, *uncovered]),
         line=proof_text.summary(result, options.width),
         details=lambda: proof_text.details(result, command, options.width),
         data=lambda: {"proofs": [proof_json.record(result)]},

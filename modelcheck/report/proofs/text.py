@@ -17,6 +17,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from modelcheck.diagnostics import listing
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Argument, Proof
 from modelcheck.model.settings import Settings
+from modelcheck.report.caveats import caveat_lines
 from modelcheck.report.proofs import counterexamples, default_proof, open_pairs, partial_proof, rank
 from modelcheck.report.proofs.counterexamples import instance
 from modelcheck.report.snippet import Mark, excerpt
@@ -65,7 +66,9 @@ def sequel(
     if _standing(early) != _standing(proof_result):
         new = _findings(proof_result, command, width, counterexamples.of_proof(early))
         intro = "larger instances and more time for the solver have changed the result:"
-        parts = [intro, summary(proof_result, width), *new, *_advice(proof_result, width)]
+        caveats = caveat_lines(proof_result, width, stated(proof_result.proof))
+        verdict = "\n".join([summary(proof_result, width), *caveats])
+        parts = [intro, verdict, *new, *_advice(proof_result, width)]
     return "\n\n".join(parts)
 
 

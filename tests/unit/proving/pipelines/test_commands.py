@@ -47,6 +47,14 @@ def test_a_gap_can_be_waived_only_if_something_is_proved() -> None:
     assert run("prove", write("compresses = true"), "--waive", "table").code == 3
 
 
+def test_the_ci_report_of_a_pass_has_its_assumptions_and_what_it_does_not_cover() -> None:
+    more = "assumption calm\nliveness Ends\n  eventually true\n"
+    assert run("prove", write(more=more), "--junit", "out.xml").code == 0
+    text = Path("out.xml").read_text("utf-8")
+    assert "assumed: Sender: no_bit_flips" in text and "assumed: calm" in text
+    assert "not covered by any proof: `Ends`" in text
+
+
 def test_json_and_ci_reports_have_the_gap() -> None:
     path = write("compresses = true", more=SECOND)
     ran = run("prove", path, "--format", "json", "--junit", "out.xml")
