@@ -284,6 +284,16 @@ def matrix_document(file: File, matrix: Matrix) -> Document:
     }
 
 
+def _has_undecided_neighbour(matrix: Matrix, cell: Cell) -> bool:
+    """Return true if a cell that differs from this one in a single axis has no verdict."""
+    decided = {other.place for other, outcome in matrix.cells if outcome.verdict != "undecided"}
+    return any(
+        (*cell.place[:position], value, *cell.place[position + 1 :]) not in decided
+        for position, axis in enumerate(matrix.axes)
+        for value in axis.values
+    )
+
+
 def _cell(matrix: Matrix, cell: Cell, outcome: Outcome) -> Document:
     entry: Document = {"place": cell.place, "verdict": tables.result_text(cell, outcome)}
     result = tables.nearest(outcome)
@@ -304,5 +314,6 @@ def _cell(matrix: Matrix, cell: Cell, outcome: Outcome) -> Document:
         "settings": str(here),
         "about": prose(cell.check.doc if cell.named else None),
         "repairs": [change[0] for change in changes if len(change) == 1],
+        "has_undecided_neighbour": _has_undecided_neighbour(matrix, cell),
         "svgs": [svg(picture, str(here), None)] if picture else [],
     }

@@ -59,6 +59,8 @@ const hidden = new Set(HIDDEN_AT_FIRST);
 
 const last = () => data.steps.length - 1;
 const indexOf = (number) => data.steps.findIndex((step) => step.number === number);
+/** False for the initial state, and after the steps that a long trace leaves out. */
+const followsPrevious = (index) => data.steps[index - 1]?.number === data.steps[index].number - 1;
 const isShown = (variable) => ![variable.hidden, variable.lane, variable.id].some((name) => hidden.has(name));
 const isDeciding = (step) => data.deciding?.step === step.number;
 const isViolation = (step) => data.finding?.violated && step.number === data.violated_at && !loops();
@@ -162,8 +164,8 @@ function pictureRow({ name, arguments: given, styles, tags }, index) {
     h("span.facts", facts(index)),
     tags.map((tag) => h(tag === "deciding step" ? "span.mark.filled" : "span.mark", tag)));
   row.dataset.step = number;
-  const fold = data.diagram.folds[number + 1];
-  return [row, fold && h("div.gap.soft", fold)];
+  const leftOut = data.diagram.folds[number + 1];
+  return [row, leftOut && h("div.gap.soft", leftOut)];
 }
 
 function drawPicture() {
@@ -269,7 +271,7 @@ function sourceOfStep(step) {
 function state() {
   const values = new Map();
   data.steps.slice(0, at + 1).forEach((step, i) => {
-    for (const [index, value, change] of step.values) values.set(data.variables[index], { value, change: i > 0 && i === at && change });
+    for (const [index, value, change] of step.values) values.set(data.variables[index], { value, change: i === at && followsPrevious(at) && change });
   });
   const lanes = new Map();
   for (const variable of data.variables.filter(isShown)) lanes.set(variable.lane, [...(lanes.get(variable.lane) ?? []), variable]);
@@ -293,7 +295,7 @@ function state() {
 /** The values that modules `show` in place of their variables: in a pipeline, where the events are. */
 function stages() {
   const row = ({ lane, name, texts }, i) => {
-    const isChanged = at > 0 && at < texts.length && texts[at] !== texts[at - 1];
+    const isChanged = followsPrevious(at) && at < texts.length && texts[at] !== texts[at - 1];
     return h("tr", h("th", lane !== data.shown[i - 1]?.lane && lane), h("td.soft", name), h(isChanged ? "td.changed" : "td", texts[at] ?? texts.at(-1)));
   };
   return data.shown.length && h("table.state", { id: "stages" }, data.shown.map(row));
@@ -333,7 +335,7 @@ function stepText({ text, fault, detail, violates }) {
 
 function stepButton(number, position) {
   const offer = data.offers[number];
-  const onTrace = next() !== at && data.steps[next()].name === offer.text;
+  const onTrace = next() !== at && followsPrevious(next()) && data.steps[next()].name === offer.text;
   const onclick = ({ currentTarget }) => {
     lastTaken = { text: offer.text, position };
     onTrace ? move(next()) : leaveTrace([offer.text], currentTarget);
@@ -442,10 +444,10 @@ function showRun() {
   one("#trace").scrollTop = scrolled;
   onhashchange = () => {
     if (loading) return;
-    const byHand = asked.has("then");
-    const wanted = [parseInt(location.hash.slice(1)), !byHand && data.deciding?.step].map(indexOf);
+    const isByHand = asked.has("then");
+    const wanted = [parseInt(location.hash.slice(1)), !isByHand && data.deciding?.step].map(indexOf);
     select(wanted.find((index) => index >= 0) ?? last());
-    byHand ? revealRow() : revealFirst();
+    isByHand ? revealRow() : revealFirst();
     focusSteps();
   };
   onhashchange();
@@ -589,16 +591,17 @@ async function follow() {
     const answer = await fetch(`stamp?${new URLSearchParams({ file: live.file })}`);
     if (!answer.ok) throw answer;
     const stamp = await answer.text();
-    if (leaving) return;
-    if (!loading && live.stamp !== undefined && stamp !== live.stamp) return location.reload();
-    setTimeout(follow, 400);
+    if (!leaving && !loading && live.stamp !== undefined && stamp !== live.stamp) return location.reload();
   } catch {
-    if (!leaving) fill(one("#progress"), h("span.bad", SERVER_STOPPED));
+    if (!leaving) return fill(one("#progress"), h("span.bad", SERVER_STOPPED));
   }
+  setTimeout(follow, 400);
 }
 
-let leaving = false;
+let leaving = false; // true while the browser loads another page, which a reload would cancel
 onbeforeunload = () => void (leaving = true);
+// No event tells that the user has cancelled the loading. But to edit the file, they must leave the window.
+onblur = onpageshow = () => void (leaving = false);
 
 // --- a matrix, the index, an error ---
 
@@ -617,10 +620,13 @@ function showMatrix() {
     h("section"));
   onhashchange = () => {
     const id = decodeURIComponent(location.hash.slice(1));
-    const { repairs, about, check, settings, property, svgs } = cells.get(id) ?? {};
+    const { repairs, about, check, settings, property, svgs, has_undecided_neighbour } = cells.get(id) ?? {};
+    const noRepair = has_undecided_neighbour
+      ? "It is undecided whether a change to a single setting makes it hold."
+      : "No change to a single setting makes it hold.";
     for (const button of all(".matrix button")) button.classList.toggle("on", button.value === id);
     fill(one("section"), repairs && [
-      h("p", h("b", repairs.length ? `It holds with ${repairs.join(", or with ")}.` : "No change to a single setting makes it hold.")),
+      h("p", h("b", repairs.length ? `It holds with ${repairs.join(", or with ")}.` : noRepair)),
       h("p", prose(about), " ", live && svgs.length && link("run", { file: data.file, check, set: settings, property }, "Explore this trace")),
       svgs.map((svg) => h("div.scrolls", { innerHTML: svg })),
     ]).scrollIntoView({ block: "nearest" });

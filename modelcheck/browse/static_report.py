@@ -64,11 +64,10 @@ def entry(
 def report_entry(report: Report) -> Document:
     """Build the entry for the report of a check, a proof or a diagnostic."""
     status = "undecided" if report.ci_label == "not decided" else report.ci_label
-    is_expected = any(each["status"] == "expected failure" for each in report.pages)
     return entry(
         report.path and shipped.called(report.path),
         report.name,
-        "expected failure" if is_expected and status == "passed" else status,
+        "expected failure" if report.is_expected_failure and status == "passed" else status,
         report.summary,
         about=report.about,
         text=report.text() if report.details or report.assumed else "",

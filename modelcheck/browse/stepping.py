@@ -78,7 +78,8 @@ class ManualStepper:
         steps = list(islice(self.enabled(state), most + 1))
         more = len(steps) > most
         moving = {each.action.name for each in steps}
-        idle = [self._disabled(a, state) for a in self.model.actions if a.name not in moving]
+        others = (action for action in self.model.actions if action.name not in moving)
+        idle = [self._disabled(action, state, may_be_enabled=more) for action in others]
         return [self._offered(state, e) for e in steps[:most]], list(filter(None, idle)), more
 
     def _offered(self, state: State, each: ActionInstance) -> dict[str, Any]:
@@ -96,11 +97,15 @@ class ManualStepper:
             "violates": [result.name for result in broken if result.name not in before],
         }
 
-    def _disabled(self, action: Action, state: State) -> dict[str, Any] | None:
+    def _disabled(
+        self, action: Action, state: State, *, may_be_enabled: bool
+    ) -> dict[str, Any] | None:
+        """Say why an action is disabled; None unless it is known to be."""
         if not self.semantics.is_within_constraint(state):
             return {"text": action.name, "fault": action.fault, "detail": OUTSIDE_CONSTRAINT}
-        best = furthest(list(islice(attempts(self.semantics, action, state), _MOST_ATTEMPTS)))
-        if best.enabled:
+        tried = list(islice(attempts(self.semantics, action, state), _MOST_ATTEMPTS))
+        best = furthest(tried)
+        if best.enabled or (may_be_enabled and len(tried) == _MOST_ATTEMPTS):
             return None
         text = call(action.name, action.binders, best.arguments)
         return {"text": text, "fault": action.fault, "detail": obstacle(best, state)}

@@ -130,6 +130,15 @@ def test_the_page_follows_its_file(tab, address, model):
 
 
 @pytest.mark.nightly
+def test_the_page_follows_its_file_after_a_cancelled_navigation(tab, address, model):
+    tab.goto(address)
+    tab.evaluate("for (const name of ['beforeunload', 'blur']) dispatchEvent(new Event(name))")
+    model.write_text(LEADER.replace("store.fence", "store.fense", 1), "utf-8")
+    tab.wait_for_selector("#error:has-text('fense')")
+    model.write_text(LEADER, "utf-8")
+
+
+@pytest.mark.nightly
 def test_the_first_page_leads_to_every_protocol_and_to_its_matrix(tab, address):
     tab.goto(address.partition("run?")[0])
     assert tab.locator("article").count() == 1 + len(catalog.FILES)

@@ -12,6 +12,7 @@ import pytest
 from tests.command import run
 from tests.markers import nightly_after
 from tests.unit.report.runs import hostile, relay
+from tests.unit.report.trace.test_views_agree import LONG
 
 pytestmark = pytest.mark.xdist_group("shipped")
 
@@ -196,3 +197,12 @@ def test_a_cell_of_a_matrix_shows_its_run_and_what_repairs_it(tab, written):
     tab.click('[value="SparkBatches,false"]')
     assert "DETERMINISTIC = true" in tab.text_content("section b")
     assert "RightValues fails after 9 steps" in tab.text_content("section svg .title")
+
+
+@pytest.mark.nightly
+def test_the_changes_of_steps_that_are_left_out_are_not_those_of_the_next(tab, written):
+    tab.goto(written(text=LONG).as_uri())
+    tab.click("#run .gap + .row")
+    assert tab.locator("#state td.changed").count() == 0
+    tab.keyboard.press("ArrowRight")
+    assert tab.locator("#state td.changed").count() == 1
