@@ -13,7 +13,7 @@ from rich.cells import cell_len
 
 from modelcheck.text import wrap_prose
 
-_COMMAND = re.compile(r" *= reproduce: (?=modelcheck )|(?: +|\$ )(?=modelcheck (?!.*\S  ))")
+_COMMAND = re.compile(r" *(?:= )?reproduce: (?=modelcheck )|(?: +|\$ )(?=modelcheck (?!.*\S  ))")
 """The text before a command that the user may copy. Two blanks would begin a description."""
 
 _SHELL_WORD = re.compile(r"""(?:\$'(?:\\.|[^'\\])*'|'[^']*'|"(?:\\.|[^"\\])*"|\\.|\S)+""")

@@ -110,5 +110,7 @@ def help_text(proof_result: ProofResult, command: str, width: int) -> str:
             "only when no other pair has a counterexample"
         )
     notes.append("help: `modelcheck explain lemmas` shows how to write lemmas")
-    notes += [f"reproduce: {command}"] if command else []
-    return "\n".join(line for each in notes for line in wrap(visible(each), width, "  "))
+    lines = [line for each in notes for line in wrap(each, width, "  ")]
+    if command:  # not wrapped, so that it can be pasted
+        lines.append(f"reproduce: {command}")
+    return "\n".join(lines)

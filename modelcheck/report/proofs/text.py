@@ -113,8 +113,8 @@ def _findings(
         if each.rejected is not None:
             parts.append(rejected(each.rejected, command, width))
         if each.verdict is ProofVerdict.UNKNOWN and each.reason not in (None, proof_result.stopped):
-            notes = [f"note: {each.reason}", *([f"reproduce: {command}"] if command else [])]
-            parts.append(_noted(f"unknown: {argument(each.argument)}", notes, width))
+            text = _noted(f"unknown: {argument(each.argument)}", [f"note: {each.reason}"], width)
+            parts.append(f"{text}\n  = reproduce: {command}" if command else text)
         if each.verdict is ProofVerdict.UNKNOWN and each.partial is not None:
             parts += partial_proof.paragraphs(each.partial, width, with_lemma=not is_in_block)
     rows = [row for each in proof_result.lines for row in open_pairs.overview(each, width)]

@@ -30,7 +30,7 @@ def test_a_location_stays_whole() -> None:
     assert fit(location, 20) == location
 
 
-@pytest.mark.parametrize("head", ["   = reproduce: ", "$ ", "    "])
+@pytest.mark.parametrize("head", ["   = reproduce: ", "reproduce: ", "$ ", "    "])
 def test_a_command_is_continued_between_its_words(head: str) -> None:
     words = ["modelcheck", "trace", "it's a file.model", "small", "-D", "S={1, 2, 3}", "--full"]
     for width in range(46, 66):

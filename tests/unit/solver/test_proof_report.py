@@ -136,6 +136,11 @@ def test_a_step_that_breaks_a_step_property_does_not_keep_it() -> None:
     assert "unproved[step]: FenceNeverFalls is violated by write(n1)" in shown
 
 
+def test_a_long_command_is_not_wrapped() -> None:
+    command = f"modelcheck prove {'folder/' * 20}tokens.model Fencing"
+    assert command in report(no_answer(), command)
+
+
 def test_without_an_answer_it_is_said_which_query_had_none() -> None:
     shown = report(no_answer(), AGAIN)
     assert shown.startswith("UNDECIDED  Fencing  unknown; claimed for any Node, MAX  (20.5 s)\n")
