@@ -26,7 +26,7 @@ from modelcheck.lazy_attrs import define
 from modelcheck.loading import import_paths, shipped
 from modelcheck.loading.file import File, saved_after
 from modelcheck.model.effort import effort_so_far
-from modelcheck.report.checks.summary import result
+from modelcheck.report.checks.summary import short_verdict
 from modelcheck.running.options import CheckOptions
 from modelcheck.running.result import FileResult
 from modelcheck.text import visible
@@ -59,7 +59,7 @@ def watch_checks(
 
         def remember(checked: FileResult) -> None:
             for name, outcome in checked.outcomes.items():
-                results[checked.file.path, name] = result(outcome)
+                results[checked.file.path, name] = short_verdict(outcome)
 
         selected = []
         for file, names in Loader(console).to_check(selection):

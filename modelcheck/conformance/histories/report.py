@@ -146,10 +146,10 @@ def _why_wrong(result: HistoryResult, violation: HistoryViolation, drawn: Timeli
 
 def _drawn(result: HistoryResult, violation: HistoryViolation, width: int) -> str:
     """Draw as many earlier operations as fit. If not even two fit, list the events instead."""
-    # The last number is for the list, which `time_line` gives if the bars do not fit.
+    # The last number is for the list, which `timeline_text` gives if the bars do not fit.
     for earlier in (*range(_CONTEXT, 1, -1), _CONTEXT // 2):
         with timeline(result, around(violation, earlier)) as drawn:
-            text = timelines.time_line(drawn, width, "line")
+            text = timelines.timeline_text(drawn, width, "line")
             if timelines.fits(drawn, width):
                 break
     return "\n".join(clipped(each, width) for each in text.split("\n"))

@@ -155,14 +155,14 @@ def _stats(outcome: Outcome) -> dict[str, Any]:
         "bytes": None if cost is None else cost.bytes,
         "bytes_per_state": (None if cost is None else round(cost.bytes / max(1, cost.stored), 3)),
         "table_load": None if cost is None else round(cost.load, 4),
-        "fairness_instances": _promises(outcome.check.model),
+        "fairness_instances": _fairness_instances(outcome.check.model),
         "machines": None if cost is None or cost.machines is None else asdict(cost.machines),
         "effort": stats.effort and {k: round(n, 6) for k, n in stats.effort._asdict().items()},
         "disk": None if cost is None or cost.disk is None else asdict(cost.disk),
     }
 
 
-def _promises(model: Model) -> int | None:
+def _fairness_instances(model: Model) -> int | None:
     """Return the number of fairness instances; None if no liveness property is checked."""
     if not checks_liveness(model):
         return None

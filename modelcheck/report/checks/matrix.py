@@ -24,7 +24,7 @@ from typing import Any
 
 from modelcheck.model.settings import Settings
 from modelcheck.report.checks import json_output, summary
-from modelcheck.report.checks.words import beside, relevant_results
+from modelcheck.report.checks.words import irrelevant_violations, relevant_results
 from modelcheck.report.status import Columns, result_line
 from modelcheck.results.expectations import fails_as_expected
 from modelcheck.results.matrix import Axis, Cell, Matrix
@@ -123,13 +123,10 @@ def nearest(outcome: Outcome) -> PropertyResult | None:
 
     Livelocks come last, because their length is known only if their traces are built.
 
-    A result matters if it can make the check fail; `beside` gives the other violations. Returns
-    None if nothing is violated.
+    A result matters if it can make the check fail. Returns None if nothing is violated.
     """
-    violations = [each for each in relevant_results(outcome) if each.verdict in VIOLATED] or beside(
-        outcome
-    )
-    return min(violations, key=_shown_steps, default=None)
+    relevant = [each for each in relevant_results(outcome) if each.verdict in VIOLATED]
+    return min(relevant or irrelevant_violations(outcome), key=_shown_steps, default=None)
 
 
 def _violation_text(result: PropertyResult) -> str:

@@ -19,10 +19,10 @@ from modelcheck.model.model import (
 from modelcheck.report.checks import json_output
 from modelcheck.report.checks.summary import also
 from modelcheck.report.checks.words import (
-    beside,
     expectation,
     few,
     finding,
+    irrelevant_violations,
     relevant_results,
     unmet,
 )
@@ -82,7 +82,7 @@ def _met(outcome: Outcome, is_brief: bool) -> list[str]:
     settled += [f for f in about if f.verdict is Verdict.HOLDS and is_listed(outcome.check, f.name)]
     text = ", ".join(finding(each) for each in settled)
     if not text:
-        return [] if beside(outcome) else ["no violation found"]
+        return [] if irrelevant_violations(outcome) else ["no violation found"]
     return [text + (", as expected" if outcome.as_expected and not is_brief else "")]
 
 

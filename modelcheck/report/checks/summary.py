@@ -29,9 +29,9 @@ from modelcheck.model.model import (
 from modelcheck.model.settings import Settings
 from modelcheck.report.caveats import claims_all_runs, file_notes
 from modelcheck.report.checks.words import (
-    beside,
     few,
     finding,
+    irrelevant_violations,
     relevant_results,
     unexpected_violations,
     unmet,
@@ -174,7 +174,7 @@ def result_text(outcome: Outcome, *, with_others: bool = True, is_brief: bool = 
     return ("holds: " if holds else "") + "; ".join(parts)
 
 
-def result(outcome: Outcome) -> str:
+def short_verdict(outcome: Outcome) -> str:
     """Describe a check's result briefly, ignoring its expectations: `holds in 1,080 states`."""
     results = relevant_results(outcome)
     violated = [each for each in results if each.verdict in VIOLATED]
@@ -187,7 +187,7 @@ def result(outcome: Outcome) -> str:
 
 def also(outcome: Outcome) -> list[str]:
     """Return the phrase `also ...` for violations that do not matter to the check; [] if none."""
-    broken = few([finding(each) for each in beside(outcome)])
+    broken = few([finding(each) for each in irrelevant_violations(outcome)])
     return [f"also {', '.join(broken)}"] if broken else []
 
 

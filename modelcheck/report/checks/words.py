@@ -178,7 +178,7 @@ def relevant_results(outcome: Outcome) -> list[PropertyResult]:
     return by_cause(each for each in outcome.results if matters(outcome.check, each.name))
 
 
-def beside(outcome: Outcome) -> list[PropertyResult]:
+def irrelevant_violations(outcome: Outcome) -> list[PropertyResult]:
     """Return the violations that do not matter to the check's expectations, root causes first."""
     violations = by_cause(each for each in outcome.results if each.verdict in VIOLATED)
     return [each for each in violations if not matters(outcome.check, each.name)]
@@ -197,7 +197,9 @@ def unexpected_violations(outcome: Outcome) -> list[PropertyResult]:
     ]
     if counting or outcome.as_expected is not False:
         return leading_first(outcome, counting)
-    return leading_first(outcome, (each for each in beside(outcome) if each.kind in ERROR_KINDS))
+    return leading_first(
+        outcome, (each for each in irrelevant_violations(outcome) if each.kind in ERROR_KINDS)
+    )
 
 
 def most_relevant(outcome: Outcome) -> list[PropertyResult]:
@@ -209,7 +211,7 @@ def most_relevant(outcome: Outcome) -> list[PropertyResult]:
     """
     if unexpected := unexpected_violations(outcome):
         return unexpected[:1]
-    results = [*relevant_results(outcome), *beside(outcome)]
+    results = [*relevant_results(outcome), *irrelevant_violations(outcome)]
     violated = [each for each in results if each.verdict in VIOLATED]
     with_trace = [each for each in violated if each.trace is not None]
     examples = [f for f in outcome.results if f.kind == "reachable" and f.trace is not None]

@@ -6,7 +6,7 @@ PASS  correct  proved  (23.0 s)
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from typing import Any
 
 from attrs import evolve
@@ -25,7 +25,7 @@ from modelcheck.results.outcome import Verdict
 from modelcheck.results.pipeline_proof import PipelineProofResult
 from modelcheck.results.proof import ProofVerdict
 from modelcheck.results.proof_assumptions import INITIAL_STATE_EXISTS
-from modelcheck.text import visible, wrap
+from modelcheck.text import listed, visible, wrap
 
 
 def pipeline_report(
@@ -103,13 +103,9 @@ def _statements(result: PipelineProofResult, sink: SinkProof) -> list[str]:
         return ["not proved, but the check finds no violation" if holds else "not proved"]
     claim = sink.summary
     if sink.gaps or sink.left_out:
-        claim = f"only {_joined([each.partition('.')[2] for each in sink.properties])}"
-    scope = f", for any number of {_joined(sink.covers)}" if sink.covers else ""
+        claim = f"only {listed([each.partition('.')[2] for each in sink.properties])}"
+    scope = f", for any number of {listed(sink.covers)}" if sink.covers else ""
     return [claim + scope, *(f"bound in `{stage}`: {bound}" for stage, bound in sink.bounds)]
-
-
-def _joined(words: Sequence[str]) -> str:
-    return " and ".join(filter(None, [", ".join(words[:-1]), words[-1]]))
 
 
 def _notes(result: PipelineProofResult) -> Iterator[str]:

@@ -192,8 +192,8 @@ class Lane:
         if not self.slots:
             return ()
         if self.channel:
-            slots = [s for s in self.slots if s.value(state) != () or not _is_pile(s)]
-            if len(self.slots) == 1 and _is_pile(self.slots[0]):
+            slots = [s for s in self.slots if s.value(state) != () or not _is_set_or_bag(s)]
+            if len(self.slots) == 1 and _is_set_or_bag(self.slots[0]):
                 return tuple(slot.text(state) for slot in slots)
             return tuple(f"{slot.variable.name}: {slot.text(state)}" for slot in slots)
         up = self._up
@@ -270,7 +270,7 @@ def _variant_names(type_: Type) -> set[str]:
     return {variant.name for variant in type_.variants} if isinstance(type_, Union) else set()
 
 
-def _is_pile(slot: Slot) -> bool:
+def _is_set_or_bag(slot: Slot) -> bool:
     return isinstance(slot.variable.type, Set | Bag)
 
 

@@ -31,13 +31,13 @@ _NEVER = {
 """The label of a missed goal, by the kind of its obligation."""
 
 
-def broken_promise(
+def explain_liveness(
     model: Model, prop: Liveness, result: PropertyResult
 ) -> tuple[tuple[Mark, ...], tuple[str, ...]]:
     """Return the source marks and the notes that explain a violated liveness property."""
     obligation = violated_obligation(prop, result)
     bound = ", ".join(f"{name} = {visible(show(t, value))}" for name, t, value in result.binding)
-    notes = (*([f"with {bound}"] if bound else []), *manner(model, obligation, result))
+    notes = (*([f"with {bound}"] if bound else []), *missed_goal_notes(model, obligation, result))
     if obligation is None or obligation.goal.span is None:
         whole = (obligation or prop).span
         return () if whole is None else (Mark(whole),), notes
@@ -47,7 +47,9 @@ def broken_promise(
     return tuple(marks), notes
 
 
-def manner(model: Model, obligation: Obligation | None, result: PropertyResult) -> tuple[str, ...]:
+def missed_goal_notes(
+    model: Model, obligation: Obligation | None, result: PropertyResult
+) -> tuple[str, ...]:
     """Return notes that explain how a liveness property blocks or livelocks.
 
     obligation  the violated obligation, if it is known

@@ -24,10 +24,10 @@ from modelcheck.model.values import State, show
 from modelcheck.text import listed, visible
 
 _MOST_SHOWN = 4
-NO_PLACE = "no valid order"
+NO_VALID_ORDER = "no valid order"
 
 
-def time_line(line: Timeline, width: int, unit: Literal["step", "line"] = "step") -> str:
+def timeline_text(line: Timeline, width: int, unit: Literal["step", "line"] = "step") -> str:
     """Format a history as a text timeline, or as a list of events if it exceeds `width`.
 
     unit  what the numbers of the events count: the steps of a trace, or the lines of a file
@@ -148,7 +148,7 @@ def _drawn(line: Timeline, unit: str) -> list[str]:
         else:
             row[stop] = "x" if each.abandoned else "]"
         if line.unplaced is not None and number == line.unplaced.interval:
-            ends[each.caller] = f"  {NO_PLACE}"
+            ends[each.caller] = f"  {NO_VALID_ORDER}"
     lines = [unit.ljust(head) + _steps(line, columns)]
     lines += [names[c].ljust(head) + "".join(rows[c]).rstrip() + ends[c] for c in callers]
     return [each.rstrip() for each in lines]
@@ -208,6 +208,6 @@ def _listed(line: Timeline) -> list[str]:
             text += f" from {what}"
         unplaced = line.unplaced
         if unplaced is not None and line.intervals[unplaced.interval].end == position:
-            text += f": {NO_PLACE}"
+            text += f": {NO_VALID_ORDER}"
         lines.append(f"{step:>4}  {text}")
     return lines

@@ -49,11 +49,11 @@ from modelcheck.report.trace.deadlock import deadlock_notes
 from modelcheck.report.trace.deciding import blamed_stage, deciding_of
 from modelcheck.report.trace.disabled import blocked_notes
 from modelcheck.report.trace.fair_loop import fair_loop
-from modelcheck.report.trace.obligation import broken_promise, manner
+from modelcheck.report.trace.obligation import explain_liveness, missed_goal_notes
 from modelcheck.report.trace.premise import premise_notes
 from modelcheck.report.trace.scenario import false_condition, why_it_fails
 from modelcheck.report.trace.table import table
-from modelcheck.report.trace.timeline import time_line, why_unplaced
+from modelcheck.report.trace.timeline import timeline_text, why_unplaced
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.reasons import Where
 from modelcheck.results.trace import Step
@@ -130,7 +130,7 @@ def report(
         )
     line = timeline_of(model, result)
     if line is not None:
-        parts.append(time_line(line, width))
+        parts.append(timeline_text(line, width))
     if result.verdict in VIOLATED:
         if (cause := possible_cause(outcome, result)) is not None:
             notes = (*notes, cause)
@@ -291,12 +291,14 @@ def _property(model: Model, prop: Property, result: PropertyResult) -> Explanati
             notes = "no sequence of actions can make it true again", *blocked_notes(model, result)
             return _plain(f"{head}, unreachable {_after(result)}", _span_of(parts, whole), notes)
         case Liveness():
-            marks, remarks = broken_promise(model, prop, result)
+            marks, remarks = explain_liveness(model, prop, result)
             at = marks[0].span if marks else None
             return Explanation(f"{head} {_missed(result)}", at, marks, remarks)
         case Refinement() if result.verdict in (Verdict.BLOCKS, Verdict.LIVELOCKS):
             obligation = result.part if isinstance(result.part, Obligation) else None
-            return _plain(f"{head} {_missed(result)}", whole, manner(model, obligation, result))
+            return _plain(
+                f"{head} {_missed(result)}", whole, missed_goal_notes(model, obligation, result)
+            )
         case StepProperty() | Refinement():
             return _plain(f"{head}, {_in_step(result)}", whole)
         case _:
