@@ -63,14 +63,13 @@ from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.loading.file import File
 from modelcheck.model.model import Check, Liveness, Refinement, is_lemma
 from modelcheck.native.options import SearchOptions
-from modelcheck.recursion import (
-    deep_recursion,
-)
+from modelcheck.recursion import deep_recursion, with_reserved_stack
 from modelcheck.results.outcome import Outcome, declared
 from modelcheck.running.search import search
 
 
 @deep_recursion()
+@with_reserved_stack
 def run_audit(
     file: File,
     checks: Sequence[str],
