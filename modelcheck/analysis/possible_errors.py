@@ -15,6 +15,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from modelcheck.analysis.members import is_unordered, member_loops, sorts_in, types_in
+from modelcheck.model.identity_cache import cached_by_identity
 from modelcheck.model.model import ERROR_KINDS, Action, ErrorKind, Model, Obligation, Refinement
 from modelcheck.model.statements import (
     AbandonOperation,
@@ -23,6 +24,7 @@ from modelcheck.model.statements import (
     AtKey,
     CallOperation,
     Change,
+    Effect,
     Invoke,
     Lose,
     Place,
@@ -58,7 +60,19 @@ def errors_of(part: object) -> set[ErrorKind]:
 
     The node is an expression, a binder or a statement. Errors of storing a value are not included.
     """
-    return {kind for node in walk(part) for kind in _own_errors(node)}
+    kinds: set[ErrorKind] = set()
+    for node in walk(part, called=False):
+        kinds.update(_own_errors(node))
+        if isinstance(node, Call):
+            kinds |= _errors_of_called(node.function)
+        elif isinstance(node, Invoke):
+            kinds |= _errors_of_called(node.effect)
+    return kinds
+
+
+@cached_by_identity
+def _errors_of_called(called: Function | Effect) -> frozenset[ErrorKind]:
+    return frozenset(errors_of(called))
 
 
 def may_fail(write: Assign | Change) -> bool:

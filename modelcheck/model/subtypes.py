@@ -77,6 +77,8 @@ def covers(target: Type, source: Type) -> bool:
 
     The two types must have the same structure.
     """
+    if target is source:
+        return True
     match target, source:
         case (_, Nothing()) | (Bool(), _) | (Sort(), _) | (Int(None, None), _):
             return True

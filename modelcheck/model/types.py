@@ -8,6 +8,7 @@ either. In the open model of a proof a variable may be an `Int`, and a sort may 
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import Any, NamedTuple, TypeAlias
 
 from attrs import field
@@ -145,7 +146,7 @@ class Union:
         """True if no variant of the union has fields."""
         return all(not variant.fields for variant in self.variants)
 
-    @property
+    @cached_property
     def is_fresh(self) -> bool:
         """True for a type that is declared with `type T = fresh`."""
         return any(each.name == FRESH_FIELD for variant in self.variants for each in variant.fields)

@@ -106,9 +106,9 @@ class Safety:
         self.unclear: set[str] = set()
         self.violated: dict[str, Targets] = {}
         self.witnessed: dict[str, Targets] = {}
-        # Each entry: a name, a predicate, the states found so far, and the value to look for,
-        # which is true only for `reachable`.
-        self._of_states: list[tuple[str, Evaluator, Targets, bool]] = []
+        # Each entry: a name, the place of its errors, a predicate, the states found so far, and the
+        # value to look for, which is true only for `reachable`.
+        self._of_states: list[tuple[str, Where, Evaluator, Targets, bool]] = []
         self._of_steps: list[tuple[StepProperty, Evaluator, Targets]] = []
         self._stops = None
         if semantics.model.stops is not None:
@@ -133,13 +133,14 @@ class Safety:
                 wanted = isinstance(each, Reachable)
                 targets = (self.witnessed if wanted else self.violated)[each.name] = Targets()
                 holds = all_of(each.parts, semantics, memoized=True)
-                self._of_states.append((each.name, holds, targets, wanted))
+                self._of_states.append((each.name, in_property(each.name), holds, targets, wanted))
             case StepProperty():
                 targets = self.violated[each.name] = Targets()
                 self._of_steps.append((each, all_of(each.parts, semantics), targets))
             case Linearizable() | SequentiallyConsistent():
                 targets = self.violated[each.name] = Targets()
-                self._of_states.append((each.name, _has_order(each, semantics), targets, False))
+                holds = _has_order(each, semantics)
+                self._of_states.append((each.name, in_property(each.name), holds, targets, False))
             case _:
                 pass  # checked later, on the whole graph
 
@@ -172,8 +173,8 @@ class Safety:
         """Check the state properties in a newly discovered state."""
         frame = Frame(graph.states[number], {})
         depth = graph.depths[number]
-        for name, holds, targets, wanted in self._of_states:
-            answer = self.errors.ask(holds, frame, graph, number, in_property(name))
+        for name, where, holds, targets, wanted in self._of_states:
+            answer = self.errors.ask(holds, frame, graph, number, where)
             if answer is None:
                 self.unclear.add(name)
             elif answer == wanted:

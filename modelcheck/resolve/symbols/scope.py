@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Literal, TypeAlias
 
-from attrs import evolve, field
+from attrs import field
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.terms import Let, Name, Term
@@ -99,15 +99,18 @@ class Scope:
 
     def bind(self, name: str, bound: Bound) -> Scope:
         """Return a copy of the scope with one more local name."""
-        return evolve(self, names={**self.names, name: bound})
+        names = {**self.names, name: bound}
+        return Scope(self.module, self.site, names, self.facts, self.unavailable)
 
     def know(self, facts: Facts) -> Scope:
         """Return a copy of the scope with added facts about which variants expressions have."""
-        return evolve(self, facts=both(self.facts, facts)) if facts else self
+        if not facts:
+            return self
+        return Scope(self.module, self.site, self.names, both(self.facts, facts), self.unavailable)
 
     def at(self, site: ExpressionSite) -> Scope:
         """Return a copy of the scope with another site, which changes what may be read."""
-        return evolve(self, site=site)
+        return Scope(self.module, site, self.names, self.facts, self.unavailable)
 
 
 def both(left: Facts, right: Facts) -> Facts:
