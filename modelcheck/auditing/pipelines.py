@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from functools import partial
 
 from attrs import evolve
 
@@ -18,6 +19,7 @@ from modelcheck.auditing.incidents.selection import has_only_stages
 from modelcheck.auditing.progress import Monitor
 from modelcheck.auditing.result import Audit, Finding
 from modelcheck.auditing.settings import AuditSettings
+from modelcheck.checking.repairs.variants import interpreted_if_small
 from modelcheck.diagnostics import Diagnostic, listing
 from modelcheck.lint.accepted import acceptances
 from modelcheck.loading.file import File
@@ -26,6 +28,9 @@ from modelcheck.model.model import Check
 from modelcheck.native.options import SearchOptions
 from modelcheck.results.caveats import Caveats, Gap
 from modelcheck.running.search import search
+
+_MOST_INTERPRETED = 2_000
+"""A check with fewer states is searched in less time than it takes to compile the first model."""
 
 
 def _search_options(settings: AuditSettings) -> SearchOptions:
@@ -38,14 +43,19 @@ def as_written(
 ) -> Audit:
     """Begin the audit of a file that has only stages, by searching its checks."""
     options = _search_options(settings)
-    outcomes = (search(each, options, lambda _: monitor.is_over()) for each in checks)
+    searches = (partial(search, each, progress=lambda _: monitor.is_over()) for each in checks)
+    outcomes = (interpreted_if_small(each, options, _MOST_INTERPRETED) for each in searches)
     return Audit(file, settings, tuple(map(monitor.with_cause, outcomes)))
 
 
 def with_pipelines(audit: Audit, checks: Sequence[Check], monitor: Monitor) -> Audit:
     """Audit the pipeline of each check. Unlike mutants, incidents are also tried if it fails."""
     options = _search_options(audit.settings)
-    audited = (audit_pipeline(audit.file, each, options, monitor) for each in checks)
+    sizes = {each.check.name: each.stats.distinct for each in audit.outcomes}
+    audited = (
+        audit_pipeline(audit.file, each, options, monitor, sizes.get(each.name, 0))
+        for each in checks
+    )
     pipelines = tuple(each for each in audited if each is not None)
     findings = [
         Finding(finding_of(audit.file, proposal), proposal.accepted)

@@ -28,6 +28,7 @@ from modelcheck.model.effort import charged_to, count_one, effort_so_far
 from modelcheck.model.model import Check, Model
 from modelcheck.model.stopping import NOTE_GRACE_SECONDS, OutOfTime, stopping_when
 from modelcheck.native.options import SearchOptions
+from modelcheck.reference.semantics import Semantics
 from modelcheck.results.conclude import broken_off
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.progress import NOTHING, LatestProgress, Progress
@@ -39,11 +40,13 @@ def search(
     progress: Progress | None = None,
     annotate: Callable[[Outcome], Outcome] = lambda outcome: outcome,
     started: Deadline | None = None,
+    interpreter: Callable[[Model], Semantics] = Semantics,
 ) -> Outcome:
     """Search a check, again with larger inferred bounds where needed. Raises SpecError.
 
     annotate  adds explanations to the outcome; they are left out if the time limit ends it
     started   replaces `options.limits.seconds`, if the time began to run before this search
+    interpreter  makes the interpreter with which the reference engine searches a model
     """
     began = effort_so_far()
     on_progress = None if progress is None else LatestProgress(progress)
@@ -82,6 +85,7 @@ def search(
                     options.until,
                     engine_deadline(),
                     stop_at_failure=options.stop_at_failure,
+                    interpreter=interpreter,
                 )
         from modelcheck.checking.search import native
 

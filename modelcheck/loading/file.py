@@ -267,13 +267,13 @@ def instance_for_verdicts(
     settings: Settings,
     changes: Sequence[Change],
     *,
-    lists_settings: bool = True,
+    is_described: bool = True,
 ) -> Check:
     """Instantiate a check with other arguments for its modules. Raises SpecError.
 
     It is faster than `File.instance`, because it leaves out what only the report of a trace needs.
 
-    lists_settings  if false, the model has no `module_settings` either
+    is_described  if false, the model has no `module_settings` and no assumptions either
     """
     from modelcheck.loading.settings import as_overrides
     from modelcheck.resolve.instance import instantiate
@@ -281,7 +281,7 @@ def instance_for_verdicts(
     check_info(file, name)
     changed = tuple(map(_as_argument, changes))
     overrides = evolve(
-        as_overrides(settings), changed=changed, verdicts_only=True, lists_settings=lists_settings
+        as_overrides(settings), changed=changed, verdicts_only=True, is_described=is_described
     )
     return instantiate(file.resolved, name, overrides)
 

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check
+from modelcheck.model.model import Check, Model
 from modelcheck.model.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
 from modelcheck.reference.search import Exploration, explore
 from modelcheck.reference.semantics import Semantics
@@ -34,6 +34,7 @@ def check(
     deadline: Deadline | None = None,
     *,
     stop_at_failure: bool = True,
+    interpreter: Callable[[Model], Semantics] = Semantics,
 ) -> Outcome:
     """Run a check with the reference engine, and return its outcome.
 
@@ -42,6 +43,7 @@ def check(
     until       if given, search until each of these properties or errors was seen violated
     deadline    replaces `limits.seconds`, if the time began to run before this search
     stop_at_failure  end a large search at a violation that the check does not expect
+    interpreter  makes the interpreter of the model
     """
     watch = Watch(
         check, progress, keep_going=keep_going, until=until, stop_at_failure=stop_at_failure
@@ -60,7 +62,7 @@ def check(
     interruptible = deadline.interrupted_by(lambda: reports.ask(lambda: so_far))
     try:
         with stopping_when(interruptible.is_over):
-            semantics = Semantics(check.model)
+            semantics = interpreter(check.model)
             run = explore(semantics, limits, is_over, watch.progress, deadline)
     except OutOfTime:  # while constants and initial values were evaluated
         return broken_off(check, NOTHING, interruptible.reason)

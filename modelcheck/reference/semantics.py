@@ -97,7 +97,7 @@ class Semantics:
         self.statements = Statements(self.evaluators, self.tracker)
         self.process = cache(Process)  # the edges of a graph share these objects
         self._actions = [_Steps(action, self) for action in model.actions]
-        self._possible = [steps for steps in self._actions if not _is_disabled(steps.action)]
+        self._possible = [steps for steps in self._actions if not is_disabled(steps.action)]
         self._by_name = {steps.action.name: steps for steps in self._actions}
         self._initial = [
             self._first_values(variable, first)
@@ -302,10 +302,10 @@ class Semantics:
         return value
 
 
-def _is_disabled(action: Action) -> bool:
-    """Return true for an action that evaluates nothing but a guard `false`."""
+def is_disabled(action: Action) -> bool:
+    """Return true for an action that evaluates nothing but `when false`."""
     match action.binders, action.guards:
-        case (), (Guard(Truth(False)), *_):
+        case (), (Guard(Truth(False), None), *_):
             return True
     return False
 

@@ -29,6 +29,7 @@ from modelcheck.resolve.declarations.refinement import refine
 from modelcheck.resolve.declarations.unused import warn_of_unused
 from modelcheck.resolve.expressions.context import CONSTANT
 from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.library_cache import LibraryCache
 from modelcheck.resolve.misused_modules import one_for_each_use
 from modelcheck.resolve.observations import elaborate_check_lines, record_observations
 from modelcheck.resolve.proof_table import ProofTable
@@ -101,6 +102,7 @@ class ResolvedFile:
     table     the `check` blocks as syntax trees; `proof_table` has the `proof` blocks
     uses      which declaration each name refers to, if that was recorded
     sources   its own source, and those of all direct and indirect imports
+    library   what the variants of its checks have elaborated of the imported files
     """
 
     source: Source = field(repr=False)
@@ -113,6 +115,7 @@ class ResolvedFile:
     proof_table: ProofTable = field(repr=False)
     uses: Uses = field(repr=False)
     sources: tuple[Source, ...] = field(repr=False)
+    library: LibraryCache = field(factory=LibraryCache, init=False, eq=False, repr=False)
 
     @property
     def unset(self) -> dict[str, bool]:

@@ -66,7 +66,7 @@ class Overrides:
     changed   arguments that replace those of the file, by the name of their `use`
     verdicts_only  leave out the messages of properties, the `show` lines of modules, and the
               check's other sizes and baselines
-    lists_settings  if false, leave out the `setting` lines of modules
+    is_described  if false, leave out the `setting` lines of modules and the assumptions
     compared_modules  if given, the model only serves to replay a trace. It has no messages, no
               incidents and no `setting` lines, and only these modules have a view
     """
@@ -78,7 +78,7 @@ class Overrides:
     private: bool = False
     changed: tuple[tuple[str, tree.ValueBinding], ...] = ()
     verdicts_only: bool = False
-    lists_settings: bool = True
+    is_described: bool = True
     compared_modules: frozenset[str] | None = None
 
 
@@ -102,6 +102,8 @@ def instantiate(
     # Elaboration adds each inferred bound that it meets to this dict, even if it then fails.
     used = {} if capacities is None else capacities
     instantiation = _instantiation(file, declared, overrides, used)
+    if overrides.verdicts_only:
+        file.library.fill_in(instantiation)
     try:
         made = _built(file, declared, overrides, instantiation)
     except SpecError as error:
@@ -127,6 +129,7 @@ def instantiate(
         resized=lambda sizes: instantiate(file, name, overrides, sizes).model,
     )
     if overrides.verdicts_only:
+        file.library.keep(instantiation)
         return check  # the functions below would keep the symbol tables of many variants alive
     return evolve(
         check,
@@ -211,7 +214,7 @@ def _instantiation(
     instantiation.terms.types.uses = file.uses.of_check(declared.name.name)
     instantiation.terms.is_for_check = True
     instantiation.terms.verdicts_only = overrides.verdicts_only
-    instantiation.terms.lists_settings = overrides.lists_settings
+    instantiation.terms.is_described = overrides.is_described
     instantiation.terms.compared_modules = overrides.compared_modules
     instantiation.terms.types.interpreted = overrides.interpreted
     instantiation.terms.types.capacities = capacities

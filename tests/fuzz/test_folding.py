@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from attrs import evolve
 
-from modelcheck.checking.repairs.folding import folded_model
+from modelcheck.checking.repairs.folding import ConstantFolder
 from modelcheck.checking.search import native
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
@@ -49,7 +49,7 @@ def assert_same(check: Check, engine: str = "reference", states: int = 30) -> No
     written = evolve(check.model, properties=safety, scenarios=())
     check = evolve(check, model=written, expectations=(ExpectHolds(),))
     expected = observed(check, engine, states)
-    folded = folded_model(written)
+    folded = ConstantFolder().folded_model(written)
     assert folded is not written
     assert observed(evolve(check, model=folded), engine, states) == expected
 

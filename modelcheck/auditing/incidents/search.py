@@ -42,15 +42,17 @@ _NO_INCIDENT = "crashes"
 
 
 def audit_pipeline(
-    file: File, check: Check, options: SearchOptions, monitor: Monitor
+    file: File, check: Check, options: SearchOptions, monitor: Monitor, states: int
 ) -> PipelineAudit | None:
     """Audit a check of a file, with these options for each search. None if it was stopped.
 
     A stopped audit has no partial result, because its changes were not checked together.
+
+    states  the size of the check as it is written, or 0; it only selects the first engine
     """
     try:
         with _only_young_collections():
-            result = _PipelineSearch(file, check, options, monitor).run()
+            result = _PipelineSearch(file, check, options, monitor, states).run()
     except _AuditStopped:
         return None
     return None if monitor.stopped else result
@@ -75,11 +77,14 @@ class _AuditStopped(Exception):
 
 
 class _PipelineSearch:
-    def __init__(self, file: File, check: Check, options: SearchOptions, monitor: Monitor) -> None:
+    def __init__(
+        self, file: File, check: Check, options: SearchOptions, monitor: Monitor, states: int
+    ) -> None:
         self.file = file
         self.check = check
         self.options = options
         self.monitor = monitor
+        self.states = states
         self.trials = IncidentTrials(check, self._variants_with)
 
     def run(self) -> PipelineAudit:
@@ -100,18 +105,19 @@ class _PipelineSearch:
         return PipelineAudit(self.check.name, tuple(proposals), tuple(results), not_tried, simpler)
 
     def _variants_with(self, settings: Settings) -> Variants:
-        def build(changes: Changes, *, lists_settings: bool = True) -> Check:
+        def build(changes: Changes, *, is_described: bool = True) -> Check:
             if self.monitor.is_over():
                 raise _AuditStopped
             return instance_for_verdicts(
-                self.file, self.check.name, settings, changes, lists_settings=lists_settings
+                self.file, self.check.name, settings, changes, is_described=is_described
             )
 
         return Variants(
             build,
             self.options,
             lambda _: self.monitor.is_over(),
-            build_quickly=partial(build, lists_settings=False),
+            states=0 if settings.budgets else self.states,  # failures cause nearly all states
+            build_quickly=partial(build, is_described=False),
         )
 
     def _changes_hidden_by_failures(self, basic: Changes) -> Changes:
@@ -207,7 +213,7 @@ class _PipelineSearch:
         )
 
     def _proposals(self, basic: Changes, changes: Changes) -> Iterator[ProposedChange]:
-        changed = self.trials.variants.check_with_settings(changes) or self.check
+        changed = self.trials.variants.described_check(changes) or self.check
         settings = settings_of(changed.model, changes)
         for group, runs in Attribution(self.trials, basic, tuple(settings)).groups():
             grouped = tuple(settings[each] for each in group)
@@ -227,7 +233,8 @@ class _PipelineSearch:
         return tuple(settings_of(check.model, basic).values())
 
     def _not_tried(self, changes: Changes) -> tuple[Assumption, ...]:
-        check = self.trials.variants.check(changes + self.trials.switches(None)) or self.check
+        arguments = changes + self.trials.switches(None)
+        check = self.trials.variants.described_check(arguments) or self.check
         tried = {each.assumption for each in check.model.incidents}
         return tuple(each for each in check.model.assumptions if each not in tried)
 

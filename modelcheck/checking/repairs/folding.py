@@ -15,14 +15,14 @@ from typing import Any, NamedTuple, get_args
 
 from attrs import evolve
 
-from modelcheck.analysis.fingerprint import PLAIN
+from modelcheck.analysis.fingerprint import PLAIN, digest
 from modelcheck.analysis.possible_errors import errors_of
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.terms import Evaluators
 from modelcheck.model import terms as core
 from modelcheck.model.constant import constant
 from modelcheck.model.model import Action, Invariant, Model, Reachable
-from modelcheck.model.statements import Choice, Guard, Statement
+from modelcheck.model.statements import Choice, Effect, Guard, Statement
 from modelcheck.model.terms import And, Or, Term, Truth
 from modelcheck.model.types import Bool, Int, Range, Type, Union
 from modelcheck.model.variables import Variable
@@ -35,34 +35,7 @@ _NEVER_EVALUATED = (
 
 _TERMS = frozenset(get_args(Term))
 _LEAVES = PLAIN | {*get_args(Type), Variable, Truth, core.Number, core.Name}
-
-
-def folded_model(model: Model) -> Model:
-    """Return a model with the same states, steps and verdicts, whose lines are triggered alike.
-
-    It is for a search, and not for reports that quote its code or ask why a line is vacuous. A
-    model with other properties than invariants and `reachable` is returned as it is.
-
-    Cost: one traversal of the code that stays.
-    """
-    if model.inferred or model.history is not None:  # a search builds such a model again
-        return model
-    if not all(isinstance(each, Invariant | Reachable) for each in model.properties):
-        return model
-    fold = _ConstantFolder().fold
-    stops = model.stops
-    return evolve(
-        model,
-        initial=fold(model.initial),
-        init=fold(model.init),
-        equations=fold(model.equations),
-        actions=fold(model.actions),
-        properties=fold(model.properties),
-        constraint=fold(model.constraint),
-        # `parts_of_stops` finds the declared condition as the last of these operands.
-        stops=rebuilt(stops, fold) if isinstance(stops, Or) else fold(stops),
-        declared_stops=fold(model.declared_stops),
-    )
+_DEFINITIONS = frozenset({core.Function, Effect, Action, Invariant})
 
 
 class _Obstacles(NamedTuple):
@@ -72,20 +45,61 @@ class _Obstacles(NamedTuple):
     has_local_name: bool
 
 
-class _ConstantFolder:
-    """Folds the nodes of one model. Each table keeps its nodes alive, so that no `id` is reused."""
+class ConstantFolder:
+    """Folds similar models, one after another.
+
+    Their equal `let`s, effects, actions and invariants become one object, so that whatever is
+    cached for it serves them all. Each table keeps its nodes alive, so that no `id` is reused.
+    """
 
     def __init__(self) -> None:
+        self._definitions: dict[str, object] = {}  # by their digests
+        self._functions: dict[int, tuple[object, Any]] = {}  # those of a library recur
         self._folded: dict[int, tuple[object, Any]] = {}
         self._obstacles: dict[int, tuple[object, _Obstacles]] = {}
+        self._obstacles_of_functions: dict[int, tuple[object, _Obstacles]] = {}
         self._evaluators = Evaluators()
 
-    def fold(self, part: Any) -> Any:
+    def folded_model(self, model: Model) -> Model:
+        """Return a model with the same states, steps, verdicts and triggers of lines.
+
+        It is for a search, and not for reports that quote its code or ask why a line is vacuous.
+        A model with other properties than invariants and `reachable` is returned as it is.
+
+        Cost: one traversal of the code that stays.
+        """
+        if model.inferred or model.history is not None:  # a search builds such a model again
+            return model
+        if not all(isinstance(each, Invariant | Reachable) for each in model.properties):
+            return model
+        fold = self._fold
+        stops = model.stops
+        folded = evolve(
+            model,
+            initial=fold(model.initial),
+            init=fold(model.init),
+            equations=fold(model.equations),
+            actions=fold(model.actions),
+            properties=fold(model.properties),
+            constraint=fold(model.constraint),
+            # `parts_of_stops` finds the declared condition as the last of these operands.
+            stops=rebuilt(stops, fold) if isinstance(stops, Or) else fold(stops),
+            declared_stops=fold(model.declared_stops),
+        )
+        self._folded.clear()
+        self._obstacles.clear()
+        return folded
+
+    def _fold(self, part: Any) -> Any:
         if type(part) in _LEAVES:
             return part
-        known = self._folded.get(id(part))
+        table = self._functions if type(part) is core.Function else self._folded
+        known = table.get(id(part))
         if known is None:
-            known = self._folded[id(part)] = part, self._evaluated(self._pruned(part))
+            folded = self._evaluated(self._pruned(part))
+            if type(folded) in _DEFINITIONS:
+                folded = self._definitions.setdefault(digest(folded), folded)
+            known = table[id(part)] = part, folded
         return known[1]
 
     def _pruned(self, part: Any) -> Any:
@@ -93,32 +107,32 @@ class _ConstantFolder:
         match part:
             case And() | Or():
                 return self._connective(part)
-            case core.Call(function, ()) if _is_literal(body := self.fold(function.body)):
+            case core.Call(function, ()) if _is_literal(body := self._fold(function.body)):
                 if body.type == function.result == part.type:  # most are arguments of modules
                     return body
-            case core.If() if isinstance(condition := self.fold(part.condition), Truth):
-                taken = self.fold(part.then if condition.value else part.otherwise)
+            case core.If() if isinstance(condition := self._fold(part.condition), Truth):
+                taken = self._fold(part.then if condition.value else part.otherwise)
                 if taken.type == part.type:
                     return taken
                 # The `if` stays, because it converts the value to its own type.
                 return evolve(part, condition=condition, then=taken, otherwise=taken)
-            case Choice() if isinstance(condition := self.fold(part.condition), Truth):
+            case Choice() if isinstance(condition := self._fold(part.condition), Truth):
                 # The block stays, because it is the scope of its names.
-                block = self.fold(part.then if condition.value else part.otherwise)
+                block = self._fold(part.then if condition.value else part.otherwise)
                 return Choice(Truth(True), block, span=part.span)
             case Action():
                 # Only liveness depends on fairness, which refers to parameters that may be removed.
                 return self._action(evolve(part, fairness=None))
             case Invariant():
                 return evolve(part, parts=tuple(map(self._line, part.parts)))
-        changed = [each for each in children(part) if self.fold(each) is not each]
-        return rebuilt(part, self.fold) if changed else part
+        changed = [each for each in children(part) if self._fold(each) is not each]
+        return rebuilt(part, self._fold) if changed else part
 
     def _connective(self, term: And | Or) -> Term:
         deciding = isinstance(term, Or)
         operands: list[Term] = []
         for each in term.operands:
-            operand = self.fold(each)
+            operand = self._fold(each)
             if not isinstance(operand, Truth):
                 operands.append(operand)
             elif operand.value == deciding:
@@ -129,7 +143,7 @@ class _ConstantFolder:
         return operands[0] if operands else Truth(not deciding, span=term.span)
 
     def _action(self, action: Action) -> Action:
-        binders = self.fold(action.binders)
+        binders = self._fold(action.binders)
         body = tuple(self._body(action.body))
         if not body or not _disables(body[0]) or errors_of(body[0]):
             return evolve(action, binders=binders, body=body)
@@ -143,7 +157,7 @@ class _ConstantFolder:
         is_reached = True
         for each in body:
             if is_reached:
-                statement = self.fold(each)
+                statement = self._fold(each)
                 yield statement
                 is_reached = not _disables(statement)
             elif isinstance(each, Guard) and each.limit:  # a search has a count for each limit
@@ -153,15 +167,15 @@ class _ConstantFolder:
         """Fold a line of an invariant, but keep its trigger: see `analysis/antecedent.py`."""
         match line:
             case core.Implies(left, right):
-                return evolve(_with_trigger(self.fold(left), self.fold(right)), span=line.span)
+                return evolve(_with_trigger(self._fold(left), self._fold(right)), span=line.span)
             case And((only,)):
                 return evolve(line, operands=(self._line(only),))
             case core.Forall(binders, body):
-                return evolve(line, binders=self.fold(binders), body=self._line(body))
+                return evolve(line, binders=self._fold(binders), body=self._line(body))
             case core.Let(_, value, body):
-                return evolve(line, value=self.fold(value), body=self._line(body))
+                return evolve(line, value=self._fold(value), body=self._line(body))
             case _:  # `false or (p implies q)` must not get an antecedent
-                return Or((self.fold(line),), span=line.span)
+                return Or((self._fold(line),), span=line.span)
 
     def _evaluated(self, part: Any) -> Any:
         """Replace a constant expression by its value, unless it is undefined."""
@@ -174,7 +188,8 @@ class _ConstantFolder:
         return part
 
     def _obstacles_of(self, part: object) -> _Obstacles:
-        if id(part) not in self._obstacles:
+        table = self._obstacles_of_functions if type(part) is core.Function else self._obstacles
+        if id(part) not in table:
             is_kept = isinstance(part, _NEVER_EVALUATED)
             has_name = isinstance(part, core.Name)
             for child in [part.body] if isinstance(part, core.Function) else children(part):
@@ -185,8 +200,8 @@ class _ConstantFolder:
                 has_name = has_name or inner.has_local_name
             # A function binds all the names that its body reads.
             has_name = has_name and not isinstance(part, core.Function)
-            self._obstacles[id(part)] = part, _Obstacles(is_kept, has_name)
-        return self._obstacles[id(part)][1]
+            table[id(part)] = part, _Obstacles(is_kept, has_name)
+        return table[id(part)][1]
 
 
 def _disables(statement: Statement) -> bool:

@@ -40,12 +40,12 @@ def safest_changes(
     """
 
     def is_accepted(changes: Changes) -> bool:
-        return variants.check_with_settings(changes + situation(changes)) is not None
+        return variants.described_check(changes + situation(changes)) is not None
 
     changes = start if is_accepted(start) else ()
     # A later round finds the values that need an earlier change, as an upsert needs its key.
     for _ in range(_MOST_ROUNDS):
-        check = variants.check_with_settings(changes + situation(changes))
+        check = variants.described_check(changes + situation(changes))
         if check is None:
             break
         fixed = {(each.module, each.setting) for each in situation(changes)}

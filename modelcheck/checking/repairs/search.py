@@ -154,7 +154,7 @@ class _RepairSearch:
     def _least_wanted_first(self, changes: Changes) -> Changes:
         """Put changes of code before vendors' settings, and otherwise keep the file's order."""
         safest = safest_changes(self.variants, may_change=self.may_change)
-        check = self.variants.check_with_settings(safest)
+        check = self.variants.described_check(safest)
         settings = () if check is None else check.model.module_settings
         ranked = sorted(settings, key=lambda each: not each.is_code)
         ranks = {(each.module, each.name): rank for rank, each in enumerate(ranked)}

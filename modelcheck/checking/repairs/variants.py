@@ -6,11 +6,13 @@ question gets the cheapest answer that is still exact:
 1. A known counterexample is imitated. That can show that a property fails, never that it holds.
 2. Constants are folded. A variant that then equals one that was searched shares that outcome.
 3. A small model is searched by the interpreter, which ends before it could have been compiled.
+   It looks up the steps that it has taken before, in this variant or in another.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator
+from functools import partial
 from itertools import islice
 from typing import TypeAlias
 
@@ -18,20 +20,20 @@ from attrs import evolve
 
 from modelcheck.analysis.fingerprint import digest
 from modelcheck.checking.engines import search
-from modelcheck.checking.repairs.folding import folded_model
+from modelcheck.checking.repairs.folding import ConstantFolder
 from modelcheck.checking.repairs.imitation import violated_in_similar_run
+from modelcheck.checking.repairs.shared_steps import SharedSteps
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.limits import StopReason
 from modelcheck.model.model import Check, ExpectHolds, Model
 from modelcheck.model.view import Change, Changes
 from modelcheck.native.options import SearchOptions
-from modelcheck.reference.semantics import Semantics
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.progress import Progress
 from modelcheck.results.repairs import holding_in, violated_in
 from modelcheck.results.trace import Trace
 
-MOST_INTERPRETED = 5_000
+MOST_INTERPRETED = 10_000
 """The number of states that the interpreter searches in about the time of one compilation."""
 
 _MOST_IMITATED = 3
@@ -56,7 +58,7 @@ class Variants:
     options   those of each search, so a limit applies to each one separately
     progress  is called during each search, and may end it
     states    the expected size of the first search, which only selects the engine
-    build_quickly  as `build`, but its models need not have `module_settings`
+    build_quickly  as `build`, but its models need not have `module_settings` and assumptions
     """
 
     def __init__(
@@ -69,7 +71,7 @@ class Variants:
     ) -> None:
         self._build = build
         self._build_quickly = build_quickly
-        self._without_settings: set[_Key] = set()
+        self._undescribed: set[_Key] = set()
         self._options = evolve(options, keep_going=True, stop_at_failure=False, until=())
         self._progress = progress
         self._states = states
@@ -79,6 +81,8 @@ class Variants:
         self._outcomes: dict[_Key, Outcome] = {}
         self._by_behaviour: dict[str, Outcome] = {}
         self._refuted: dict[_Key, set[str]] = {}
+        self._folder = ConstantFolder()
+        self._steps = SharedSteps()
 
     def check(self, changes: Changes) -> Check | None:
         """Return the check with these changes, which expects `holds`; None if it has an error."""
@@ -86,15 +90,15 @@ class Variants:
         if key not in self._checks and key not in self._errors:
             self._add(changes, self._build_quickly or self._build)
             if self._build_quickly is not None and key in self._checks:
-                self._without_settings.add(key)
+                self._undescribed.add(key)
         return self._checks.get(key)
 
-    def check_with_settings(self, changes: Changes) -> Check | None:
-        """As `check`, for a caller that reads the `module_settings` of the model."""
+    def described_check(self, changes: Changes) -> Check | None:
+        """As `check`, for a caller that reads the `module_settings` or the assumptions."""
         key = _key(changes)
-        if key in self._without_settings or (key not in self._checks and key not in self._errors):
+        if key in self._undescribed or (key not in self._checks and key not in self._errors):
             self._add(changes, self._build)
-            self._without_settings.discard(key)
+            self._undescribed.discard(key)
         return self._checks.get(key)
 
     def _add(self, changes: Changes, build: Callable[[Changes], Check]) -> None:
@@ -159,7 +163,7 @@ class Variants:
         check = self.check(changes)
         traces = list(islice(self._counterexamples(key, name), _MOST_IMITATED))
         if check is not None and traces and name not in refuted:
-            semantics = Semantics(self._folded_model(check, key))
+            semantics = self._steps.semantics(self._folded_model(check, key))
             for trace in traces:
                 refuted |= violated_in_similar_run(semantics, trace)
                 if name in refuted:
@@ -185,7 +189,7 @@ class Variants:
 
     def _folded_model(self, check: Check, key: _Key) -> Model:
         if key not in self._folded:
-            self._folded[key] = folded_model(check.model)
+            self._folded[key] = self._folder.folded_model(check.model)
         return self._folded[key]
 
     def _shared_search(self, check: Check, key: _Key) -> Outcome:
@@ -199,15 +203,21 @@ class Variants:
         return evolve(self._by_behaviour[behaviour], check=check)
 
     def _search(self, check: Check, key: _Key) -> Outcome:
-        options = self._options
+        run = partial(search, check, progress=self._progress, interpreter=self._steps.semantics)
         expected = next((each.stats.distinct for each in self._nearest(key)), self._states)
         # An attempt that fails is wasted, so there must be room for a variant that is larger.
-        if 2 * expected < MOST_INTERPRETED and options.engine != "reference":
-            states = min(MOST_INTERPRETED, options.limits.states or MOST_INTERPRETED)
-            small = evolve(
-                options, engine="reference", limits=evolve(options.limits, states=states)
-            )
-            outcome = search(check, small, self._progress)
-            if all(each.reason is not StopReason.STATES for each in outcome.limits):
-                return outcome
-        return search(check, options, self._progress)
+        if 2 * expected < MOST_INTERPRETED:
+            return interpreted_if_small(run, self._options, MOST_INTERPRETED)
+        return run(self._options)
+
+
+def interpreted_if_small(
+    run: Callable[[SearchOptions], Outcome], options: SearchOptions, states: int
+) -> Outcome:
+    """Run a search with the reference engine, and if it has more `states`, with the `options`."""
+    if options.engine != "reference":
+        limits = evolve(options.limits, states=min(states, options.limits.states or states))
+        outcome = run(evolve(options, engine="reference", limits=limits))
+        if all(each.reason is not StopReason.STATES for each in outcome.limits):
+            return outcome
+    return run(options)

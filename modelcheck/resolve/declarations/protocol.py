@@ -10,7 +10,6 @@ table (`Module`) that resolves its names.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import chain, takewhile
 from typing import TypeAlias
@@ -184,8 +183,7 @@ class Protocol:
         )
         entities = (entity for table in tables for entity in table.upper.values())
         templates = (each for each in entities if isinstance(each, TemplateEntity))
-        # Looking at the text first leaves most deferred templates unparsed.
-        stepping = (e for e in templates if re.search(r"(?m)^\s+step\s", e.written.span.text))
+        stepping = (e for e in templates if e.may_have_step_property)
         properties = chain(
             self.module.declarations, *(each.declaration.properties for each in stepping)
         )
@@ -265,12 +263,16 @@ class Protocol:
             return  # a replay needs no assumptions and no incidents
         add_views_of_incidents(self._views, placed)
         link_stages(self._views, self.module.declarations)
+        if self.terms.is_described:
+            self._add_assumptions(placed)
+        add_incidents(self._views, self.module, placed, self.actions, self.terms)
+
+    def _add_assumptions(self, placed: Sequence[Placed]) -> None:
         for instance, made in assumptions_in_force(self.module, placed, self.actions, self.terms):
             self.assumptions.append(made)
             if view := self._views.get(instance.partition(".")[0]):
                 self._views[view.name] = evolve(view, assumptions=(*view.assumptions, made))
         add_prerequisites(self._views, placed)
-        add_incidents(self._views, self.module, placed, self.actions, self.terms)
 
     def _find_connections(self, placed: Sequence[Placed]) -> None:
         """Record which connections each `lose` crashes, for the models of checks and proofs.
@@ -496,6 +498,8 @@ class Protocol:
         The group follows from the argument's type, or for a plain number from how the body uses it.
         Return (None, None) if there is no such argument.
         """
+        if all(owner.key is None for owner in self.module.owners):
+            return None, None
         for position, binder in enumerate(binders):
             for owner in self.module.owners:
                 if owner.key is not None and is_member(binder.type, owner.key):

@@ -60,7 +60,7 @@ def add_view(
 
 def _is_needed(line: tree.Node, e: ElaborationContext) -> bool:
     if isinstance(line, tree.SettingList):
-        return e.lists_settings and e.compared_modules is None
+        return e.is_described and e.compared_modules is None
     return not (isinstance(line, tree.Show) and e.verdicts_only)
 
 

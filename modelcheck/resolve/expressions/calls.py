@@ -329,8 +329,8 @@ def function(
     template (`signature`). For an ordinary `let` the last two are None.
     """
     key = (entity, types)
-    if key in e._functions:
-        return e._functions[key]
+    if key in e.functions:
+        return e.functions[key]
     if e.is_for_message and key in e.message_functions:
         return e.message_functions[key]
     if entity in e._open_lets:
@@ -372,7 +372,7 @@ def function(
         module=entity.module.instance,
         span=entity.span,
     )
-    e._functions[key] = (made, reads)
+    e.functions[key] = (made, reads)
     # Each message has its own errors, so the next one must find an error in this `let` again.
     if e.is_for_message and e.instantiated and not e.collector.errors:
         e.message_functions[key] = (made, reads)

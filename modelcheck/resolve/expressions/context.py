@@ -26,7 +26,7 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import Any, Self
+from typing import Any, Self, TypeAlias
 
 from attrs import Factory, evolve, field
 
@@ -68,6 +68,9 @@ from modelcheck.source import Span
 
 CONSTANT = ExpressionSite("a constant expression", state=False)
 
+Specialisation: TypeAlias = tuple[LetEntity, tuple[Type, ...]]
+"""A `let`, and the types of the arguments for which it is elaborated."""
+
 
 @define
 class Reads:
@@ -98,7 +101,7 @@ class ElaborationContext(ABC):
     general: bool = False
     for_proof: bool = False
     types: TypeTable = field(init=False)
-    _functions: dict[object, tuple[core.Function, Reads]] = Factory(dict)
+    functions: dict[Specialisation, tuple[core.Function, Reads]] = Factory(dict)
     _open_lets: list[LetEntity] = Factory(list)
     _watchers: list[Reads] = Factory(list)
     bound: dict[str, Span] = Factory(dict)
@@ -115,7 +118,7 @@ class ElaborationContext(ABC):
     """The false condition of each `use ... if` that the check lacks, by symbol table and name."""
     projections: dict[tuple[int, str], tuple[core.Function, core.Function]] = Factory(dict)
     """By the `id` of a function and a field: that function, and one for only this field."""
-    message_functions: dict[object, tuple[core.Function, Reads]] = Factory(dict)
+    message_functions: dict[Specialisation, tuple[core.Function, Reads]] = Factory(dict)
     """The `let`s that only messages have needed so far. All copies for messages share them."""
     evaluators: Evaluators = Factory(Evaluators)
     """The compiled constant expressions. All copies for messages share them."""
@@ -123,8 +126,8 @@ class ElaborationContext(ABC):
     """True when building the model of a check, which never updates `proof` variables."""
     verdicts_only: bool = False
     """True if no trace of the model is shown, so that it needs no messages and no `show` lines."""
-    lists_settings: bool = True
-    """False if nothing will read the `setting` lines of the model's modules."""
+    is_described: bool = True
+    """False if nothing will read the `setting` lines and the assumptions of the model."""
     compared_modules: frozenset[str] | None = None
     """Set if the model only serves to replay a trace; see `Overrides`."""
     makes_fresh_values: bool = False
@@ -151,7 +154,7 @@ class ElaborationContext(ABC):
         made = evolve(
             self,
             collector=Collector() if self.instantiated else self.collector,
-            functions=dict(self._functions),
+            functions=dict(self.functions),
             watchers=[],
             removed={},
             is_for_message=True,
@@ -179,7 +182,7 @@ class ElaborationContext(ABC):
     @property
     def elaborated_lets(self) -> list[core.Function]:
         """The `let`s and the arguments of templates that have been elaborated so far."""
-        return [function for function, _ in self._functions.values()]
+        return [function for function, _ in self.functions.values()]
 
     def leaves_out(self, part: tree.Node, module: Module) -> bool:
         """Return true if a syntax node is a named rule that the check removes with `without`."""
@@ -370,12 +373,12 @@ class ElaborationContext(ABC):
 
         They may contain placeholders for the state of a process whose type is still being inferred.
         """
-        functions = self._functions
-        self._functions = dict(functions)
+        functions = self.functions
+        self.functions = dict(functions)
         try:
             yield
         finally:
-            self._functions = functions
+            self.functions = functions
 
     def note(self, reads: Reads) -> None:
         """Add reads to the record of the innermost active `watch` block, if there is one."""

@@ -3,7 +3,7 @@
 A file is elaborated several times: once without settings, to type-check it, and then once for each
 check or proof. The later passes need answers that depend on the whole file, such as which locals of
 a process must be stored because a property reads them. The first pass writes these answers into
-`FileFacts`. Nothing else passes from one elaboration to another.
+`FileFacts`. Nothing else passes from one elaboration to another, but for `library_cache.py`.
 """
 
 from __future__ import annotations

@@ -19,6 +19,7 @@ For example, after `use Store(MAX = 2) as db` there are three tables:
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator
 from functools import cached_property
 from typing import TypeAlias
@@ -115,6 +116,11 @@ class TemplateEntity(_Entity):
     def declaration(self) -> tree.Template:
         """The template's syntax tree."""
         return self.written if isinstance(self.written, tree.Template) else self.written.parse()
+
+    @cached_property
+    def may_have_step_property(self) -> bool:
+        """False if its text has no `step` line. Asking this leaves a deferred template unparsed."""
+        return re.search(r"(?m)^\s+step\s", self.written.span.text) is not None
 
 
 @frozen(eq=False)

@@ -99,7 +99,7 @@ class TypeTable:
     sort: SortOf
     general: bool
     bound_term: BoundTerm
-    _done: dict[TypeEntity, Type] = Factory(dict)
+    resolved: dict[TypeEntity, Type] = Factory(dict)
     _open: list[TypeEntity] = field(factory=list)
     _sizes: dict[int, int] = Factory(dict)
     _without_up_to: dict[int, Type] = Factory(dict)
@@ -118,9 +118,14 @@ class TypeTable:
     open_ranges: list[SizeCondition] = Factory(list)
     """In a proof: that no written range is empty, and no argument of a module below its range."""
 
+    @property
+    def has_endless_collections(self) -> bool:
+        """True if a bag or sequence without `up to` has been resolved."""
+        return bool(self._without_up_to)
+
     def continue_from(self, other: TypeTable) -> None:
         """Take over the types that another table has resolved, for use in the interpreter only."""
-        self._done = dict(other._done)
+        self.resolved = dict(other.resolved)
         self._without_up_to = dict(other._without_up_to)
         self.uses = other.uses
         self.interpreted = True
@@ -326,8 +331,8 @@ class TypeTable:
 
     def declared(self, entity: TypeEntity, span: Span) -> Type:
         """Resolve a `type` declaration once, and report recursive or oversized types."""
-        if entity in self._done:
-            return self._done[entity]
+        if entity in self.resolved:
+            return self.resolved[entity]
         if entity in self._open:
             self.collector.error(
                 "recursive-type",
@@ -355,14 +360,14 @@ class TypeTable:
             )
             parts = 1
             result = NOTHING
-        self._done[entity] = result
+        self.resolved[entity] = result
         self.uses.add(entity.span, entity, result)
         self._sizes[id(result)] = parts
         return result
 
     def _count_parts(self, type_: Type) -> int:
         """Count the variants and leaf fields of a type with all nested types expanded."""
-        # The id is that of a declared type, which `_done` keeps alive.
+        # The id is that of a declared type, which `resolved` keeps alive.
         if id(type_) in self._sizes:
             return self._sizes[id(type_)]
         match type_:

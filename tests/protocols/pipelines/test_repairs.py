@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 import pytest
 
 from modelcheck.checking.engines import search
 from modelcheck.checking.repairs.alternatives import list_repairs
 from modelcheck.checking.repairs.variants import Variants
 from modelcheck.loading import loader
+from modelcheck.loading.file import instance_for_verdicts
+from modelcheck.model.settings import Settings
 from modelcheck.model.view import Change
 from modelcheck.native.options import SearchOptions
 from modelcheck.results.repairs import RepairProposal
@@ -74,16 +78,21 @@ def test_a_consumer_without_automatic_commits_is_told_what_its_code_must_do() ->
 
 
 @pytest.mark.nightly
-def test_a_shared_search_gives_what_the_variants_own_search_gives() -> None:
-    file = loader.load_source(Source("chain.model", text_of("KafkaProducer | KafkaTopic | Reader")))
+@pytest.mark.timeout(900)
+@pytest.mark.parametrize(
+    "chain", ["KafkaProducer | KafkaTopic | Reader", "KafkaTopic | Consumer | JdbcSink"]
+)
+def test_a_shared_search_gives_what_the_variants_own_search_gives(chain: str) -> None:
+    file = loader.load_source(Source("chain.model", text_of(chain)))
     model = file["only"].model
     incidents = [tuple(Change(e.stage, *each) for each in e.arguments) for e in model.incidents]
     options = SearchOptions(engine="reference", keep_going=True)
-    variants = Variants(lambda changes: file.instance("only", changes=changes), options)
+    build = partial(instance_for_verdicts, file, "only", Settings(), is_described=False)
+    variants = Variants(build, options)
     tried = [*incidents, *((each,) for each in model.changes)]
-    outcomes = [each for each in map(variants.outcome, tried) if each is not None]
-    assert len({id(each.stats) for each in outcomes}) < len(outcomes), "some are shared"
-    for shared in outcomes:
-        own = search(shared.check, options)
+    outcomes = {e: outcome for e in tried if (outcome := variants.outcome(e)) is not None}
+    assert len({id(each.stats) for each in outcomes.values()}) < len(outcomes), "some are shared"
+    for changes, shared in outcomes.items():
+        own = search(file.instance("only", changes=changes), options)
         assert shared.stats.enabled == own.stats.enabled
         assert [each.verdict for each in shared.results] == [each.verdict for each in own.results]

@@ -99,7 +99,7 @@ def test_changes_share_a_line_with_their_harm_if_only_that_fits(
 
 
 def test_a_stopped_audit_does_not_blame_the_failed_check(monkeypatch: pytest.MonkeyPatch) -> None:
-    def interrupted(file: object, check: object, options: object, monitor: Monitor) -> None:
+    def interrupted(file: object, check: object, options: object, monitor: Monitor, _: int) -> None:
         monitor.stopped = True
 
     monkeypatch.setattr(pipelines, "audit_pipeline", interrupted)
