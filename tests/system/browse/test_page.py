@@ -12,6 +12,7 @@ import pytest
 from tests.command import run
 from tests.markers import nightly_after
 from tests.unit.report.runs import hostile, relay
+from tests.unit.report.test_claims import COUNTER, LIMITED
 from tests.unit.report.trace.test_views_agree import LONG
 
 pytestmark = pytest.mark.xdist_group("shipped")
@@ -206,3 +207,16 @@ def test_the_changes_of_steps_that_are_left_out_are_not_those_of_the_next(tab, w
     assert tab.locator("#state td.changed").count() == 0
     tab.keyboard.press("ArrowRight")
     assert tab.locator("#state td.changed").count() == 1
+
+
+@pytest.mark.nightly
+def test_a_matrix_says_what_it_assumes_and_what_is_undecided(tab, here):
+    Path("limited.model").write_text(LIMITED, "utf-8")
+    run("matrix", "limited.model", "--html", "limited.html")
+    tab.goto((here / "limited.html").as_uri())
+    assert tab.text_content("p.remark") == "assumed: limit counter.n < 2"
+    Path("late.model").write_text(COUNTER.replace("4 else 5", "1 else 10"), "utf-8")
+    run("matrix", "late.model", "--states", "5", "--html", "late.html")
+    tab.goto((here / "late.html").as_uri())
+    tab.click('[value="true"]')
+    assert tab.text_content("section b").startswith("It is undecided")
