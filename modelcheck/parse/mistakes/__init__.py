@@ -41,6 +41,7 @@ RULES: Final[tuple[Rule, ...]] = (
     terms.operators,
     starts.statements,
     starts.expectations,
+    starts.order_in_proof,
     signs.names,
     terms.shared_domain,
     terms.missing_words,

@@ -7,6 +7,7 @@ tables map each of our keywords to the words that people write in its place.
 
 from __future__ import annotations
 
+from itertools import takewhile
 from typing import Final
 
 from modelcheck.diagnostics import Diagnostic, Label, listing, near, pattern_for
@@ -154,4 +155,20 @@ def unknown_start(source: Source, piece: Piece) -> Diagnostic:
         if known
         else ("a declaration starts with one of: " + " ".join(sorted(DECLARATIONS)),),
         help=(did_you_mean(known[:4]),) if known else (),
+    )
+
+
+def order_in_proof(s: Situation) -> Diagnostic | None:
+    """Diagnose a `for any`, `with` or `faults` line that comes too late in a `proof` block."""
+    headers = ["for", "with", "faults"]
+    if s.declaration != "proof" or s.head not in headers or s.index > 1:
+        return None
+    earlier = takewhile(lambda line: line is not s.line, s.piece.lines[1:])
+    if all(line.first.text in headers[: headers.index(s.head)] for line in earlier):
+        return None
+    return s.report(
+        "syntax",
+        f"misplaced `{s.head}` line in a proof",
+        at=s.line.first,
+        help="the order is `for any`, `with`, `faults`, each at most once, and then the goals",
     )
