@@ -12,9 +12,11 @@ from modelcheck.analysis.possible_errors import errors_of
 from modelcheck.model.model import Liveness, Model
 from modelcheck.model.proof import Proof
 from modelcheck.model.size_conditions import SizeCondition
+from modelcheck.model.statements import Guard
 from modelcheck.model.stuttering import may_change_history
-from modelcheck.model.terms import Interval, Universe, Values
-from modelcheck.model.visit import dependence
+from modelcheck.model.terms import Arithmetic, Call, Interval, Number, Term, Universe, Values
+from modelcheck.model.types import Range
+from modelcheck.model.visit import dependence, walk
 
 INITIAL_STATE_EXISTS = "an initial state exists"
 
@@ -30,7 +32,7 @@ def assumptions(proof: Proof, sizes: Iterable[SizeCondition]) -> Iterator[str]:
     if proof.general and _may_lack_initial_states(model):
         yield INITIAL_STATE_EXISTS
     yield from (f"axiom {each.name}" for each in proof.axioms)
-    yield from (f"limit {each}" for each in model.limits)
+    yield from limit_clauses(proof)
     yield from (f"{each.name} at most {each.at_most}" for each in proof.assumed_budgets)
     if any(each.rankings for each in proof.arguments):  # nothing else uses an open budget
         yield from (f"{e.name} eventually stops" for e in model.actions if e.has_open_budget)
@@ -40,6 +42,32 @@ def assumptions(proof: Proof, sizes: Iterable[SizeCondition]) -> Iterator[str]:
     for claim in model.properties:
         if isinstance(claim, Liveness) and _may_lack_choices(claim):
             yield f"no runtime error in the domain of a `forall` of {claim.name}"
+
+
+def limit_clauses(proof: Proof) -> list[str]:
+    """List the limits, each with the fixed numbers that it names: `limit n < MOST (MOST = 2)`.
+
+    Without these, the argument of a module would look like an open parameter. The proof's own
+    settings are left out, because the result states them.
+    """
+    stated = proof.fixed_settings.values.items()
+    clauses = []
+    for line in (line for action in proof.model.actions for line in action.body):
+        if isinstance(line, Guard) and line.limit:
+            fixed = (each for each in _named_numbers(line.condition) if each not in stated)
+            values = ", ".join(f"{name} = {value}" for name, value in dict.fromkeys(fixed))
+            clauses.append(f"limit {line.limit}" + (f" ({values})" if values else ""))
+    return list(dict.fromkeys(clauses))
+
+
+def _named_numbers(condition: Term) -> Iterator[tuple[str, int]]:
+    """Yield the names that stand for a constant in a condition or in its `let`s, with the value."""
+    for node in walk(condition):
+        # The value of a parameter has the position of the name that it has replaced.
+        if isinstance(node, Number | Arithmetic | Call) and isinstance(node.type, Range):
+            name = node.span.text if node.span else ""
+            if name.isidentifier() and node.type.low == node.type.high:
+                yield name, node.type.low
 
 
 def _may_lack_initial_states(model: Model) -> bool:

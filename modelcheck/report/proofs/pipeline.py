@@ -24,7 +24,7 @@ from modelcheck.report.status import INDENT, result_line
 from modelcheck.results.outcome import Verdict
 from modelcheck.results.pipeline_proof import PipelineProofResult
 from modelcheck.results.proof import ProofVerdict
-from modelcheck.results.proof_assumptions import INITIAL_STATE_EXISTS
+from modelcheck.results.proof_assumptions import INITIAL_STATE_EXISTS, limit_clauses
 from modelcheck.text import listed, visible, wrap
 
 
@@ -125,7 +125,7 @@ def _stated(result: PipelineProofResult) -> Iterator[str]:
     yield from (each for each in result.caveats.declared if each.module)
     yield from (f"`{stage}`: {bound}" for each in result.sinks for stage, bound in each.bounds)
     # Those that exclude a run are among the bounds.
-    yield from (f"limit {each}" for each in proof.model.limits)
+    yield from limit_clauses(proof)
     yield from (f"{each.name} at most {each.at_most}" for each in proof.model.counters)
     # The stages compute some initial values, which excludes no size.
     if proof.model.init and len(proof.model.init) == len(proof.model.equations):
