@@ -384,10 +384,10 @@ class _Run:
         if not tables and all(_is_settled(each) for each in self.result().lines):
             return
         self._search_small_instances()
-        is_mended = self.task.options.suggest and not self.violations.found and self._suggest()
+        is_completed = self.task.options.suggest and not self.violations.found and self._suggest()
         # If a proved lemma completes the only open table, no larger instance can violate that line.
         # `suspected_sizes` are those of a counterexample of the solver that is not yet confirmed.
-        if not (is_mended and len(tables) == 1):
+        if not (is_completed and len(tables) == 1):
             self._search_larger_instances(filter(None, map(Table.suspected_sizes, tables)))
 
     def _first_broken(self) -> tuple[int, Example] | None:
@@ -427,6 +427,10 @@ class _Run:
         number, example = first
         table = self.tables[number]
         found, is_cut_off = suggest_lemma(self.task, table.argument, table.induction.known, example)
+        # The lemma's proof assumes what the line does, and that includes undecided lines.
+        earlier = (each for at, each in self.tables.items() if at < number)
+        if found is not None and not all(each.is_proved for each in earlier):
+            found = evolve(found, conditional=True)
         self.results[number] = evolve(
             table.result(), suggestion=found, suggestion_cut_off=is_cut_off
         )

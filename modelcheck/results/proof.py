@@ -86,10 +86,12 @@ class Suggestion:
 
     text    a `lemma` declaration that can be pasted into the file
     proves  true if the proof line succeeds with it; otherwise it only excludes the first state
+    conditional  true if its proof assumes earlier lines that are not proved, so it may be false
     """
 
     text: str
     proves: bool
+    conditional: bool = False
 
 
 @frozen

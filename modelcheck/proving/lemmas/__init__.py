@@ -99,7 +99,7 @@ def suggest_lemma(
 ) -> tuple[Suggestion | None, bool]:
     """Find a lemma that completes a failed induction, or at least excludes its counterexample.
 
-    Either is proved for any size, so no larger instance contradicts it. Return the lemma or None,
+    Either is proved for any size, assuming the `known` invariants. Return the lemma or None,
     and whether the search for the first kind was cut off. It is bounded by its work, so that the
     load of the machine does not change the suggestion.
     """

@@ -273,6 +273,8 @@ def _advice(proof_result: ProofResult, width: int) -> Iterator[str]:
                 intro = "add this lemma and name it after `using` to prove the line:"
             if each.suggestion.proves and is_about_errors(each.argument):
                 intro = "prove this lemma `by induction` in a last line to rule out runtime errors:"
+            if each.suggestion.conditional:
+                intro = f"if the unproved lines above hold, {intro}"
             yield partial_proof.with_source(intro, each.suggestion.text, width)
     yield from default_proof.advice(proof_result, width)
 
