@@ -21,6 +21,7 @@ from modelcheck.model.rank import Ranking
 from modelcheck.model.settings import Settings
 from modelcheck.model.size_conditions import SizeCondition
 from modelcheck.model.terms import Function, Parameter, Term
+from modelcheck.model.types import Type, TypeOrigin, origin_of
 from modelcheck.source import Documented, Spanned
 
 Method: TypeAlias = Literal["induction", "k-induction", "pdr", "rank"]
@@ -106,6 +107,7 @@ class Proof(Documented):
     lets      the `let` definitions that a lemma could call: those that the model uses, and
               the other ones of the file itself
     names     the names that the file defines: a lemma can use them, but cannot declare them again
+    origins   the names of types and variants among those, each with the declaration of its type
     process_locals  each local of a process: the position of the process's variable, and its name
     capacities  of a finite instance: the bounds that it gives to the types that have none. They
               make it smaller than the real instance, and exceeding one is no runtime error
@@ -130,6 +132,7 @@ class Proof(Documented):
     sampled: bool = False
     lets: tuple[Function, ...] = field(default=(), repr=False)
     names: frozenset[str] = field(default=frozenset(), repr=False)
+    origins: frozenset[tuple[str, TypeOrigin]] = field(default=frozenset(), repr=False)
     process_locals: frozenset[tuple[int, str]] = field(default=frozenset(), repr=False)
     capacities: tuple[tuple[Inferred, int], ...] = ()
     resized: Callable[[dict[Inferred, int]], Proof | None] | None = field(
@@ -177,6 +180,20 @@ class Proof(Documented):
         goals = (goal for argument in self.arguments for goal in argument.goals)
         names = (each.name for each in goals if not is_lemma(each))
         return tuple(dict.fromkeys(names))
+
+    def can_name(self, name: str, type_: Type) -> bool:
+        """Return true if in the file the name means this type, or a variant of it.
+
+        A module or a library may declare a type with the same name as another one of the file.
+        """
+        origin = origin_of(type_)
+        return name in self.names if origin is None else (name, origin) in self.origins
+
+    def visible_let(self, function: Function) -> Function | None:
+        """Return the entry of `lets` for a called function; None if the file cannot call it."""
+        # All uses of a template have the same positions, so the module must agree too.
+        same = (e for e in self.lets if e.span == function.span and e.module == function.module)
+        return next(same, None)
 
     def shown(self, sizes: Mapping[str, int]) -> tuple[tuple[str, str], ...]:
         """Format the sizes of an instance as (name, value) pairs in the file's syntax."""

@@ -20,7 +20,7 @@ from modelcheck.model.proof import Argument, Goal, Proof
 from modelcheck.model.settings import Settings, value_from_text
 from modelcheck.model.size_conditions import assumed_ranges, implied_conditions
 from modelcheck.model.terms import Function, Parameter
-from modelcheck.model.types import Bool
+from modelcheck.model.types import Bool, TypeOrigin
 from modelcheck.model.visit import dependencies, walk
 from modelcheck.parse import tree
 from modelcheck.resolve.absent_modules import requested_names, validate_presence
@@ -34,7 +34,13 @@ from modelcheck.resolve.instantiate import Instantiation
 from modelcheck.resolve.misused_modules import one_for_each_use
 from modelcheck.resolve.proof_table import ProofTable, reject_goal_as_lemma
 from modelcheck.resolve.settings import settings_of
-from modelcheck.resolve.symbols.names import LetEntity, Module, SortEntity
+from modelcheck.resolve.symbols.names import (
+    LetEntity,
+    Module,
+    SortEntity,
+    TypeEntity,
+    VariantEntity,
+)
 
 _MOST_CHOICES = 1 << 16
 """The most choices of a temporal `forall` that are enumerated to validate an instance."""
@@ -190,6 +196,7 @@ class _Proving:
             numbers=numbers,
             lets=tuple(self._functions(lambda _, let: let.span in called)),
             names=self._names(),
+            origins=frozenset(self._origins()),
             process_locals=frozenset(self._process_locals()),
             defaults=self._defaults(),
             size_conditions=(*implied, *nonempty_ranges, *types.size_conditions),
@@ -271,6 +278,15 @@ class _Proving:
             e.name.name for e in module.declarations if isinstance(e, tree.Property | tree.Axiom)
         )
         return frozenset((*module.lower_names(), *module.upper_names(), *claims))
+
+    def _origins(self) -> Iterator[tuple[str, TypeOrigin]]:
+        """Yield the file's names of types and variants, each with the declaration of its type."""
+        for name in self.module.upper_names():
+            entity = self.module.find_upper(name)
+            if isinstance(entity, TypeEntity):
+                yield name, entity.origin
+            elif isinstance(entity, VariantEntity):
+                yield from ((name, each.origin) for each in entity.types)
 
     def _process_locals(self) -> Iterator[tuple[int, str]]:
         """Yield (position of a process's variable in the state, name) for each of its locals."""

@@ -38,6 +38,7 @@ from modelcheck.model.terms import (
     IsPresent,
     IsVariant,
     Item,
+    Make,
     Name,
     Not,
     Present,
@@ -418,6 +419,11 @@ def type_name(type_: Type) -> str | None:
     if isinstance(type_, Int | Range):
         return None if type_.declared is None else type_.declared.name
     return type_.name if isinstance(type_, Sort | Union) else None
+
+
+def constructed_type(term: Term) -> Type | None:
+    """Return the type of a constructor, which `==` ignores: `Order(id)` equals `Event(id)`."""
+    return term.type if isinstance(term, Make) else None
 
 
 def substituted(part: Any, values: Mapping[str, Term]) -> Any:

@@ -25,6 +25,7 @@ from attrs import evolve
 
 from modelcheck.model.proof import Proof
 from modelcheck.model.stopping import poll
+from modelcheck.model.subtypes import agree
 from modelcheck.model.terms import (
     At,
     Binder,
@@ -39,6 +40,7 @@ from modelcheck.model.terms import (
     Make,
     Name,
     Next,
+    Number,
     OperationResult,
     Or,
     Parameter,
@@ -62,10 +64,11 @@ from modelcheck.model.types import (
     Sort,
     Type,
     Union,
+    origin_of,
 )
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import dependencies, walk
-from modelcheck.proving.lemmas.atoms import INNER, Operand, Place, guards_of
+from modelcheck.proving.lemmas.atoms import INNER, Operand, Place, constructed_type, guards_of
 from modelcheck.proving.lemmas.patterns import Pattern, key_types, patterns, within
 from modelcheck.proving.lemmas.slices import variables_read
 from modelcheck.proving.lemmas.units import Units
@@ -209,8 +212,12 @@ class Operands:
         ]
         is_made = isinstance(pattern.term, Make)
         for chosen in _covering(choices, uses)[:_MOST_FILLINGS]:
-            if len(set(chosen)) == len(chosen):
-                term, guards = pattern.filled([each.term for each in chosen])
+            values = [each.term for each in chosen]
+            if len(set(chosen)) < len(chosen) or not pattern.accepts(values):
+                continue
+            term, guards = pattern.filled(values)
+            reads = (each for each in walk(term, called=False) if isinstance(each, Read))
+            if all(self._denotes(each.index, each.variable) for each in reads if each.index):
                 indirect = not is_made or any(each.indirect for each in chosen)
                 guards = guards_of(chosen) + guards
                 yield Operand(term, guards, uses, weight=pattern.weight, indirect=indirect)
@@ -229,12 +236,24 @@ class Operands:
     def _values(self, type_: Type) -> list[Operand]:
         """List the values of an enum that the file can write; none for other types."""
         variants = enumerate(type_.variants if isinstance(type_, Union) and type_.is_enum else ())
-        visible = (index for index, variant in variants if variant.name in self.proof.names)
+        visible = (index for index, each in variants if self.proof.can_name(each.name, type_))
         return [Operand(Make(index, (), type=type_), indirect=False) for index in visible]
 
     def _is_named(self, type_: Type) -> bool:
-        is_small = isinstance(type_, Union) and len(type_.variants) <= _MOST_NAMED
-        return is_small and bool(self._values(type_))
+        """Return true for a small enum of which a lemma can write every value."""
+        if not isinstance(type_, Union) or len(type_.variants) > _MOST_NAMED:
+            return False
+        values = self._values(type_)
+        if any(each.owner.key == type_ for each in self.model.variables):
+            values = [each for each in values if not self._is_shared_variant(each.term)]
+        return len(values) == len(type_.variants)
+
+    def _is_shared_variant(self, term: Term) -> bool:
+        """Return true for a constructor that several types have. It is ambiguous before a dot."""
+        if not (isinstance(term, Make) and isinstance(term.type, Union)):
+            return False
+        variant = term.type.variants[term.variant]
+        return sum(name == variant.name for name, _ in self.proof.origins) > 1
 
     def _fits(self, operand: Operand, hole: Term) -> bool:
         """Return true if the operand may replace `hole`, a subexpression of a pattern."""
@@ -353,7 +372,8 @@ class Operands:
         if own:
             result = evolve(key, indirect=True)
             for variable in self.model.variables:
-                if self._is_member(key.type, variable):
+                group = variable.owner.key
+                if group and _is_key(key.type, group) and self._denotes(key.term, variable):
                     read = Read(variable, key.term, type=variable.type)
                     static = bool(self._static >> variable.position & 1)
                     yield evolve(result, term=read, static=static)
@@ -380,17 +400,22 @@ class Operands:
             return False
         return self.units.related(key.term, Size(sequence.term, type=INT))
 
-    def _is_member(self, type_: Type, variable: Variable) -> bool:
-        """Return true if `x.name` reads the variable for an `x` of this type.
+    def _denotes(self, member: Term, variable: Variable) -> bool:
+        """Return true if the text `member.name` means this variable of an `each` group.
 
-        A plain number is a member of every group of numbers, so the name must then be unambiguous.
+        A value whose declared type has a group belongs only to that one. Any other, such as a plain
+        number, belongs to every group of a compatible type, so the name must then be unambiguous.
         """
-        group = variable.owner.key
-        if group is None or not _is_key(type_, group):
+        assert variable.owner.key is not None
+        if self._is_shared_variant(member):
             return False
-        alike = (each.owner.key for each in self.model.variables if each.name == variable.name)
-        is_unambiguous = sum(isinstance(each, Int | Range) for each in alike) == 1
-        return is_unambiguous or _range_name(type_) == _range_name(group)
+        origin = None if isinstance(member, Number) else origin_of(member.type)
+        if origin == origin_of(variable.owner.key):
+            return True
+        groups = [(each.name, each.owner.key) for each in self.model.variables if each.owner.key]
+        if origin is not None and any(origin == origin_of(key) for _, key in groups):
+            return False
+        return sum(name == variable.name and agree(member.type, key) for name, key in groups) == 1
 
 
 def _parts(operand: Operand, hidden: Container[str] = ()) -> Iterator[Operand]:
@@ -458,7 +483,7 @@ def _distinct(operands: Iterable[Operand]) -> list[Operand]:
     first: dict[object, Operand] = {}
     for each in operands:
         variants = (guard for guard in each.guards if isinstance(guard, IsVariant))
-        first.setdefault((each.term, *variants), each)
+        first.setdefault((each.term, constructed_type(each.term), *variants), each)
     return list(first.values())
 
 
@@ -503,7 +528,14 @@ def _member_types(proof: Proof) -> list[Type]:
     for let in proof.lets:
         for _, type_ in let.parameters:
             visit(type_, key=True)
-    return list({(each, _range_name(each)): each for each in found}.values())
+    groups = {origin_of(each.owner.key) for each in proof.model.variables if each.owner.key}
+
+    def identity(type_: Type) -> object:
+        # Equal types from different declarations can have different variables.
+        origin = origin_of(type_)
+        return type_, origin if origin in groups else None, _range_name(type_)
+
+    return list({identity(each): each for each in found}.values())
 
 
 def _range_name(type_: Type) -> str | None:

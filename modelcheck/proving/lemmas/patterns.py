@@ -21,7 +21,7 @@ properties. It is 1 for the rest. Names that a pattern binds itself become `$0`,
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from contextlib import suppress
 from itertools import count
 from typing import Any
@@ -33,10 +33,12 @@ from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model.model import Invariant, StepProperty
 from modelcheck.model.proof import Proof
+from modelcheck.model.subtypes import always_fits, covers
 from modelcheck.model.terms import Name, Term
 from modelcheck.model.types import INT, Map, Seq, Set, Type
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import (
+    bound_names,
     children,
     conjuncts,
     free_names,
@@ -45,7 +47,13 @@ from modelcheck.model.visit import (
     rebuilt,
     walk,
 )
-from modelcheck.proving.lemmas.atoms import COUNT, Threshold, substituted, type_name
+from modelcheck.proving.lemmas.atoms import (
+    COUNT,
+    Threshold,
+    constructed_type,
+    substituted,
+    type_name,
+)
 
 _MOST_NODES = 60
 _MOST_HOLES = 3
@@ -56,6 +64,12 @@ _UNPRINTABLE = (
     core.Next | core.OperationResult | core.The | core.Fold | core.MapOf | core.Replace | core.BagOf
     | core.AsBag | core.Subsets
 )  # fmt: skip
+
+_ARITHMETIC = core.Arithmetic | core.ExtremeOfTwo
+_TYPED_BY_OPERANDS = (
+    core.Binder | core.If | core.Sum | core.Present | core.SetOf | core.SeqOf | core.Collect
+)
+"""The nodes, besides arithmetic, whose types have bounds that follow from numeric operands."""
 
 
 @frozen(eq=False)
@@ -71,11 +85,57 @@ class Pattern:
     guards: tuple[Term, ...]
     weight: int
 
+    def accepts(self, values: Sequence[Term]) -> bool:
+        """Return false if a value may exceed a bound that the type checker derived from its hole.
+
+        The engines trust such bounds. For an `i` in `0..1`, the `j` of `forall j in 0..i` has that
+        type too, and `m[j]` needs no check. `filled` corrects only the types of arithmetic.
+        """
+        if not (exceeded := self._exceeded(values)):
+            return True
+        for node in walk(self.term, called=False):
+            if isinstance(node, _TYPED_BY_OPERANDS) and not always_fits(node.type):
+                operands = children(node.domain if isinstance(node, core.Binder) else node)
+                if _is_computed_from(tuple(operands), exceeded):
+                    return False
+        return True
+
     def filled(self, values: Sequence[Term]) -> tuple[Term, tuple[Term, ...]]:
         """Return the expression and its guards with these values in the holes."""
         names = {f"?{index}": value for index, value in enumerate(values)}
-        guards = substituted(self.guards, names)
-        return substituted(self.term, names), tuple(e for e in guards if not _is_trivial(e))
+        parts = self.term, self.guards
+        if exceeded := self._exceeded(values):
+            parts = _widened(parts, exceeded)
+        term, guards = substituted(parts, names)
+        return term, tuple(each for each in guards if not _is_trivial(each))
+
+    def _exceeded(self, values: Sequence[Term]) -> set[str]:
+        """Return the names of the holes whose types may be too small for these values."""
+        pairs = enumerate(zip(self.holes, values, strict=True))
+        return {f"?{index}" for index, (hole, value) in pairs if not covers(hole.type, value.type)}
+
+
+def _is_computed_from(part: object, holes: Container[str]) -> bool:
+    """Return true for one of the holes, and for arithmetic, calls and tuples that have one."""
+    if isinstance(part, tuple | _ARITHMETIC | core.Call):
+        return any(_is_computed_from(each, holes) for each in children(part, called=False))
+    return isinstance(part, Name) and part.name in holes
+
+
+def _widened(part: Any, holes: Container[str]) -> Any:
+    """Copy an expression, and give the type `int` to all arithmetic on these holes."""
+    if isinstance(part, core.Function | Variable | Type):
+        return part
+    copy = rebuilt(part, lambda each: _widened(each, holes))
+    if isinstance(part, _ARITHMETIC) and _is_computed_from(part, holes):
+        return evolve(copy, type=INT)
+    return copy
+
+
+def is_copyable(term: Term) -> bool:
+    """Return true if an expression binds no name, and can be printed in a lemma as it is."""
+    nodes = walk(term, called=False)
+    return not any(bound_names(each) or isinstance(each, _UNPRINTABLE) for each in nodes)
 
 
 def _is_trivial(guard: Term) -> bool:
@@ -111,7 +171,8 @@ def patterns(proof: Proof) -> list[Pattern]:
             weight = 1
         with suppress(_Unusable):
             pattern = _Abstraction(proof).pattern(term, weight)
-            found.setdefault((pattern.term, *(each.type for each in pattern.holes)), pattern)
+            hole_types = (each.type for each in pattern.holes)
+            found.setdefault((pattern.term, constructed_type(term), *hole_types), pattern)
     return list(found.values())[:_MOST_PATTERNS]
 
 
@@ -172,7 +233,7 @@ class _Abstraction:
     """
 
     def __init__(self, proof: Proof) -> None:
-        self._lets = {each.span: each for each in proof.lets}
+        self._proof = proof
         self._holes: list[Term] = []
         self._bound = count()
         self._nodes = count()
@@ -212,8 +273,10 @@ class _Abstraction:
                 return self._copy(body, {**scope, name: self._copy(value, scope)})
             case core.Call(function, arguments):
                 values = self._copy(arguments, scope)
-                if (let := self._lets.get(function.span)) is not None:
+                if (let := self._proof.visible_let(function)) is not None:
                     return core.Call(let, values, type=let.result)
+                if _checks_bounds(node):
+                    raise _Unusable  # the types in its body and around it rely on that check
                 names = (name for name, _ in function.parameters)
                 return self._copy(function.body, dict(zip(names, values, strict=True)))
             case core.Forall() | core.Exists() | core.Count() | core.Sum():
@@ -243,6 +306,14 @@ class _Abstraction:
             for matched, value in each.lets:
                 scope[matched] = self._copy(value, scope)
         return tuple(copies), scope
+
+
+def _checks_bounds(call: core.Call) -> bool:
+    """Return true if an argument or the result of a call may be outside its declared type."""
+    function = call.function
+    types = (*(type_ for _, type_ in function.parameters), function.result)
+    values = (*call.arguments, function.body)
+    return not all(covers(type_, each.type) for type_, each in zip(types, values, strict=True))
 
 
 def _conditions(node: Any, known: frozenset[Term], *, strict: bool) -> Iterator[Term]:
@@ -344,7 +415,7 @@ def _threshold(comparison: core.Compare | core.Equal) -> Threshold | None:
     # With a literal bound, such as 1, the condition is a plain clause and not a quorum.
     is_open = any(isinstance(each, core.Parameter | core.Universe) for each in walk(condition))
     is_large = any(isinstance(each, core.Number) and each.value > 1 for each in walk(condition))
-    if names_read(condition) != {COUNT} or not (is_open or is_large):
+    if names_read(condition) != {COUNT} or not (is_open or is_large) or not is_copyable(condition):
         return None
     if isinstance(condition, core.Equal):  # what holds for so many members holds for more
         low, high = sorted((condition.left, condition.right), key=lambda e: COUNT in names_read(e))

@@ -31,6 +31,7 @@ from modelcheck.model.terms import (
     Extreme,
     ExtremeOfTwo,
     Forall,
+    Function,
     Get,
     If,
     Implies,
@@ -66,9 +67,10 @@ from modelcheck.model.terms import (
 )
 from modelcheck.model.types import END, Int, Option, Range, Seq, Type, Union
 from modelcheck.model.visit import renamed, walk
-from modelcheck.proving.lemmas.atoms import conjunction, negation, type_name
+from modelcheck.proving.lemmas.atoms import conjunction, negation, substituted, type_name
 from modelcheck.proving.lemmas.clauses import Clause
 from modelcheck.proving.lemmas.operands import domain_of
+from modelcheck.proving.lemmas.patterns import is_copyable
 from modelcheck.proving.lemmas.vocabulary import Vocabulary
 
 # Precedence levels, loosest first. An expression looser than its context gets parentheses.
@@ -150,7 +152,7 @@ def declaration(lemma: Invariant, proof: Proof) -> str:
             if len(lines[-1]) + len(piece) >= _WIDTH and lines[-1].strip():
                 lines.append(" " * 6)
             lines[-1] += f" {piece}" if lines[-1].strip() else piece
-    if lacking := ", ".join(f"`{name}`" for name in sorted(printer.declared - proof.names)):
+    if lacking := ", ".join(f"`{name}`" for name in sorted(printer.lacking)):
         lines[0] += f"  # needs names from a module or another file: {lacking}"
     for name in _ambiguous_names(lemma, proof):
         lines[0] += f"  # first rename the local `{name}`: here it means the variable"
@@ -177,10 +179,11 @@ def _ambiguous_names(lemma: Invariant, proof: Proof) -> list[str]:
 class _Printer:
     """Prints the expressions of a lemma as source text.
 
-    declared  the names of the types and variants that were printed
+    lacking  the printed names that the file lacks, or that mean something else there
     """
 
     def __init__(self, proof: Proof) -> None:
+        self._proof = proof
         self._names = set(proof.names)
         self._parameters = proof.fixed
         self._processes = [each.owner for each in proof.model.variables if each.is_process]
@@ -190,7 +193,7 @@ class _Printer:
         """The options whose item the current line reads."""
         self._items: dict[Term, str] = {}
         """The name that `is some(...)` has bound for each of those."""
-        self.declared: set[str] = set()
+        self.lacking: set[str] = set()
 
     def line(self, term: Term, lemma: Invariant) -> str:
         """Format one line of the lemma."""
@@ -222,6 +225,14 @@ class _Printer:
         match term:
             case Present(item):
                 return self._formatted(item)
+            case Call(function, arguments) if self._is_inlined(function):
+                names = (name for name, _ in function.parameters)
+                values = dict(zip(names, arguments, strict=True))
+                return self._formatted(substituted(function.body, values))
+            case Majority(Collect() as members, Int() | Range() as of) if not self._can_name(of):
+                # `majority` needs a named type, and the members are printed as plain numbers.
+                whole = self._atom(Size(Universe(of)))
+                return f"2 * {self._atom(Size(members))} > {whole}", _RELATION
             case Combine(_, left, right) | Concat(left, right):
                 sign = term.operator if isinstance(term, Combine) else "++"
                 return (f"{self.format(_ATOM, left)} {sign} {self.format(_ATOM, right)}", _SUM)
@@ -303,11 +314,18 @@ class _Printer:
             case Lookup(whole, key) | At(whole, key) | Multiplicity(whole, key):
                 return f"{self.format(_ATOM, whole)}[{self.format(_OPEN, key)}]"
             case Make(variant, arguments, type=Union(_, variants)):
-                return self._applied(self._declared(variants[variant].name), *arguments)
+                return self._applied(self._declared(variants[variant].name, term.type), *arguments)
             case Call(function, arguments):
-                return self._applied(function.name, *arguments)
+                if (let := self._proof.visible_let(function)) is None:
+                    self.lacking.add(function.name)
+                return self._applied((let or function).name, *arguments)
+            case Universe(Int() | Range() as of) if not self._can_name(of):
+                name = self._unused_name(of)
+                domain = domain_of(of)
+                assert domain is not None, "`int` has no universe"
+                return self._atom(Collect(Name(name), (Binder(name, domain),)))
             case Universe(of):
-                return self._declared(str(type_name(of)))
+                return self._declared(str(type_name(of)), of)
             case Size(operand):
                 return self._applied("len" if isinstance(operand.type, Seq) else "size", operand)
             case IsEmpty(operand) | Majority(operand) | Rest(operand):
@@ -332,9 +350,21 @@ class _Printer:
             case _:
                 raise AssertionError(f"no vocabulary has {term}")
 
-    def _declared(self, name: str) -> str:
-        self.declared.add(name)
+    def _declared(self, name: str, type_: Type) -> str:
+        """Return the name of a type or of one of its variants, and note if the file lacks it."""
+        if not self._proof.can_name(name, type_):
+            self.lacking.add(name)
         return name
+
+    def _unused_name(self, type_: Type) -> str:
+        """Choose a name for the current line to bind."""
+        name = next(each for each in _names(type_) if each not in self._taken)
+        self._taken.add(name)
+        return name
+
+    def _is_inlined(self, function: Function) -> bool:
+        """Return true for a `let` that the file cannot call, and whose body can stand for it."""
+        return self._proof.visible_let(function) is None and is_copyable(function.body)
 
     def _applied(self, name: str, *arguments: Term) -> str:
         return f"{name}({self._listed(arguments)})" if arguments else name
@@ -347,8 +377,7 @@ class _Printer:
             case IsPresent(option) if positive and option in self._unwrapped:
                 assert isinstance(option.type, Option)
                 subject = self.format(_SUM, option)
-                name = next(n for n in _names(option.type.item) if n not in self._taken)
-                self._taken.add(name)
+                name = self._unused_name(option.type.item)
                 self._items[option] = name
                 return f"{subject} is some({name})"
             case IsPresent(option):
@@ -379,27 +408,26 @@ class _Printer:
     def _lacks(self, value: Make) -> bool:
         """Return true for a variant without fields that the file has not imported."""
         assert isinstance(value.type, Union)
-        return not value.arguments and value.type.variants[value.variant].name not in self._names
+        name = value.type.variants[value.variant].name
+        return not value.arguments and not self._proof.can_name(name, value.type)
 
     def _can_name(self, type_: Type) -> bool:
-        """Return false for a range type that a module declares, or that is not imported."""
-        declared = type_.declared if isinstance(type_, Int | Range) else None
-        if declared is None or (declared.origin is not None and declared.origin.instance):
-            return False
-        return declared.name in self._names
+        """Return false for a type that has no name, that a module declares, or is not imported."""
+        name = type_name(type_)
+        return name is not None and self._proof.can_name(name, type_)
 
     def _binders(self, binders: Sequence[Binder]) -> str:
         return ", ".join(map(self._binder, binders))
 
     def _binder(self, binder: Binder) -> str:
         match binder.domain:
-            case Values(term) if not isinstance(term, Universe):
+            case Values(term):
                 domain = self.format(_SUM, term)
             case Interval(low, high) if not (
                 _is_whole_type(binder) and self._can_name(binder.type)
             ):
                 domain = f"{self.format(_SUM, low)}..{self.format(_SUM, high)}"
             case _:
-                domain = self._declared(str(type_name(binder.type)))
+                domain = str(type_name(binder.type))
         where = "" if binder.where is None else f" where {self.format(_OR, binder.where)}"
         return f"{binder.name} in {domain}{where}"

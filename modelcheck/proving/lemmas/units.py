@@ -32,6 +32,7 @@ class Units:
         self._parents: dict[Hashable, Hashable] = {}
         self._elements: dict[int, tuple[core.Name, Hashable]] = {}
         self._offsets: list[tuple[Hashable, core.Term]] = []
+        self._results: dict[tuple[int, int], Hashable] = {}
         self.has_arithmetic = False
         self.has_decrement = any(map(_is_decrement, walk(proof.model.actions)))
         self.compared: set[core.Parameter] = set()
@@ -130,7 +131,7 @@ class Units:
             case core.Multiplicity(bag):
                 return "copies", self.of(bag)
             case core.Call(function):
-                return self._unit_of(function.body)
+                return self._unit_of_result(function)
             case (
                 core.Lookup(x) | core.At(x) | core.Item(x) | core.Present(x) | core.End(_, x)
                 | core.Extreme(_, x) | core.Let(_, _, x) | core.Slice(x) | core.Rest(x)
@@ -147,6 +148,14 @@ class Units:
                 return self._join(*map(self._unit_of, items))
             case _:
                 return None
+
+    def _unit_of_result(self, function: core.Function) -> Hashable:
+        # A chain of `let`s can have exponentially many paths. So the answer is kept until units are
+        # merged again, which adds an entry to `_parents`.
+        key = id(function), len(self._parents)
+        if key not in self._results:
+            self._results[key] = self._unit_of(function.body)
+        return self._results[key]
 
     def _length(self, collection: core.Term) -> Hashable:
         return "size", self.of(collection) or getattr(collection.type, "element", None)

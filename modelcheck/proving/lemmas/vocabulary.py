@@ -269,7 +269,7 @@ class Vocabulary(Operands):
                 assert isinstance(union, Union)
                 for index, variant in enumerate(union.variants):
                     # A lemma must be able to write the record's constructor.
-                    if union.is_fresh or variant.name not in self.proof.names:
+                    if union.is_fresh or not self.proof.can_name(variant.name, union):
                         continue
                     types = [each.type for each in variant.fields]
                     for chosen in self.arguments(types, light, uses, holder.uses):
