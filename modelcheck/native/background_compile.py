@@ -71,7 +71,7 @@ def compile_ir(
         return object_code(text, level, inlined)
 
     code = cached(cache_key(text, level, inlined), make)
-    return _loaded([code, *map(_kernel_code, shared)], addresses)
+    return _loaded([code, *map(kernel_code, shared)], addresses)
 
 
 def optimise_ir(
@@ -98,7 +98,8 @@ def _loaded(codes: Sequence[bytes], addresses: str) -> Native:
 
 
 @cache
-def _kernel_code(part: str) -> bytes:
+def kernel_code(part: str) -> bytes:
+    """Return the object code of a kernel file for all unoptimised models. Raises BadIR."""
     return cached(cache_key("", 1, (part,)), lambda: object_code("", 1, (part,)))
 
 

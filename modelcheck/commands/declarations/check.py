@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import ExitStack
 from pathlib import Path
 from typing import TYPE_CHECKING, Literal
 
@@ -108,7 +109,13 @@ def run(
             raise click.UsageError("`--watch` cannot be combined with `--emit` or `--format`")
         watch_checks(options, out, selected, tla)
         return
-    files = Loader(out).to_check(selected)
+    with ExitStack() as meanwhile:
+        # Cached verdicts need no compiler.
+        if search.engine == "native" and not (cache or emit or tla):
+            from modelcheck.native.warm_up import compiling_kernel
+
+            meanwhile.enter_context(compiling_kernel())
+        files = Loader(out).to_check(selected)
     checking = Checking(options, out, tla=tla)
     if emit is not None:
         for file, names in files:
