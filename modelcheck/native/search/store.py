@@ -48,7 +48,9 @@ _SMALL_GROWTH = 1.1
 """The table's growth factor when memory is too short for `_GROWTH`."""
 
 _SMALL_LINES = 1 << 17
-"""Tables of up to 8 MiB double."""
+_MEDIUM_LINES = 1 << 20
+_AMPLE_BYTES = 1 << 30
+"""Tables double up to 8 MiB, or up to 64 MiB if the budget is ample. That saves rehashing."""
 
 _SPARE_SEGMENTS = 32
 """When the arena grows, one spare segment is added per this many existing segments."""
@@ -374,7 +376,8 @@ class Store:
     def _grow_table(self, pool: ThreadPool, wanted: int) -> None:
         """Enlarge the hash table for at least `wanted` states. Raises OutOfMemory, Stopped."""
         assert self._table is not None
-        factor = 2.0 if self.lines < _SMALL_LINES else _GROWTH
+        doubles_up_to = _MEDIUM_LINES if self.budget >= _AMPLE_BYTES else _SMALL_LINES
+        factor = 2.0 if self.lines < doubles_up_to else _GROWTH
         least = -(-int(wanted / self._most_load + 1) // _LINE_SLOTS)
         lines = max(int(self.lines * factor), least)
         try:
