@@ -43,9 +43,10 @@ _LIGHT_SHARE = 0.3
 _MOST_LIGHT_LINES = 10_000
 """The middle tier's share of that time. For more lines it saves too little to be worth a step."""
 
-_PATIENCE_AFTER_LIGHT = 2
+_PATIENCE_AFTER_LIGHT = 3
 """The last tier gains little over the middle one, so the code must first run for this many times
-its cost. That does not apply to a middle tier from the cache, since such work is being repeated."""
+its cost. That does not apply to a middle tier from the cache, since such work is being repeated,
+nor under symmetry reduction, where the middle tier took up to half as long again as the last."""
 
 _TRUSTED = 30
 """Early estimates are poor, so the remaining time counts as at most this times the time so far."""
@@ -130,7 +131,7 @@ class TieredCode:
         """
         if self.is_final or self.is_optimising:
             return False
-        if self._has_switched:
+        if self._has_switched and not self.shape.symmetry:
             return self.spent >= _PATIENCE_AFTER_LIGHT * self.cost
         return self.spent + min(remaining, _TRUSTED * self.spent) / 2 >= self.cost
 

@@ -171,7 +171,9 @@ def test_the_last_tier_waits_for_long_or_repeated_work(monkeypatch: pytest.Monke
     assert repeated.native is not repeated.first, "it begins with the middle tier"
     first.spent = repeated.spent = first.cost
     assert repeated.is_due() and not first.is_due(math.inf)
-    first.spent *= 2
+    with mock.patch.object(first, "shape", symmetry=True):
+        assert first.is_due()
+    first.spent *= 3
     assert first.is_due()
 
 

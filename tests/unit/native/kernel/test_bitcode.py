@@ -85,7 +85,7 @@ from modelcheck.native import jit
 from modelcheck.native.search import prepare
 assert llvmlite.__version__.startswith("{oldest}.")
 assert all(jit.object_code("", 2, [part]) for part in {build.PARTS})
-for prepare.AT_ONCE in (0, 2):
+for prepare.AT_ONCE in (0, 1, 2):
     assert modelcheck.check(modelcheck.load({corpus.TWO_PHASE!r})["correct"]).as_expected
 """
     subprocess.run(
