@@ -65,6 +65,10 @@ class TlaBehaviour:
             self.next = self._define("Next", build.any_of([self.protocol_step, fault_step]))
         else:
             self.next = self.protocol_step = self._define("Next", self._any_step(fault=False))
+        self.constraint = None
+        if model.constraint is not None:
+            within = self.about_state(scope.of(model.constraint))
+            self.constraint = self._define("Constraint", within)
 
     def within_inferred_bounds(self) -> Expr:
         """Build the test whether the variables are within the bounds that a search has inferred."""

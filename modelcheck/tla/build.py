@@ -75,7 +75,7 @@ def known_value(expr: Expr) -> Hashable | None:
     return literal if literal in (TRUE, FALSE, EMPTY_BAG) else None
 
 
-def _has_elements(domain: Expr) -> bool:
+def has_elements(domain: Expr) -> bool:
     """Return true if a set is plainly not empty."""
     match expanded(domain):
         case tla.Infix(tla.Numeral(low), "..", tla.Numeral(high)):
@@ -296,7 +296,7 @@ def union_over(name: Symbol, domain: Expr, values: Expr) -> Expr:
     """Build the union of the sets `values` for all elements of `domain`."""
     if EMPTY_SET in (domain, values):
         return EMPTY_SET
-    if name not in values.symbols and _has_elements(domain):
+    if name not in values.symbols and has_elements(domain):
         return values
     if (only := _only_element(values)) is not None:
         return image(name, domain, only)

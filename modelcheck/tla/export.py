@@ -82,10 +82,7 @@ def export_model(model: Model, name: str, introduction: Sequence[str] = ()) -> T
     properties = list(translate_properties(behaviour))
 
     spec = _specification(behaviour, properties)
-    constraints = []
-    if model.constraint is not None:
-        within = behaviour.about_state(behaviour.scope.of(model.constraint))
-        constraints.append(Operator("Constraint", within))
+    constraints = [] if behaviour.constraint is None else [behaviour.constraint]
     bounds = []
     if (fits := behaviour.within_inferred_bounds()) is not tla.TRUE:
         bounds.append(Operator("WithinInferredBounds", fits, doc=_ABOUT_INFERRED_BOUNDS))

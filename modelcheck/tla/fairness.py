@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from math import prod
 
 from modelcheck.model.model import Action, Model
-from modelcheck.model.terms import Binder, Name
+from modelcheck.model.terms import Binder, Interval, Name, Universe, Values
 from modelcheck.model.values import cardinality, is_finite
 from modelcheck.model.visit import read_in, walk
 from modelcheck.tla import build
@@ -19,12 +20,35 @@ from modelcheck.tla.syntax import Expr, Symbol
 MOST_ARGUMENTS = 10_000
 """TLC expands a quantifier around a fairness condition, with one condition for each value."""
 
+MOST_DISJUNCTIONS = 20
+"""Each condition that is a disjunction, as strong fairness is, doubles TLC's normal form. TLC
+builds that before its search, so with too many it would not even check the invariants."""
+
 
 def has_too_many_arguments(model: Model) -> bool:
-    """Return true if an action is fair for each value of a type that is too large to list."""
+    """Return true if the actions are fair for more arguments than TLC can handle."""
     binders = (action.binders[n] for action in model.actions for n in _fair_positions(action))
     types = (each.type for each in binders if _varies(each))
-    return any(not is_finite(each) or cardinality(each) > MOST_ARGUMENTS for each in types)
+    if any(not is_finite(each) or cardinality(each) > MOST_ARGUMENTS for each in types):
+        return True
+    of_groups = {action.fair_with: _disjunctions(action) for action in model.actions}
+    return sum(of_groups.values()) > MOST_DISJUNCTIONS
+
+
+def _disjunctions(action: Action) -> int:
+    """Estimate how many of an action's fairness conditions are disjunctions."""
+    assumed = action.fairness
+    if assumed is None or not (assumed.strong or assumed.counts_stuttering):
+        return 0
+    return prod(_number_of_values(action.binders[n]) for n in assumed.per)
+
+
+def _number_of_values(binder: Binder) -> int:
+    """Return the size of `_possible_values`; 1 for a constant set that only TLC computes."""
+    match binder.domain:
+        case Values(Universe()) | Interval() if is_finite(binder.type):
+            return cardinality(binder.type)
+    return cardinality(binder.type) if _varies(binder) else 1
 
 
 def fairness(behaviour: TlaBehaviour) -> Expr:

@@ -107,7 +107,16 @@ def _obligation(line: Obligation, behaviour: TlaBehaviour) -> Expr:
             return tla.Prefixed(_TEMPORAL_SIGNS[line.kind], goal)
         return tla.Infix(behaviour.about_state(scope.of(line.premise)), "~>", goal)
 
-    return nested(line.binders, behaviour.scope, build.for_all, body)
+    def for_all(name: tla.Symbol, domain: Expr, inner: Expr) -> Expr:
+        quantified = build.for_all(name, domain, inner)
+        if quantified is tla.TRUE or build.has_elements(domain):
+            return quantified
+        # TLC rejects an empty quantifier among the conjuncts of a property, so `TRUE =>` hides it.
+        # It also needs some temporal formula to be left when it has expanded the quantifier.
+        trivial = tla.Prefixed("<>", behaviour.about_state(tla.TRUE))
+        return tla.Infix(tla.TRUE, "=>", build.all_of([trivial, quantified]))
+
+    return nested(line.binders, behaviour.scope, for_all, body)
 
 
 def _refinement(prop: Refinement, behaviour: TlaBehaviour) -> tuple[Operator, Operator]:
@@ -139,6 +148,9 @@ def _no_deadlock(behaviour: TlaBehaviour) -> TlaProperty:
     stops = behaviour.model.stops
     may_stop = tla.FALSE if stops is None else behaviour.scope.of(stops)
     body = behaviour.about_state(build.any_of([tla.Prefixed("ENABLED", progress), may_stop]))
+    if behaviour.constraint is not None:
+        # TLC checks invariants outside the constraint too, where no step is ever tried.
+        body = build.implies(behaviour.constraint, body)
     doc = (
         "This replaces TLC's test for deadlock. Faults and stuttering steps are no progress,\n"
         "and a run may end where `stops when` holds or a `limit` is reached."

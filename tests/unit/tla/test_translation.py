@@ -115,3 +115,33 @@ def test_effects_whose_calls_multiply_are_rejected() -> None:
 def test_the_guide_has_every_kind_of_omission() -> None:
     guide = (corpus.ROOT / "docs" / "how-to" / "tla.md").read_text("utf-8")
     assert [each for each in OmissionKind if f"| `{each.value}` |" not in guide] == []
+
+
+def test_a_state_outside_the_constraint_is_no_deadlock() -> None:
+    made = exported("action up\n  when s.x < 2\n  s.x += 1\nconstraint s.x < 2")
+    assert body_of("NoDeadlock", made.module).startswith("Constraint => ")
+
+
+@pytest.mark.parametrize(("domain", "is_padded"), [("1..2 where i > 2", True), ("1..2", False)])
+def test_liveness_over_an_empty_domain_leaves_tlc_a_formula(domain: str, is_padded: bool) -> None:
+    made = exported(f"liveness L\n  forall i in {domain}: eventually s.x == i")
+    assert ("TRUE =>" in body_of("L", made.module)) == is_padded
+    assert ("<>(vars = vars)" in body_of("L", made.module)) == is_padded
+
+
+@pytest.mark.parametrize(
+    ("fair", "values", "is_exported"),
+    [
+        ("strongly fair", "1..20", True),
+        ("strongly fair", "1..21", False),
+        ("strongly fair", "0..s.x * 7", False),
+        ("strongly fair", "{1, 100}", True),
+        ("fair", "1..21", True),
+    ],
+)
+def test_too_much_strong_fairness_leaves_out_liveness(
+    fair: str, values: str, is_exported: bool
+) -> None:
+    action = f"{fair} action go(v in {values})\n  s.x := min(v, 1)\n"
+    made = exported(f"{action}liveness Ends\n  eventually s.x == 1")
+    assert made.configuration.properties == (("Ends",) if is_exported else ())
