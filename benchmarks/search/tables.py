@@ -44,6 +44,13 @@ def against_spin(name: str) -> Case:
     return evolve(case, programs=(case.programs[0], tuned_spin(INSTANCES[name])))
 
 
+def against_tlc(name: str) -> Case:
+    """Return the case of `against_peers` with TLC as the only other tool."""
+    case = against_peers(name)
+    programs = tuple(each for each in case.programs if each.is_ours or each.label == "TLC")
+    return evolve(case, programs=programs)
+
+
 def against_partial_order(protocol: str, parameter: str, size: int) -> Case:
     """Return the case in which Spin and we each use our reductions, and so store other states."""
     source = PEERS / "partial_order" / protocol
@@ -143,6 +150,16 @@ TABLES = (
             against_peers("window-l50000"),
             against_spin("paxos-a3b4v5"),
             against_spin("fenced-n6e3w1l2"),
+        ),
+    ),
+    Table(
+        "tlc",
+        ("distinct", "search s"),
+        (
+            against_tlc("twophase-n8"),
+            against_tlc("paxos-a3b3v3"),
+            against_tlc("fenced-n4e3w1l2"),
+            against_tlc("kafka-p2r2e4t2l3"),
         ),
     ),
     Table(
