@@ -1,0 +1,72 @@
+"""What both tools can say about a check, in a form that can be compared and stored."""
+
+from __future__ import annotations
+
+from attrs import evolve, frozen
+
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check
+from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
+from tests.searching import plain_search
+
+
+@frozen
+class TlcFindings:
+    """The results of a breadth-first search by TLC.
+
+    within    the number of steps after which runs were cut off; None if all states were searched
+    shortest  for deadlock and each safety or `reachable` property, the steps of the shortest
+              violation or witness; None if there is none
+    liveness  for each liveness property, whether it holds
+    """
+
+    within: int | None
+    distinct: int
+    generated: int
+    depth: int
+    shortest: dict[str, int | None]
+    liveness: dict[str, bool]
+
+
+def unreduced(check: Check) -> Check:
+    """Return a check that is searched as a whole even if it is a pipeline, like its export."""
+    # Only a model with views is searched stage by stage.
+    plain = evolve(check, model=evolve(check.model, views=()))
+    resized = check.resized
+    if resized is None:
+        return plain
+    return evolve(plain, resized=lambda sizes: evolve(resized(sizes), views=()))
+
+
+def search_within(check: Check, steps: int | None, engine: str = "native") -> Outcome:
+    """Search all runs of at most `steps` steps, or all runs for None, whatever is violated."""
+    limits = Limits(depth=steps)
+    return plain_search(unreduced(check), limits, engine, threads=1, keep_going=True, traced=())
+
+
+def differences(ours: Outcome, theirs: TlcFindings) -> list[str]:
+    """Describe each figure or verdict on which the tools disagree."""
+    pairs: list[tuple[str, object, object]] = [
+        ("distinct states", ours.stats.distinct, theirs.distinct),
+        ("generated states", ours.stats.generated, theirs.generated),
+        ("depth", ours.stats.depth, theirs.depth),
+    ]
+    results = {each.name: each for each in ours.results}
+    if missing := sorted({*theirs.shortest, *theirs.liveness} - results.keys()):
+        return [f"{name}: only TLC has a result" for name in missing]
+    for name, steps in theirs.shortest.items():
+        result = results[name]
+        if result.misses_a_goal and result.kind == "refines":
+            # The liveness of the abstract model is checked only if every step refines it.
+            result = evolve(result, verdict=Verdict.HOLDS, steps=None)
+        pairs.append((f"steps of {name}", result.steps, steps))
+        if steps is not None or theirs.within is None:
+            holds = (steps is not None) == (result.kind == "reachable")
+            pairs.append((f"{name} holds", _holds(result), holds))
+    for name, holds in theirs.liveness.items():
+        pairs.append((f"{name} holds", _holds(results[name]), holds))
+    return [f"{what}: {our} here, {their} in TLC" for what, our, their in pairs if our != their]
+
+
+def _holds(result: PropertyResult) -> bool | None:
+    return None if result.verdict is Verdict.UNDECIDED else result.verdict is Verdict.HOLDS
