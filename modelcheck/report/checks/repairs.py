@@ -86,8 +86,7 @@ def _remarks(repair: RepairProposal) -> Iterator[str]:
         yield f"instead it {_symptoms(repair, new)}"
     if broken := [each for each in _broken(before, after) if each not in new]:
         yield f"but it breaks {listing(broken)}"
-    holding = (e for e in before.check.model.summaries if before.verdict_of(e) is Verdict.HOLDS)
-    if unknown := [e for e in holding if after.verdict_of(e) is Verdict.UNDECIDED]:
+    if unknown := _left_undecided(before, after):
         yield f"but it leaves {listing(unknown)} undecided"
     if assumed := _assumed(before, after):
         yield f"also assumes {', '.join(assumed)}"
@@ -114,6 +113,12 @@ def _broken(before: Outcome, after: Outcome) -> list[str]:
     """Return the properties that are violated only after a change."""
     known = {each.name for each in before.results if each.verdict in VIOLATED}
     return [e.name for e in after.results if e.verdict in VIOLATED and e.name not in known]
+
+
+def _left_undecided(before: Outcome, after: Outcome) -> list[str]:
+    """Return the modules that hold before a change, and are undecided after it."""
+    holding = (e for e in before.check.model.summaries if before.verdict_of(e) is Verdict.HOLDS)
+    return [e for e in holding if after.verdict_of(e) is Verdict.UNDECIDED]
 
 
 def _assumed(before: Outcome, after: Outcome) -> list[str]:
@@ -152,5 +157,6 @@ def _repair_record(repair: RepairProposal) -> dict[str, Any]:
         "changes": [instruction_record(each) for each in repair.changes.values()],
         "remaining": sorted(repair.remaining),
         "breaks": _broken(repair.before, repair.after),
+        "leaves_undecided": _left_undecided(repair.before, repair.after),
         "assumes": _assumed(repair.before, repair.after),
     }

@@ -5,6 +5,7 @@ from __future__ import annotations
 from unittest.mock import patch
 
 import pytest
+from attrs import evolve
 
 from modelcheck.checking.engines import search
 from modelcheck.checking.repairs import variants
@@ -168,6 +169,17 @@ def test_an_unfinished_search_neither_confirms_a_change_nor_rules_it_out() -> No
 
 def test_a_repair_says_what_it_breaks() -> None:
     assert "but it breaks `Rare`" in report(f"{POST}invariant Rare\n  mail.copies != 2\n")[1]
+
+
+def test_the_json_of_a_repair_names_a_module_that_it_leaves_undecided() -> None:
+    text = f"{RETRYING}use Inbox(copies = mail.copies, filters = true) as office\n"
+    check = small_protocol(text)["only"]
+    found = list_repairs(variants_of(text), plain_search(check, None, "reference"))
+    (home,) = found.modules
+    stopped = plain_search(check, Limits(states=1), "reference")
+    home = evolve(home, repairs=(home.repairs[0], evolve(home.repairs[0], after=stopped)))
+    (record,) = repairs.record(evolve(found, modules=(home,)))["modules"]
+    assert [each["leaves_undecided"] for each in record["repairs"]] == [[], ["office"]]
 
 
 def test_a_change_that_works_only_through_another_default_is_dropped() -> None:
