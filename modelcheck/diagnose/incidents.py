@@ -17,7 +17,9 @@ _PRINTED_UNITS = {"day": 86_400_000, "hour": 3_600_000, "minute": 60_000, "secon
 
 def clause(incident: Incident) -> str:
     """Return the text of an incident, with each duration in the largest unit that divides it."""
-    return _DURATION.sub(_in_largest_unit, incident.text)
+    # A threshold of zero is crossed by any delay at all.
+    text = incident.text.replace(" for 0 ms", " for a moment").replace(" over 0 ms late", " late")
+    return _DURATION.sub(_in_largest_unit, text)
 
 
 def threshold_of(incident: Incident) -> str | None:

@@ -10,6 +10,7 @@ import pytest
 import modelcheck
 from modelcheck.auditing.incidents.phrases import assignments
 from modelcheck.auditing.incidents.result import Doubt
+from modelcheck.diagnose.incidents import clause
 from modelcheck.diagnostics import SpecError
 from modelcheck.loading import shipped
 from modelcheck.model.incident import Incident, IncidentKind
@@ -43,6 +44,25 @@ def test_an_incident_of_a_topic_must_happen_to_each_reader() -> None:
     deleted = next(each for each in model.incidents if each.name == "stage_2.deleted")
     assert deleted.has_happened({"sink.fall_behind", "other.fall_behind"})
     assert not deleted.has_happened({"sink.fall_behind"})
+
+
+def test_a_threshold_of_zero_is_put_in_words() -> None:
+    model = check_of("Spark(windows = true) | JdbcSink(max_retries = 0)").model
+    clauses = set(map(clause, model.incidents))
+    assert {"a record is late for stage_2", "sink is down for a moment"} <= clauses
+
+
+def test_deduplication_is_no_repair_for_a_window_that_stays_open() -> None:
+    model = check_of("Spark(watermark_delay_ms = 1000) | HttpCall").model
+    (setting,) = (each for each in model.module_settings if each.name == "deduplicates")
+    assert "stage_2.paused_input" in {each.name for each in model.incidents}
+    assert setting.safest == setting.value and not setting.others
+
+
+def test_keys_that_no_stage_has_chosen_are_an_assumption() -> None:
+    name = "Events.own_stages_ignore_keys"
+    assert name in check_of("Reader").model.assumptions
+    assert name not in check_of("Events(keys_repeat = false) | Reader").model.assumptions
 
 
 def test_a_stale_upsert_is_blamed_on_the_zombie() -> None:
