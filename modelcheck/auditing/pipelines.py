@@ -15,7 +15,7 @@ from modelcheck.auditing.incidents.findings import (
     gaps_of,
 )
 from modelcheck.auditing.incidents.search import audit_pipeline
-from modelcheck.auditing.incidents.selection import has_only_stages
+from modelcheck.auditing.incidents.selection import has_only_stages, untried_checks
 from modelcheck.auditing.progress import Monitor
 from modelcheck.auditing.result import Audit, Finding
 from modelcheck.auditing.settings import AuditSettings
@@ -67,6 +67,7 @@ def with_pipelines(audit: Audit, checks: Sequence[Check], monitor: Monitor) -> A
         gaps.append(Gap(None, "the incidents, because the audit was stopped early"))
     assumed = [*audit.left_out.assumptions, *(name for e in pipelines for name in e.not_tried)]
     assumed += (clause for each in checks for clause in _restrictions(each))
+    assumed += untried_checks(audit.file, [each.name for each in checks])
     audit = evolve(
         audit,
         pipelines=pipelines,

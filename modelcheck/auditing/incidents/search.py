@@ -88,9 +88,7 @@ class _PipelineSearch:
         self.trials = IncidentTrials(check, self._variants_with)
 
     def run(self) -> PipelineAudit:
-        basic = self._changes_against([])
-        if fixed := self._changes_hidden_by_failures(basic):
-            basic = self._changes_against([], fixed)
+        basic, fixed = self._routine_changes()
         changes = self._all_changes(basic, fixed)
         self.monitor.so_far = AuditProgress("what each change prevents", 0, None)
         proposals = sorted(self._proposals(basic, changes), key=_importance)
@@ -119,6 +117,21 @@ class _PipelineSearch:
             states=0 if settings.budgets else self.states,  # failures cause nearly all states
             build_quickly=partial(build, is_described=False),
         )
+
+    def _routine_changes(self) -> tuple[Changes, Changes]:
+        """Return the changes that need no incident, and those of them that failures would hide."""
+        trials = self.trials
+        basic = self._changes_against([])
+        fixed = self._changes_hidden_by_failures(basic)
+        if not fixed:
+            return basic, ()
+        extended = self._changes_against([], fixed)
+        # `fixed` was found without failures. With it, a crash might lose what it only repeated.
+        worst = trials.worst_of(trials.properties).intersection(trials.properties)
+        avoided = worst - trials.violated(basic, None)
+        if trials.variants.all_hold(extended + trials.switches(None), avoided):
+            return extended, fixed
+        return basic, ()
 
     def _changes_hidden_by_failures(self, basic: Changes) -> Changes:
         """Find the changes against a symptom of ordinary runs that a crash causes in any case.
@@ -226,9 +239,9 @@ class _PipelineSearch:
         failures = self.trials.switches(None)
         if set(basic) <= set(changes):
             return ()
-        check = variants.check(basic)
+        check = variants.described_check(basic)
         holding = variants.holding(changes + failures, self.trials.properties)
-        if check is None or not variants.all_hold(basic + failures, holding):
+        if check is None or not holding or not variants.all_hold(basic + failures, holding):
             return ()
         return tuple(settings_of(check.model, basic).values())
 

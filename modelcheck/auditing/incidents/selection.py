@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import islice
 
+from modelcheck.diagnostics import listing
 from modelcheck.loading.file import File
 from modelcheck.model.model import Check
 from modelcheck.parse import tree
@@ -23,6 +24,12 @@ def pipeline_checks(file: File, names: Sequence[str]) -> list[Check]:
     checks = (file[name] for name in dict.fromkeys(names or file))
     pipelines = (each for each in checks if each.model.incidents and each.model.summaries)
     return list(pipelines if names else islice(pipelines, 1))
+
+
+def untried_checks(file: File, tried: Sequence[str]) -> list[str]:
+    """Return the caveat that names the other checks of a file, if it has any."""
+    others = [name for name in file if name not in tried]
+    return [f"no incident was tried in {listing(others)}"] if others else []
 
 
 def has_only_stages(file: File) -> bool:

@@ -8,7 +8,7 @@ from functools import partial
 from attrs import evolve
 
 from modelcheck.auditing.incidents.findings import PREVENTABLE
-from modelcheck.auditing.incidents.selection import has_only_stages
+from modelcheck.auditing.incidents.selection import has_only_stages, untried_checks
 from modelcheck.auditing.report.faults import fairness_sections, tolerance_sections
 from modelcheck.auditing.report.json_output import record
 from modelcheck.auditing.report.mutants import mutant_sections
@@ -66,7 +66,10 @@ def audit_report(
         },
         problems=problems,
         seconds=audit.seconds,
-        stated=[name for each in audit.pipelines for name in each.not_tried],
+        stated=[
+            *(name for each in audit.pipelines for name in each.not_tried),
+            *untried_checks(audit.file, [each.check for each in audit.pipelines]),
+        ],
     )
     # The details can run to many screens, so they go above the verdict, which then stays in sight.
     return evolve(report, preamble=report.details, details=(), set_apart=not audit.pipelines)

@@ -46,7 +46,7 @@ class _Detail:
 
     is_dense      there are no empty lines
     is_terse      beyond the first `runs`, a threshold is named only by its value and setting,
-                  and only by its setting if a change removes it
+                  and only by its setting if a change removes it. A simpler repair is only named
     is_counted    what is to avoid, survived or assumed is only counted, below the changes
     is_joined     the instructions of a change continue the line of its harm
     has_vendor    a change is also given in the vendor's spelling
@@ -145,8 +145,9 @@ class _PipelineText:
         for number, proposal in enumerate(proposals, 1):
             yield from self._proposal(number, proposal)
         if self.pipeline.simpler and not self.detail.is_least:
-            simpler = assignments(self.pipeline.simpler)
-            yield from self._wrapped("  or ", f"against crashes alone, {simpler}")
+            simpler = self.pipeline.simpler
+            parts = [assignments(simpler), *([] if self.detail.is_terse else self._notes(simpler))]
+            yield from self._wrapped("  or ", f"against crashes alone, {'; '.join(parts)}")
         if proposals:
             yield from gap
             changes = "this change" if len(proposals) == 1 else "all these changes"
@@ -174,13 +175,16 @@ class _PipelineText:
             )
         return f"{sink} {listed(text.removeprefix(f'{sink} ') for _, text in symptoms)}"
 
+    def _notes(self, settings: Sequence[ModuleSetting]) -> list[str]:
+        instruction = _instruction(settings)
+        if not self.detail.has_vendor:
+            del instruction["set"]
+        return [f"{label}: {text}" for label, text in instruction.items() if text]
+
     def _proposal(self, number: int, proposal: ProposedChange) -> Iterator[str]:
         change = assignments(proposal.settings)
         harm = self._prevented(proposal) or "the other changes do not work"
-        instruction = _instruction(proposal.settings)
-        if not self.detail.has_vendor:
-            del instruction["set"]
-        notes = [f"{label}: {text}" for label, text in instruction.items() if text]
+        notes = self._notes(proposal.settings)
         if proposal.accepted is not None:
             notes = [f"accepted: {proposal.accepted}"]
         parts = [f"else {harm}", "; ".join(notes)] if notes else [f"else {harm}"]

@@ -74,7 +74,9 @@ def verdict_text(audit: Audit) -> str:
     if audit.large and audit.status is Status.PASS:
         text += f"; {plural(len(audit.large), 'large check')} used for only some mutants"
     if 0 < len(audit.pipelines) < len(audit.file.checks) and audit.status is Status.PASS:
-        text += f"; incidents tried in {len(audit.pipelines)} of {len(audit.file.checks)} checks"
+        share = f"{len(audit.pipelines)} of {len(audit.file.checks)} checks"
+        has_run_others = len(audit.outcomes) > len(audit.pipelines)
+        text += f"; incidents tried in {share}" if has_run_others else f"; only {share} audited"
     return text
 
 

@@ -119,11 +119,11 @@ def test_a_repair_for_crashes_is_named_although_a_stronger_change_replaces_it() 
         "crashes > 0\n    store.writes += 1",
         "crashes > 0\n    store.writes += if is_fenced then 0 else 1",
     )
-    audit = audited(
-        "copies = 2, has_key = false, is_fenced = false", fence, ("incident split", "mistake split")
-    )
+    price = ("  setting keeps_ms", '    price "a lock"\n  setting keeps_ms')
+    no_incident = ("incident split", "mistake split")
+    audit = audited("copies = 2, has_key = false, is_fenced = false", fence, price, no_incident)
     assert changes(audit) == ["files: has_key = true"]
-    assert "or against crashes alone, files: is_fenced = true" in modelcheck.describe(audit)
+    assert "crashes alone, files: is_fenced = true; price: a lock" in modelcheck.describe(audit)
 
 
 def test_a_crash_is_not_blamed_for_harm_that_needs_none() -> None:
@@ -202,7 +202,8 @@ def test_a_passing_audit_says_what_it_has_left_out() -> None:
     checks = "  without files.Kept\n  expect holds\ncheck other\n  expect holds"
     audit = audited("", ("  expect holds", checks))
     assert "the check `deployed` leaves out `files.Kept`" in audit.caveats.assumptions
-    assert "incidents tried in 1 of 2 checks" in " ".join(modelcheck.describe(audit).split())
+    assert "no incident was tried in `other`" in audit.caveats.assumptions
+    assert "only 1 of 2 checks audited" in " ".join(modelcheck.describe(audit).split())
 
 
 def test_a_failure_outside_the_sinks_is_pointed_out() -> None:
@@ -220,12 +221,21 @@ def test_loss_is_not_proposed_instead_of_duplicates() -> None:
     assert not changes(audited("copies = 2, has_key = false", drops))
 
 
-def test_a_symptom_of_crashes_hides_no_change_against_that_of_ordinary_runs() -> None:
+def with_unavoidable_duplicates(*edits: tuple[str, str]) -> Audit:
+    """Audit a store in which crashes always duplicate, and a setting ends the other duplicates."""
     setting = ("  setting copies", "  setting retries\n    safest false\n  setting copies")
     no_incident = ("incident retry", "defect retry")
-    audit = audited(
-        "copies = 2, has_key = false, retries = true", NO_KEY_SETTING, setting, no_incident
-    )
+    arguments = "copies = 2, has_key = false, retries = true"
+    return audited(arguments, NO_KEY_SETTING, setting, no_incident, *edits)
+
+
+def test_a_change_for_ordinary_runs_must_not_make_a_crash_lose_data() -> None:
+    loses = ("  fault stall", "    store.left := if retries then store.left else 0\n  fault stall")
+    assert not changes(with_unavoidable_duplicates(loses))
+
+
+def test_a_symptom_of_crashes_hides_no_change_against_that_of_ordinary_runs() -> None:
+    audit = with_unavoidable_duplicates()
     assert changes(audit) == ["files: retries = false"]
     assert audit.runs[0].cause == "a write is repeated"
     assert audit.runs[0].outcome(audit.file)["files.Once"].faults == ("files.retry",)
