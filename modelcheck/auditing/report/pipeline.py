@@ -147,7 +147,7 @@ class _PipelineText:
         if self.pipeline.simpler and not self.detail.is_least:
             simpler = self.pipeline.simpler
             parts = [assignments(simpler), *([] if self.detail.is_terse else self._notes(simpler))]
-            yield from self._wrapped("  or ", f"against crashes alone, {'; '.join(parts)}")
+            yield from self._wrapped("  or ", f"if no incident happens, {'; '.join(parts)}")
         if proposals:
             yield from gap
             changes = "this change" if len(proposals) == 1 else "all these changes"

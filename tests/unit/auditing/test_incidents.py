@@ -123,7 +123,7 @@ def test_a_repair_for_crashes_is_named_although_a_stronger_change_replaces_it() 
     no_incident = ("incident split", "mistake split")
     audit = audited("copies = 2, has_key = false, is_fenced = false", fence, price, no_incident)
     assert changes(audit) == ["files: has_key = true"]
-    assert "crashes alone, files: is_fenced = true; price: a lock" in modelcheck.describe(audit)
+    assert "happens, files: is_fenced = true; price: a lock" in modelcheck.describe(audit)
 
 
 def test_a_crash_is_not_blamed_for_harm_that_needs_none() -> None:
