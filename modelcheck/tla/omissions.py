@@ -44,7 +44,7 @@ _PHRASES = {
     OmissionKind.REFINED_LIVENESS: "the liveness part of {}",
     OmissionKind.STUTTERING_STEPS: "{} on steps that change nothing",
     OmissionKind.SCENARIO: "the scenarios: {}",
-    OmissionKind.TWO_WRITES: "conflicting writes",
+    OmissionKind.TWO_WRITES: "conflicting writes within one action",
     OmissionKind.INTERMEDIATE_BOUNDS: "bounds of values that are not stored, such as arguments",
     OmissionKind.UNDEFINED: "undefined values at which TLC does not stop",
 }

@@ -1,6 +1,6 @@
 ------------------------------------------- MODULE names -------------------------------------------
 \* Left out, so TLC does not check:
-\* - conflicting writes
+\* - conflicting writes within one action
 \* - bounds of values that are not stored, such as arguments
 \* - undefined values at which TLC does not stop
 \*

@@ -5,7 +5,7 @@
 \* - the liveness part of Counter
 \* - Rises and Restarts on steps that change nothing
 \* - the scenarios: scenario-1
-\* - conflicting writes
+\* - conflicting writes within one action
 \* - bounds of values that are not stored, such as arguments
 \* - undefined values at which TLC does not stop
 \*
