@@ -33,10 +33,10 @@ def _passing(name: str, command: Command) -> Case:
 
 
 def _read_summary(output: Output) -> Figures:
-    summary = re.search(r"(?m)^(\d+) passed in ", output.text)
+    summary = re.search(r"(?m)^(\d+) passed(?:, (\d+) failed as expected)? in ", output.text)
     if summary is None:
         raise Failed(f"not everything has passed:\n{output.text[-1000:]}")
-    return {"passed": int(summary[1])}
+    return {"passed": int(summary[1]) + int(summary[2] or 0)}
 
 
 def _read_help(output: Output) -> Figures:

@@ -13,8 +13,9 @@ from attrs import evolve
 
 from benchmarks import report
 from benchmarks.__main__ import main, run_table
-from benchmarks.cases import Case, Failed, Figures, Program, Table, script
+from benchmarks.cases import Case, Failed, Figures, Output, Program, Table, script
 from benchmarks.measure import Run, Series, Settings, measure
+from benchmarks.search.waiting import _read_summary
 from benchmarks.versions import WORKING_TREE, Version, extract
 
 TABLE = Table("table", ("states", "search s"), ())
@@ -227,3 +228,9 @@ def test_a_wrong_command_line_runs_nothing(
     with pytest.raises(SystemExit, match="2"):
         main(words.split())
     assert message in capsys.readouterr().err
+
+
+def test_an_expected_failure_counts_as_passed() -> None:
+    assert _read_summary(Output("1 passed, 2 failed as expected in 3 s", 0)) == {"passed": 3}
+    with pytest.raises(Failed):
+        _read_summary(Output("1 failed, 1 passed in 3 s", 0))
