@@ -14,12 +14,14 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from itertools import islice
 from math import prod
 from typing import Any, TypeAlias
 
 from modelcheck.interpreter.choices import subsets
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.terms import Evaluators
+from modelcheck.model.stopping import poll, polling
 from modelcheck.model.terms import (
     And,
     Binder,
@@ -49,6 +51,7 @@ from modelcheck.model.terms import (
 from modelcheck.model.types import Map
 from modelcheck.model.values import State, key_positions, make_set, values_of
 from modelcheck.model.visit import children, rebuilt
+from modelcheck.solver.formulas.symbols import Unsupported
 
 Column: TypeAlias = dict[Any, int]
 """Maps each value of an expression to a bit mask of states. Undefined states are in no mask."""
@@ -58,6 +61,12 @@ Names: TypeAlias = Mapping[str, Column]
 
 _FEW_BITS = 40
 """Below this number of states, it is fastest to set the bits of a mask one by one."""
+
+_FEW_VALUES = 32
+"""Only a domain with more values is polled, because each poll counts against a `WorkLimit`."""
+
+_MOST_VALUES = 1 << 17
+"""Each value of a domain gets a column, so a larger one would exhaust the memory."""
 
 _ONE = ord("1")
 
@@ -69,6 +78,7 @@ class Columns:
 
     Under `forall` and `exists` a condition without a value counts as false, and `count` and `sum`
     skip it. That is acceptable because the results only select candidates and are never verdicts.
+    A large domain can raise OutOfTime or Unsupported.
     """
 
     def __init__(self, states: Sequence[State], evaluators: Evaluators) -> None:
@@ -100,7 +110,8 @@ class Columns:
             yield self.all, names
             return
         binder = binders[0]
-        for selected, value in self._cached(binder.domain, names, self._slots):
+        slots = self._cached(binder.domain, names, self._slots)
+        for selected, value in polling(slots) if len(slots) > _FEW_VALUES else slots:
             inner = {**names, binder.name: value}
             if binder.where is not None:
                 selected &= self.true(binder.where, inner)
@@ -278,13 +289,15 @@ class Columns:
         match domain:
             case Interval(low, high):
                 ends = [self.of(low, names), self.of(high, names)]
-                whole = self.applied(lambda both: tuple(range(both[0], both[1] + 1)), ends)
+                whole = self.applied(lambda both: _expanded(range(both[0], both[1] + 1)), ends)
             case Values(term):
                 whole = self.of(term, names)
             case Subsets(term):
-                whole = self.applied(lambda one: tuple(subsets(one[0])), [self.of(term, names)])
+                whole = self.applied(lambda one: _expanded(subsets(one[0])), [self.of(term, names)])
         slots: list[Column] = [{} for _ in range(max(map(len, whole), default=0))]
         for values, mask in whole.items():
+            if len(values) > _FEW_VALUES:
+                poll()
             for slot, value in zip(slots, values, strict=False):
                 slot[value] = slot.get(value, 0) | mask
         return [(sum(slot.values()), slot) for slot in slots]
@@ -342,6 +355,16 @@ class Columns:
 def value_in(column: Column, state: int) -> Any:
     """Return a column's value in the state with this index, where it must be defined."""
     return next(value for value, mask in column.items() if mask >> state & 1)
+
+
+def _expanded(domain: Iterable[Any]) -> tuple[Any, ...]:
+    """List the values of a domain. Raises OutOfTime, and Unsupported if they are too many."""
+    values = tuple(islice(domain, _MOST_VALUES + 1))
+    if len(values) > _MOST_VALUES:
+        raise Unsupported(f"finding lemmas about a domain of more than {_MOST_VALUES:,} values")
+    if len(values) > _FEW_VALUES:
+        poll()
+    return values
 
 
 def _grouped(values: Iterable[Any]) -> Column:

@@ -9,6 +9,7 @@ import pytest
 
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.model import Invariant
+from modelcheck.model.stopping import OutOfTime, WorkLimit
 from modelcheck.model.terms import Name, Term
 from modelcheck.model.values import State
 from modelcheck.model.visit import walk
@@ -19,8 +20,10 @@ from modelcheck.proving.lemmas.rows import Rows, Sample
 from modelcheck.proving.lemmas.separate import Separator
 from modelcheck.proving.lemmas.text import declaration, term_of
 from modelcheck.proving.lemmas.vocabulary import Vocabulary
+from modelcheck.solver.formulas.symbols import Unsupported
 from tests.differential.solver import corpus
 from tests.differential.solver.agreement import Specimen
+from tests.loading import load
 
 from .files import EVERYTHING, MODULES, PATTERNS, PROCESSES, TICKETS, small
 
@@ -161,3 +164,16 @@ def test_one_state_has_a_nearest_row_exactly_if_one_of_its_rows_agrees() -> None
         assert state.nearest(clause.shape, clause.row, clause.part) in (agreeing or {None})
         said.add(bool(agreeing))
     assert said == {True, False}
+
+
+@pytest.mark.parametrize(("high", "end"), [(1000, OutOfTime), (10**18, Unsupported)])
+def test_columns_give_up_at_a_large_domain(high: int, end: type[Exception]) -> None:
+    file = load(
+        "protocol P\nstate\n  s\n    x: int = 0\n"
+        "invariant I\n  forall i in 0..s.x: i != 5\ncheck c\n  expect holds\n"
+    )
+    invariant = file.instance("c").model.property("I")
+    assert isinstance(invariant, Invariant)
+    columns = Columns([(high,)], small(TICKETS)[1].evaluators)
+    with pytest.raises(end), WorkLimit(bool, 100).applied():
+        columns.of(invariant.parts[0], {})
