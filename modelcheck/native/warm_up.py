@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
-from threading import Thread
+from threading import Event, Thread
 
 from modelcheck.native.background_compile import kernel_code
 from modelcheck.native.memory import address_space_is_limited
@@ -17,7 +17,8 @@ from modelcheck.native.memory import address_space_is_limited
 @contextmanager
 def compiling_kernel() -> Iterator[None]:
     """Compile or load the kernel in a thread, which has ended after the `with` block."""
-    thread = Thread(target=_compile, name="kernel")
+    finished = Event()
+    thread = Thread(target=_compile, args=(finished,), name="kernel")
     if not address_space_is_limited():  # the thread's heap would take addresses from the search
         with suppress(RuntimeError):  # the system has no thread left
             thread.start()
@@ -25,9 +26,13 @@ def compiling_kernel() -> Iterator[None]:
         yield
     finally:
         if thread.is_alive():
+            # An interrupted `join` marks the thread as ended. Python would then exit while the
+            # thread is inside LLVM.
+            finished.wait()
             thread.join()
 
 
-def _compile() -> None:
+def _compile(finished: Event) -> None:
     with suppress(Exception):  # the search tries again, and reports the error
         kernel_code("search")
+    finished.set()

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 import threading
 
 import pytest
@@ -24,3 +26,28 @@ def test_the_kernel_is_compiled_beside_the_block_and_its_errors_are_left_to_the_
     with warm_up.compiling_kernel():
         together.wait()
     assert "kernel" not in [each.name for each in threading.enumerate()]
+
+
+INTERRUPTED = """
+import signal, threading, time
+from modelcheck.native import warm_up
+
+def slow(part):
+    time.sleep(0.2)
+    signal.pthread_kill(threading.main_thread().ident, signal.SIGINT)
+    threading.main_thread().join()
+    time.sleep(0.5)
+    print("compiled")
+
+signal.signal(signal.SIGINT, signal.default_int_handler)
+warm_up.kernel_code = slow
+with warm_up.compiling_kernel():
+    pass
+"""
+
+
+@pytest.mark.skipif(sys.platform == "win32", reason="sends a signal to a thread")
+def test_an_interrupted_process_does_not_exit_while_it_compiles() -> None:
+    command = [sys.executable, "-c", INTERRUPTED]
+    done = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+    assert done.stdout == "compiled\n"
