@@ -31,6 +31,12 @@ def require_inside(folder: Path, directory: Path) -> None:
         raise _forbidden("a symbolic link leads out of the directory", directory)
 
 
+def require_writable(directory: Path) -> None:
+    """Raise PermissionError if this process may not create files in an existing directory."""
+    if not os.access(directory, os.W_OK | os.X_OK):
+        raise _forbidden("the directory is read-only", directory)
+
+
 def make_directory(folder: Path, directory: Path) -> None:
     """Create a directory in `folder`, with its parents, unless it exists."""
     require_inside(folder, directory)

@@ -20,7 +20,7 @@ from modelcheck.tla.export import TlaExport, export_model
 from modelcheck.tla.introduction import introduction
 from modelcheck.tla.naming import identifier
 from modelcheck.tla.omissions import omission_phrases
-from modelcheck.writing import make_directory
+from modelcheck.writing import make_directory, require_writable
 
 _LONGEST_NAME = 200
 """Leaves room for a suffix within the 255 bytes of a file name."""
@@ -46,6 +46,7 @@ class TlaFiles:
         with self._out.guarded(f"writing {self._folder}"):
             with rejecting_unwritable(self._folder):
                 make_directory(self._folder, self._folder)
+                require_writable(self._folder)
             for step in (require_replaceable, remove_if_sealed):
                 for path in paths:
                     with rejecting_unwritable(path):
@@ -57,9 +58,10 @@ class TlaFiles:
         """Pass on the outcomes of a file, and export the check of each as it arrives."""
         self._out.files[file.path].setdefault("tla", [])
         for outcome in outcomes:
+            # First, so that a verdict keeps its assumptions if the export is interrupted.
+            yield outcome
             with self._out.guarded(f"export of {outcome.check.name} of {file.path}"):
                 self._export(file, outcome)
-            yield outcome
 
     def _paths(self, module: str) -> tuple[Path, Path]:
         return self._folder / f"{module}.tla", self._folder / f"{module}.cfg"

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.commands import watch
+from modelcheck.commands import tla_files, watch
 from modelcheck.commands.console import Console
 from tests import corpus
 from tests.command import Ran, run
@@ -98,6 +98,33 @@ def test_a_folder_that_cannot_be_made_is_reported_before_the_search() -> None:
     ran = export("dial.model", folder="dial.model/out")
     assert ran.code == 2
     assert "error[unwritable-file]" in ran.out and "PASS" not in ran.out
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs a folder that even root cannot change")
+def test_a_read_only_folder_is_reported_before_the_search() -> None:
+    ran = export("dial.model", folder="/proc/sys")
+    assert ran.code == 2
+    assert "error[unwritable-file]" in ran.out and "PASS" not in ran.out
+
+
+def test_a_link_in_the_folder_is_not_followed() -> None:
+    LOW.parent.mkdir()
+    LOW.symlink_to("../elsewhere")
+    assert export("dial.model", "low").code == 2
+    assert not Path("elsewhere").exists()
+
+
+def test_a_verdict_keeps_its_limits_if_the_export_is_interrupted(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def interrupted(*_: object) -> None:
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(tla_files, "export_model", interrupted)
+    Path("dial.model").write_text(MODEL.replace("when dial.n <", "limit dial.n <"), "utf-8")
+    ran = export("dial.model", "low")
+    assert (ran.code, written()) == (130, {})
+    assert "PASS" in ran.out and "only within the limit" in ran.out
 
 
 def test_a_rejected_check_keeps_its_verdict_and_loses_its_old_module() -> None:
