@@ -36,7 +36,7 @@ def main(arguments: Sequence[str], folder: Path = RECORDS) -> int:
     if options.command == "forget" and not options.patterns:
         parser.error("say which records to forget")
     records = read_records(folder)
-    known = all_checks() if options.command == "record" else records
+    known = records if options.command == "forget" else all_checks()
     patterns = options.patterns or ["*"]
     chosen = [each for each in known if any(fnmatchcase(str(each), p) for p in patterns)]
     if not chosen:
@@ -49,7 +49,10 @@ def main(arguments: Sequence[str], folder: Path = RECORDS) -> int:
             write_records(kept, group, folder)
         return 0
     for group in GROUPS:
-        totals = _totals(records[each].comparison for each in chosen if each.group == group)
+        members = {each for each in chosen if each.group == group}
+        totals = _totals(records[each].comparison for each in members & records.keys())
+        if missing := members - records.keys():
+            totals["checks: no record (not run, forgotten, or the tools disagreed)"] = len(missing)
         for what, count in sorted(totals.items()):
             print(f"{group:<10}{count:>12,}  {what}")
     return 0
@@ -77,9 +80,9 @@ def _record(chosen: Iterable[ComparedCheck], options: argparse.Namespace, folder
         except TlcDisagrees as disagreement:
             print(f"{each} DISAGREED: {disagreement}", flush=True)
             code = 1
-            continue
-        print(each, comparison.end.value, flush=True)
-        records[each] = TlcRecord(fingerprint, comparison)
+        else:
+            print(each, comparison.end.value, flush=True)
+            records[each] = TlcRecord(fingerprint, comparison)
         write_records(records, each.group, folder)
     return code
 

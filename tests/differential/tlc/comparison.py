@@ -14,9 +14,10 @@ from attrs import frozen
 
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
-from modelcheck.model.model import ERROR_KINDS, Check
+from modelcheck.model.model import ERROR_KINDS, Check, Model
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.tla.export import TlaExport, export_model
+from modelcheck.tla.omissions import OmissionKind
 from tests.searching import plain_search
 
 from .findings import TlcFindings, differences, search_within, unreduced
@@ -83,6 +84,8 @@ def compare(
         if error.diagnostics[0].id not in _ENDS:
             raise
         return TlcComparison(_ENDS[error.diagnostics[0].id])
+    if lost := silently_left_out(ours.check.model, export):
+        raise TlcDisagrees(f"the export neither checks nor names {', '.join(lost)}")
     if ours.stats.distinct == 0:  # the constraint excludes all initial states
         return TlcComparison(ComparisonEnd.NO_START)
     probe = ProbedExport(export, folder, seconds)
@@ -95,6 +98,18 @@ def compare(
         return TlcComparison(ComparisonEnd.AGREED, _agreed_findings(ours, probe, within))
     except TlcTimeout:
         return TlcComparison(ComparisonEnd.UNFINISHED, states=ours.stats.distinct)
+
+
+def silently_left_out(model: Model, export: TlaExport) -> list[str]:
+    """Return the properties that are neither in the configuration nor among the omissions.
+
+    TLC cannot notice these: the probe has its own configuration, with what the export lists.
+    """
+    words = export.configuration.text().split()
+    checked = {each.name for each in export.properties if each.operator in words}
+    in_part = OmissionKind.STUTTERING_STEPS, OmissionKind.REFINED_LIVENESS, OmissionKind.REACHABLE
+    omitted = {each.name for each in export.omissions if each.kind not in in_part}
+    return sorted({"deadlock", *(each.name for each in model.properties)} - checked - omitted)
 
 
 def runtime_errors(outcome: Outcome) -> list[PropertyResult]:

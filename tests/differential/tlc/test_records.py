@@ -10,11 +10,12 @@ from attrs import evolve
 
 from modelcheck.native.ir import FunctionBuilder
 from modelcheck.reference.semantics import Semantics
+from modelcheck.tla.export import export_model
 from tests.differential.mutation import Mutant
 from tests.markers import nightly_after, release_after
 
 from .__main__ import main
-from .comparison import runtime_errors
+from .comparison import TlcDisagrees, runtime_errors, silently_left_out
 from .findings import differences, search_within
 from .stored import TlcRecord, read_records, write_records
 from .subjects import GENERATED, ComparedCheck, all_checks
@@ -125,3 +126,26 @@ def test_records_can_be_summed_up_and_forgotten_without_tlc(
     assert " 3  checks: agreed\n" in capsys.readouterr().out
     assert main(["forget", "corpus/fenced_leader:*"], tmp_path) == 0
     assert read_records(tmp_path) == {e: RECORDED[e] for e in before if e.model != FENCED.model}
+
+
+def test_a_disagreement_removes_the_record_and_shows_in_the_summary(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def disagreeing(*_: object, **__: object) -> None:
+        raise TlcDisagrees
+
+    monkeypatch.setattr(f"{main.__module__}.has_tlc", lambda: True)
+    monkeypatch.setattr(f"{main.__module__}.compare", disagreeing)
+    write_records(RECORDED, "corpus", tmp_path)
+    assert main(["record", str(FENCED), "--again"], tmp_path) == 1
+    assert main(["summary", str(FENCED)], tmp_path) == 0
+    assert " 1  checks: no record" in capsys.readouterr().out
+
+
+def test_a_property_that_the_export_loses_is_noticed() -> None:
+    model = FENCED.load().model
+    export = export_model(model, "M")
+    assert silently_left_out(model, export) == []
+    unconfigured = evolve(export, configuration=evolve(export.configuration, properties=()))
+    assert "NoLostUpdate" in silently_left_out(model, unconfigured)
+    assert "deadlock" in silently_left_out(model, evolve(export, properties=()))
