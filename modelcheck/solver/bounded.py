@@ -365,8 +365,8 @@ class _Unrolling:
     def _see(self, here: dict[str, z3.BoolRef], steps: int, last: int, only: str | None) -> bool:
         """Record the run just found for every condition that it satisfies; true if there is one.
 
-        only   the condition, if only one was asked for. It is known to hold, which matters because
-               a solver model does not evaluate quantifiers
+        only   the condition, if only one was asked for. It is known to hold, so its quantifiers
+               need not be evaluated
         """
         decoder = Decoder(self._solver.model())
         hit = [n for n in here if n in self.open and (n == only or decoder.truth(here[n]))]
