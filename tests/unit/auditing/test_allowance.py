@@ -10,10 +10,11 @@ from modelcheck.auditing import queue
 from modelcheck.auditing.audit import run_audit
 from modelcheck.auditing.findings.missing_properties import awaited_by_protocol
 from modelcheck.auditing.mutation import searcher, targets
+from modelcheck.auditing.mutation.controls import trial_by_control
 from modelcheck.auditing.mutation.mutants import Mutation
 from modelcheck.auditing.mutation.result import LargerViolation, MutantResult, MutantVerdict
 from modelcheck.auditing.mutation.searcher import MutantSearcher
-from modelcheck.auditing.mutation.trials import MutantEffort, Trial
+from modelcheck.auditing.mutation.trials import MutantEffort, MutationTarget, Trial
 from modelcheck.auditing.report.json_output import record
 from modelcheck.auditing.result import Section
 from modelcheck.auditing.settings import AuditSettings
@@ -21,6 +22,7 @@ from modelcheck.checking.allowance import Allowance
 from modelcheck.model.settings import Settings
 from modelcheck.native import engine
 from tests.loading import load
+from tests.searching import plain_search
 
 from .models import (
     DEPOSITS,
@@ -266,3 +268,33 @@ def test_no_majority_needs_a_verdict_if_a_larger_instance_depends_on_another():
 
     assert awaited(None) == {undecided.mutant}
     assert awaited(LargerViolation(Settings({"Node": 5}), majority.violations[0])) == set()
+
+
+def test_a_check_without_a_rule_shows_only_the_claims_that_it_violates() -> None:
+    text = changed(TANK, ("when tank.level < 2", "capped: when tank.level < 2"), ("0..3", "0..4"))
+    text = changed(text, ("  tank.level += 1", "  limit tank.level < 3\n  tank.level += 1"))
+    text += "invariant Loose\n  tank.level < 4\n"
+    file = load(f"{text}check uncapped\n  without capped\n  expect Safe fails, holds\n")
+    outcomes = [plain_search(file[name], engine="reference") for name in file]
+
+    def trial(*claims: str) -> Trial | None:
+        return trial_by_control("capped", MutationTarget("small", frozenset(claims)), outcomes)
+
+    of_both = trial("Safe", "Loose")
+    assert of_both is not None and of_both.open == {"Loose"}
+    assert trial("Loose", "Filled") is None
+
+
+def test_a_large_check_is_put_aside_only_if_it_adds_nothing() -> None:
+    small = MutationTarget("small", frozenset({"Safe"}), actions=frozenset({"fill"}))
+    large = evolve(small, check="large", stored=targets.LARGE + 1)
+
+    def is_put_aside(target: MutationTarget, *, all_main: bool = False) -> bool:
+        return target in targets.Targets.of([target, small], (), all_main=all_main).large
+
+    assert is_put_aside(large)
+    assert not is_put_aside(large, all_main=True)
+    assert not is_put_aside(evolve(large, stored=targets.LARGE))
+    assert not is_put_aside(evolve(large, claims=frozenset({"Other"})))
+    assert not is_put_aside(evolve(large, actions=frozenset({"drain"})))
+    assert not is_put_aside(evolve(large, scenarios=frozenset({"Refill"})))

@@ -304,3 +304,14 @@ def test_check_names_the_faults_of_a_symptom(
     file = load(store(f"has_key = false{arguments}", *edits))
     text = " ".join(modelcheck.describe(modelcheck.check(file, engine="reference")).split())
     assert f"this {cause}" in text
+
+
+def test_a_short_answer_leaves_out_what_it_has_no_room_or_reason_for(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    audit = audited("has_key = false", ("safest 2", 'safest 2\n    vendor "replicas=2"'))
+    for detail in pipeline._SHORTER:
+        monkeypatch.setattr(pipeline, "_SHORTER", [detail])
+        text = " ".join(modelcheck.describe(audit).split())
+        assert ("set: replicas=2" in text) == detail.has_vendor
+        assert "such as exceeding" not in text, "no change removes a threshold"

@@ -459,3 +459,10 @@ check only
 """
     tolerance = tolerance_alone(load(text), "only")
     assert tolerance.faults == ("job.crash",) and len(tolerance.fixed) == 7
+
+
+@pytest.mark.parametrize(("below", "most"), [(9, {"crash": 9}), (10, {})])
+def test_a_runtime_error_is_no_maximum_of_a_fault(below: int, most: dict[str, int]) -> None:
+    text = WORN.format(crash=f"when disk.wear < {below}\n  disk.wear += 1")
+    model = load(text.replace(" at most 1", ""))["small"].model
+    assert occurrences.max_occurrences_in(model, ["crash"]) == most

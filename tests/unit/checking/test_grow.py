@@ -7,9 +7,14 @@ from pathlib import Path
 
 import pytest
 
+from modelcheck.checking.grow import grow as search_larger_instances
 from modelcheck.loading import loader
+from modelcheck.model.limits import Limits
 from modelcheck.model.settings import Settings
+from modelcheck.results.outcome import Outcome
 from tests.command import Ran, run
+from tests.loading import load
+from tests.searching import plain_search
 
 pytestmark = pytest.mark.usefixtures("here")
 
@@ -194,3 +199,24 @@ def test_an_instance_that_is_rejected_has_no_verdict() -> None:
 def test_an_instance_with_too_many_states_was_cut_short() -> None:
     result = grow(protocol(guard="node.term < MAX"), "--states", "4")
     assert "no verdict for MAX = 3 or larger: the search was cut short (states: 4)" in result.both
+
+
+def test_an_instance_leaves_half_of_the_time_to_those_that_wait() -> None:
+    text = protocol("0..9", guard="node.term < min(MAX, TOP)", more="param TOP: int = 2")
+    check = load(text)["c"]
+    unfinished = plain_search(check, Limits(states=1), engine="reference")
+    allowed: list[float] = []
+
+    def search(sizes: Settings, seconds: float) -> Outcome:
+        allowed.append(seconds)
+        return unfinished
+
+    search_larger_instances(plain_search(check, engine="reference"), 1e6, search)
+    assert allowed == pytest.approx([5e5, 1e6], rel=0.01)
+
+
+def test_the_number_of_members_of_a_group_is_a_size() -> None:
+    text = protocol("0..9", more="type Shard = 1..MAX")
+    with_group = text.replace("state\n", "state\n  each Shard\n    is_up: bool = true\n")
+    assert load(text)["c"].sizes(ranges=False).numbers == {}
+    assert load(with_group)["c"].sizes(ranges=False).numbers == {"MAX": 2}

@@ -6,9 +6,11 @@ from pathlib import Path
 
 import pytest
 
+from modelcheck.analysis.antecedent import is_switched_off
+from modelcheck.checking.stages.reduction import reduced_model
 from modelcheck.checking.stages.search import is_reducible
 from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check
+from modelcheck.model.model import Check, Invariant
 from modelcheck.results.outcome import Verdict
 from modelcheck.results.progress import Snapshot
 from tests.loading import load
@@ -250,3 +252,13 @@ def test_members_of_a_sort_are_forgotten_with_symmetry_and_a_checkpoint(tmp_path
     outcome = plain_search(check, checkpoint=tmp_path)
     assert outcome.stats == plain_search(check, engine="reference").stats
     assert outcome["Small"].steps == 3 + 3 + 1
+
+
+@pytest.mark.parametrize("claim", ["true", "b.result == 0"])
+def test_a_line_that_claims_nothing_stays_exempt_from_vacuity_warnings(claim: str) -> None:
+    model = check_of(*CHAIN, f"invariant Idle\n  b.result == 3 implies {claim}").model
+    reduced = reduced_model(model)
+    assert reduced is not None
+    (invariant,) = reduced.properties
+    assert isinstance(invariant, Invariant)
+    assert is_switched_off(invariant.parts[0]) == (claim == "true")

@@ -7,6 +7,7 @@ import logging
 import re
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -14,6 +15,7 @@ from modelcheck import cache
 from modelcheck.checking import search
 from modelcheck.checking.remembered_capacities import MOST_USES, RememberedCapacities
 from modelcheck.loading import loader
+from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.native.options import SearchOptions
@@ -267,3 +269,28 @@ def test_a_guess_after_a_miss_is_dropped_for_an_error_of_the_protocol() -> None:
     outcome = plain_search(check)
     assert outcome["range"].steps == 91
     assert not list(differences(outcome, plain_search(check, engine="reference")))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("limits", [Limits(states=10**6), Limits(depth=1000)])
+def test_a_limited_search_takes_no_bounds_from_before_an_edit(
+    limits: Limits, sizes: list[int]
+) -> None:
+    plain_search(late(), limits)
+    sizes.clear()
+    plain_search(late(less=98), limits)
+    assert sizes[0] == 4
+
+
+def test_a_search_with_larger_bounds_gets_no_new_time(monkeypatch: pytest.MonkeyPatch) -> None:
+    deadlines: list[object] = []
+    native = search.native
+
+    def noting(*arguments: Any) -> object:
+        deadlines.append(arguments[-1])
+        return native(*arguments)
+
+    monkeypatch.setattr(search, "native", noting)
+    plain_search(late(), Limits(seconds=1e6))
+    first, second = deadlines
+    assert isinstance(first, Deadline) and second is first
