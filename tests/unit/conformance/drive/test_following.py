@@ -446,3 +446,29 @@ def test_bad_input_gets_a_diagnostic(counter: Write, adapter: type, id_: str, te
 def test_goals_that_need_a_plan_are_rejected(counter: Write) -> None:
     with pytest.raises(modelcheck.SpecError, match="cover all transitions"):
         driven(counter(""), Counter, cover="transitions")
+
+
+def test_shrinking_does_not_slip_to_the_failure_of_another_event(counter: Write) -> None:
+    class TwoBugs(Counter):
+        """The first run is tick, check, finish. Without the tick, `check` would fail alike."""
+
+        is_checked = False
+        has_failed = False
+
+        def events(self) -> Any:
+            if TwoBugs.has_failed:
+                return ["finish"] if self.is_checked else ["tick", "check"]
+            return ["finish" if self.is_checked else "check" if self.value else "tick"]
+
+        def check(self) -> Any:
+            self.is_checked = True
+            self.value = 1
+            return []
+
+        def finish(self) -> Any:
+            TwoBugs.has_failed = True
+            self.value = 0
+            return []
+
+    failure = driven(counter(), TwoBugs).failure
+    assert failure is not None and failure.schedule == ("tick", "check", "finish")

@@ -364,3 +364,12 @@ check correct
             return {"box.last": self.last}
 
     assert modelcheck.drive(write_model(text), "correct", Mailbox, steps=30).status is Status.PASS
+
+
+def test_the_python_name_is_given_only_for_an_action_that_lacks_a_method(write_model, lock):
+    text = lock.read_text("utf-8").replace("acquire", "try").replace("release", "yield")
+    with pytest.raises(SpecError) as raised:
+        modelcheck.drive(write_model(text), "correct", variant(try_=Lock.acquire))
+    advice = " ".join(raised.value.diagnostics[0].help)
+    assert "the Python name of `yield` is `yield_`" in advice
+    assert "`try_`" not in advice

@@ -487,3 +487,16 @@ def test_unix_times_next_to_those_of_another_clock_are_undecided(tmp_path: Path)
 def test_an_argument_of_the_object_cannot_be_given_twice() -> None:
     with pytest.raises(modelcheck.SpecError, match="`first` is set twice"):
         load_object("Register(Value = int, first = 0, first = 1)")
+
+
+def test_the_memory_limit_is_named_if_it_stops_the_search_after_the_reading(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(stopping, "_BETWEEN_CHECKS_SECONDS", 0)
+    monkeypatch.setattr(memory_watch, "_resident", lambda: 0)
+    checker = HistoryChecker(load_object(REGISTER), Limits(memory=1500))
+    (history,) = checker.read([str(path) for path in saved(tmp_path, hard_history())])
+    monkeypatch.setattr(memory_watch, "_resident", lambda: 2000)
+    result = checker.check(history)
+    assert result.verdict == "undecided"
+    assert result.obstacle == Stop(modelcheck.StopReason.MEMORY, 1500)

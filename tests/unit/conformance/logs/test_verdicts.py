@@ -614,3 +614,7 @@ def test_a_report_says_where_the_model_has_a_runtime_error(conform: Conform) -> 
 def test_a_report_names_the_argument_that_where_excludes(conform: Conform) -> None:
     model = counter("when true", more="action pick(n in 0..2 where n > 1)\n  s.x := n")
     assert "`where` excludes 1" in modelcheck.describe(conform(model, [step("pick", n=1)]))
+
+
+def test_a_limit_is_lifted_although_a_range_grows_downwards_with_it(conform: Conform) -> None:
+    assert conform(counter("limit s.x < MAX", "-MAX..MAX"), UP * 5)

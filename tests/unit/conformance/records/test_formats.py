@@ -14,10 +14,12 @@ import pytest
 
 import modelcheck
 from modelcheck import LogResult, SpecError
+from modelcheck.conformance.tracking.patterns import ValuePatterns
 from modelcheck.loading import loader
 from modelcheck.loading.file import File
 from modelcheck.source import Source
 from tests.command import run
+from tests.loading import load
 from tests.random_logs import Line, write_log
 
 LOCK = """\
@@ -519,3 +521,10 @@ def test_a_key_type_with_a_member_is_reported_as_unsupported(tmp_path: Path, key
     (tmp_path / "log.jsonl").write_text(json.dumps(event), "utf-8")
     with pytest.raises(modelcheck.SpecError, match="contains a member of a sort is not supported"):
         modelcheck.conform(tmp_path / "rows.model", "correct", tmp_path / "log.jsonl")
+
+
+def test_a_key_with_a_member_is_read_if_the_members_have_the_names_of_the_model() -> None:
+    (rows,) = load(ROWS)["correct"].model.variables
+    pattern = ValuePatterns().pattern(rows.type, {"Row(n2)": True})
+    assert pattern == (False, False, True)
+    assert pattern != (False, True, False)

@@ -5,10 +5,15 @@ from __future__ import annotations
 import asyncio
 import sqlite3
 import threading
+from math import inf
 
 import pytest
 
 import modelcheck
+from modelcheck.conformance.drive.overlapper import _differ
+from modelcheck.conformance.drive.pausing.pauses import Contact
+from modelcheck.conformance.drive.pausing.watch import Watch
+from modelcheck.conformance.tracking.patterns import UNKNOWN, Entries
 
 from .subjects import COUNTER, Counter
 from .test_blind_spots import STEPS, assumes
@@ -176,3 +181,31 @@ def test_the_crash_of_another_member_still_happens_during_a_pause(drive):
 
     model = RESTARTING.replace("restart", "crash(c in Client)")
     assert drive(model, Disturbed).failure.schedule == ("add(c1) [pause 1] crash(c2)",)
+
+
+@pytest.mark.parametrize(
+    ("one", "other", "differ"),
+    [
+        ((1, 2), (1, 2), False),
+        ((1, 2), (1, 3), True),
+        ((1, 2), (1,), True),
+        ((1, 2), (1, UNKNOWN), False),
+        ((1, 2), UNKNOWN, False),
+        (Entries({0: 1}, has_all_keys=False), UNKNOWN, False),
+        (Entries({0: 1}, has_all_keys=False), Entries({1: 2}, has_all_keys=False), False),
+        (Entries({0: 1}, has_all_keys=False), Entries({0: 2}, has_all_keys=False), True),
+    ],
+)
+def test_observations_differ_only_in_what_both_know(one: object, other: object, differ: bool):
+    assert _differ(one, other) == _differ(other, one) == differ
+
+
+def test_a_new_contact_is_progress_but_polling_is_not() -> None:
+    watch = Watch()
+
+    def is_progress(request: str) -> bool:
+        watch.last_news = -inf
+        watch.arrive(Contact.SEND, request, lambda: request)
+        return watch.last_news > -inf
+
+    assert [is_progress(each) for each in ("LOCK", "LOCK", "GET")] == [True, False, True]

@@ -107,6 +107,21 @@ def test_a_call_that_hides_a_lost_connection_must_have_taken_effect(drive, serve
 
 
 @pytest.mark.slow
+def test_a_call_that_passes_its_cancellation_on_is_not_said_to_return(drive):
+    class Overshooting(Counter):
+        interrupts = {"add": "cancellation"}
+        atomic = ("add",)
+
+        async def add(self, c):
+            self.value += 2
+            await asyncio.sleep(0)
+            self.value -= 1
+
+    detail = drive(COUNTER, Overshooting).failure.timeline[0].detail
+    assert "cancelled" in detail and "returns normally" not in detail
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(("interruption", "cleans_up", "passes"), [
     ("cancellation", False, False), ("cancellation", True, True), ("kill", False, False),
 ])  # fmt: skip

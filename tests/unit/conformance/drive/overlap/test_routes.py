@@ -240,3 +240,23 @@ def test_the_buffer_of_a_killed_call_does_not_reach_its_file(drive, tmp_path, wr
     assert drive(COUNTER, killed, tmp_path, write).status is (
         Status.PASS if passes else Status.FAIL
     )
+
+
+def test_a_killed_call_closes_its_file_without_writing_or_raising(drive, tmp_path):
+    closings = []
+
+    def closing_last(path):
+        n = int(path.read_text())
+        file = path.open("r+")
+        file.write(str(n + 1))
+        try:
+            file.flush()
+        except BaseException:
+            file.close()
+            closings.append(n)
+            raise
+        file.close()
+
+    killed = type("Killed", (InFile,), {"interrupts": {"add": "kill"}, "atomic": True})
+    assert drive(COUNTER, killed, tmp_path, closing_last)
+    assert closings

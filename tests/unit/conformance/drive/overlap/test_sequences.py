@@ -93,6 +93,14 @@ class Killed(Jobs):
 def test_other_calls_may_come_between_the_steps_of_a_call(drive):
     result = drive(WORKER, Jobs)
     assert result and has_overlapped(result) and not result.never_taken, result
+    assert not result.left_out
+
+
+def test_a_counterexample_counts_as_followed_if_it_splits_no_call(drive):
+    text = WORKER.replace("when job.status == Done", "done: when job.status == Done")
+    text += "step OnlyDone on prune\n  job.status == Done\n"
+    text += "check eager\n  Worker = 2\n  without done\n  expect OnlyDone fails\n"
+    assert drive(text, Jobs).counterexamples == 1
 
 
 def test_each_step_must_still_be_taken_and_be_atomic(drive):
