@@ -282,3 +282,8 @@ def test_a_size_inside_a_module_is_left_open_and_its_lemma_can_be_pasted() -> No
     result = proved(SLOTS)
     assert result and result.proof.general == ("N",)
     assert proved(SLOTS + default_proof.block(result))
+
+
+def test_a_setting_of_the_check_replaces_the_default_and_its_relation() -> None:
+    proof = chosen(COUNTER + SMALL.replace("Node = 2", "Node = 2, TOP = 5"))
+    assert proof.general == ("Node", "TOP")

@@ -326,3 +326,13 @@ def test_a_violated_line_makes_even_a_vacuous_proof_violated(method: str) -> Non
     result = proved(text.replace("action flip\n", "action flip\n  when v.on\n"))
     assert result.alive is None and result.verdict is ProofVerdict.VIOLATED
     assert "may be vacuous" not in " ".join(describe(result).split())
+
+
+@pytest.mark.parametrize("sizes", [None, {"Node": 1, "MAX": 3}], ids=["no sizes", "it fits"])
+def test_an_initial_value_is_not_blamed_without_an_instance_that_rejects_it(
+    sizes: dict[str, int] | None, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("modelcheck.solver.engine.solvers_sizes", lambda *_: sizes)
+    result = proved(file("x: 0..3 = MAX", ""), self_check=False)
+    assert result.verdict is ProofVerdict.UNKNOWN
+    assert "are not ruled out" in " ".join(describe(result).split())

@@ -23,7 +23,7 @@ from modelcheck.model.terms import (
 from modelcheck.model.types import Option
 from modelcheck.proving.lemmas.equations import null_space
 from modelcheck.proving.lemmas.inequalities import decreasing_sums
-from modelcheck.proving.lemmas.operands import is_number
+from modelcheck.proving.lemmas.operands import Operands, is_number
 from modelcheck.proving.lemmas.patterns import patterns, thresholds
 from modelcheck.proving.lemmas.sizes import InstanceSizes
 from modelcheck.proving.lemmas.slices import slice_of
@@ -253,3 +253,19 @@ def test_a_let_offers_a_value_that_is_no_operand_otherwise() -> None:
 def test_a_let_that_no_proof_can_use_is_no_error() -> None:
     more = "sort Node\nlet all_after(n: Node) = reach(m in {n}: Node)"
     assert line(alarm("s.armed", more=more, general="Node")).lemma_text
+
+
+def test_a_parameter_is_compared_only_if_it_is_a_whole_side_of_a_comparison() -> None:
+    condition = "s.n < HIGH and LOW <= s.n + STEP and s.n == EXACT"
+    names = "HIGH, LOW, STEP, EXACT"
+    proof = small(alarm(condition, "    n: int = 0", f"param {names}: int", names), False)[0]
+    assert {each.name for each in Units(proof).compared} == {"HIGH", "LOW", "EXACT"}
+
+
+@pytest.mark.parametrize(("type_", "has_elements"), [("Log", True), ("Log?", False)])
+def test_a_lemma_ranges_only_over_a_collection_that_always_exists(
+    type_: str, has_elements: bool
+) -> None:
+    text = alarm("s.armed", f"    log: {type_} = []", "type Log = seq of bool up to 2")
+    operands = Operands(small(text, False)[0])
+    assert any(map(operands.domain_reads, operands.kinds)) == has_elements

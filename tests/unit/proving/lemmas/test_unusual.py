@@ -15,6 +15,7 @@ from modelcheck.proving.lemmas.any_size import with_lemmas
 from modelcheck.proving.lemmas.atoms import type_name
 from modelcheck.proving.lemmas.clauses import Clause, ClauseShape
 from modelcheck.proving.lemmas.rows import Rows, Sample
+from modelcheck.proving.lemmas.search import LemmaSearch
 from modelcheck.proving.lemmas.separate import Separator
 from modelcheck.proving.lemmas.text import declaration, term_of
 from modelcheck.proving.lemmas.vocabulary import Vocabulary
@@ -292,3 +293,17 @@ def test_if_the_file_has_no_instance_the_result_says_so() -> None:
     (proved,) = run_proofs(file_with(alarm("s.armed", more=more, general="Node")), options=PATIENT)
     assert proved.verdict is ProofVerdict.UNKNOWN
     assert "needs a small instance" in modelcheck.describe(proved)
+
+
+@pytest.mark.slow
+def test_a_search_that_finds_nothing_does_not_blame_the_lack_of_an_instance(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    prove = LemmaSearch.prove
+
+    def in_vain(search: LemmaSearch, name: str) -> None:
+        prove(search, name)
+
+    monkeypatch.setattr(LemmaSearch, "prove", in_vain)
+    (result,) = run_proofs(file_with(alarm("s.armed")), options=PATIENT)
+    assert result.goal_results[-1].reason == "no lemmas were found that prove it"

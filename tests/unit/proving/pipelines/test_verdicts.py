@@ -200,3 +200,11 @@ def test_a_name_of_the_user_does_not_fix_an_open_size() -> None:
 
 def test_a_file_without_checks_is_proved() -> None:
     assert prove(write(checks=""))
+
+
+def test_without_a_correct_check_the_one_in_which_a_sink_holds_is_proved() -> None:
+    failing = "check failing\n  expect table.NoDuplicates fails\n"
+    mixed = "check mixed\n  expect table.NoDuplicates fails, holds\n"
+    result = prove(write("resends = true", more=SECOND, checks=failing + mixed))
+    assert proved(result) == OTHER
+    assert result.verdict is not ProofVerdict.VIOLATED
