@@ -406,3 +406,25 @@ def test_a_path_between_two_actions_is_limited_in_length(lets: int, expected: li
     assert refused(text) == expected
     if not expected:
         assert states(text) == 1 + 2 + 1
+
+
+def test_a_property_may_read_a_local_at_an_action_that_a_check_removes() -> None:
+    text = """
+sort Worker
+process worker(w in Worker)
+  loop
+    action pick(n in 1..2)
+    optional: action confirm
+    action rest
+invariant Low
+  forall w in Worker: w at confirm implies w.n == 1
+check kept
+  Worker = 1
+  expect Low fails
+check removed
+  Worker = 1
+  without optional
+  expect holds
+"""
+    assert verdicts(run(text, "kept")) == {"Low": "fails"}
+    assert verdicts(run(text, "removed")) == {"Low": "holds"}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from modelcheck.diagnostics import SpecError
 from modelcheck.running.search import ENGINES
 from tests.searching import plain_search
 
@@ -60,3 +61,10 @@ def test_both_engines_choose_every_subset(text: str) -> None:
 def test_the_capacity_is_at_most_16() -> None:
     assert refused(batch(1000, 16)) == []
     assert set(refused(batch(1000, 17))) == {"too-many-subsets"}
+
+
+def test_a_type_with_too_many_values_is_refused_before_any_check() -> None:
+    text = batch(2) + "type Wide = 1..100\ninvariant Any\n  exists p in subset of Wide: empty(p)\n"
+    with pytest.raises(SpecError) as raised:
+        small_protocol(text)
+    assert [each.id for each in raised.value.diagnostics] == ["too-many-subsets"]

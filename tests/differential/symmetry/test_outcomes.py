@@ -148,3 +148,12 @@ def test_other_errors_are_found_among_representatives() -> None:
 @pytest.mark.parametrize("most", [1, 3, 4, 5, 8])
 def test_a_limit_counts_the_full_space(most: int) -> None:
     compare(check_of(TOKEN.format(fair="fair"), 4), ({}, Limits(states=most)), threads=(1,))
+
+
+@pytest.mark.parametrize("fair", ["fair", "strongly fair"])
+def test_claims_about_too_many_members_for_a_table_are_checked_singly(
+    fair: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("modelcheck.native.graph.claims._LARGEST_TABLE", 1)
+    stays = "liveness Returns\n  forall n in Node: s.done ~> s.token == n and not s.done\n"
+    compare(check_of(TOKEN.format(fair=fair) + stays, 3), NEVER, threads=(1,))

@@ -208,3 +208,13 @@ def test_every_importer_is_found_and_no_file_is_edited_by_two_names(tmp_path: Pa
     (tmp_path / "_x" / "alias.model").symlink_to("u.model")
     with pytest.raises(NotRenamed, match="cannot follow links"):
         rename(workspace, analysis, symbol, "unit")
+
+
+def test_a_parameter_that_is_mapped_by_name_is_renamed_apart_from_its_namesake(
+    tmp_path: Path,
+) -> None:
+    text = TEXT.replace("with (s.mode", "with (LIMIT = OTHER, s.mode")
+    assert renamed(tmp_path, "param ^LIMIT", "MOST", text) == [
+        "param @: int = 2",
+        "fair per k action one(k in 0..@)",
+    ]

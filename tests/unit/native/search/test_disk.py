@@ -12,6 +12,7 @@ import tempfile
 from collections.abc import Callable, Iterator
 from contextlib import closing
 from functools import cache
+from itertools import count
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -24,10 +25,12 @@ from modelcheck.loading import loader
 from modelcheck.model.limits import Limits, StopReason
 from modelcheck.model.model import Check, ExpectProperty
 from modelcheck.native import memory
+from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.engine import NativeRun
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.search import breadth_first, on_disk, state_file, trace
 from modelcheck.native.search.state_file import StateFile
+from modelcheck.native.search.store import Store
 from modelcheck.native.shape import Tuning
 from modelcheck.report.checks.summary import remarks
 from modelcheck.report.reasons import reason_text, stop_texts
@@ -37,6 +40,7 @@ from modelcheck.results.reasons import NeedsAllInMemory, TraceLost
 from modelcheck.running.search import search
 from tests import command
 from tests.fuzz.generate.loading import resolve_files
+from tests.loading import load
 from tests.markers import nightly_after
 from tests.outcomes import differences, written_once
 from tests.searching import plain_search
@@ -483,3 +487,24 @@ def test_a_checkpoint_resumes_on_disk_or_in_memory(
     found = cramped(check, tuning=evolve(TINY, capacity=second), **how)
     assert (expanded[0], went_to_disk(found)) == (41, second == 100)
     assert not list(differences(found, plain_search(check, keep_going=True)))
+
+
+@pytest.mark.slow
+def test_a_dictionary_that_cannot_grow_beside_the_candidates_grows_without_them(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    ensure_capacity = Store.ensure_capacity
+    refusals = count()
+
+    def without_room(store: Store, pool: Any) -> None:
+        if store.has_full_dictionary:
+            assert next(refusals) < 100, "the search makes no progress"
+            raise OutOfMemory("no room for a dictionary")
+        ensure_capacity(store, pool)
+
+    monkeypatch.setattr(Store, "ensure_capacity", without_room)
+    # States of this width are compressed.
+    text = GRID.format(claims="").replace("  s\n", "  s\n    wide: map 1..8 to Bits = {}\n")
+    text += "type Bits = set of 1..64\n"
+    found = cramped(load(text)["c"], tuning=evolve(TINY, capacity=10**4), threads=1)
+    assert went_to_disk(found) and found.stats.distinct == STATES
