@@ -12,6 +12,7 @@ from __future__ import annotations
 import argparse
 import ctypes
 import subprocess
+import sys
 import tempfile
 import weakref
 from functools import cache, partial
@@ -27,8 +28,12 @@ from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.native import jit, memory
 from modelcheck.native.kernel.abi import FOLDER
+from modelcheck.native.options import SearchOptions
+from modelcheck.native.shape import Tuning
+from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.running.search import search
 from modelcheck.running.simulation import run_simulation
+from tests.in_process import InProcess
 from tests.searching import plain_search
 
 _LIBC = ctypes.CDLL(None)
@@ -41,6 +46,14 @@ def allocate(words: int) -> memory.Words:
     array = (ctypes.c_int64 * words).from_address(address)
     weakref.finalize(array, _LIBC.free, ctypes.c_void_p(address))
     return array
+
+
+def replace_allocator() -> None:
+    """Install `allocate`, also in the modules that have already imported the real one."""
+    real = memory.allocate
+    for name, module in list(sys.modules.items()):
+        if name.startswith("modelcheck.") and vars(module).get("allocate") is real:
+            patch.object(module, "allocate", allocate).start()
 
 
 def region(size: int, **_: bool) -> Any:
@@ -87,11 +100,6 @@ def compiler(source: Path, flags: list[str], scratch: Path) -> Any:
 def run(name: str, checks: int) -> None:
     """A file's first checks: searched by one thread and by two, the last also in parts, from a
     checkpoint, on disk, and simulated."""
-    from modelcheck.native.options import SearchOptions
-    from modelcheck.native.shape import Tuning
-    from modelcheck.native.simulation.simulate import SimulationOptions
-    from tests.in_process import InProcess
-
     file = loader.load(name)
     for check in map(file.instance, list(file)[:checks]):
         one, two = (plain_search(check, Limits(states=_STATES), threads=n) for n in (1, 2))
@@ -118,9 +126,7 @@ def main() -> None:
     parser.add_argument("--cflags", default="")
     parser.add_argument("--source", type=Path, default=FOLDER, help="another copy of the kernel")
     options = parser.parse_args()
-    memory.allocate = allocate  # before the modules below import it
-    from modelcheck.native.shape import Tuning
-
+    replace_allocator()
     with tempfile.TemporaryDirectory() as scratch:
         for name, value in {
             "link.compile_ir": compiler(options.source, options.cflags.split(), Path(scratch)),
