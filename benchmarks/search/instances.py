@@ -111,9 +111,9 @@ LARGER = (
     _instance("replicated_log", "E=3 N=3", 2_538_361, 8_912_464, 30),
 )
 """Not in the table. On Paxos with V=2, Spin (breadth first) agrees with the search in
-peers/yardstick/. On `fenced` it agrees with Rumur, which does not report the depth. On the others
-it agrees with us on states and steps, except that only we have counted the replicated log and
-`mutex C=8`."""
+peers/yardstick/. On `fenced` it agrees with Rumur, which does not report the depth, and for N=4
+with TLC, which does. On the others it agrees with us on states and steps, except that only we have
+counted the replicated log and `mutex C=8`."""
 
 LARGEST = (
     _instance("paxos", "A=3 B=4 V=5", 53_677_601, 460_943_173, 33),
