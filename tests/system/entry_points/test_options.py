@@ -33,7 +33,8 @@ ONLY_IN_COMMANDS = {*OutputGroup._fields, "names", "paths_only", "watch", "total
 """A function returns its result instead of printing it, and runs one file once."""
 
 NOT_IN_FUNCTION = {
-    "check": {"emit", "hand_over"},  # hidden options, for work on the engine
+    # Like `--html`, `tla` only writes files. The others are hidden, for work on the engine.
+    "check": {"tla", "emit", "hand_over"},
     "prove": {"bound"},  # it runs checks, and has no proofs to return
     "audit": {"shown_runs"},  # it only selects what is printed; the result has every run
     # These two share one command. `object` is a positional argument of the second.
