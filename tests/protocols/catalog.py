@@ -17,7 +17,7 @@ FILES = sorted(f"{path.parent.name}/{path.stem}" for path in PROTOCOLS.rglob("*.
 """Every shipped protocol, by the name with which the command line finds it."""
 
 SYSTEMS = sorted({name for rows in SECTIONS.values() for _, name, _ in rows})
-"""The models of docs/generated/systems.md. CI runs the main check and a safety proof of each."""
+"""The models of docs/generated/systems.md. CI runs the main check and safety proofs of each."""
 
 SAMPLE = (
     "consensus/needless_elections",

@@ -75,14 +75,10 @@ def sampled_by_size(small: int, large: int, cases: Iterable[Any]) -> list[Any]:
     ]
 
 
-FURTHER_PROOFS = (PROGRESS, "BothVersions", "BatchTransactions", "TaskTransactions")
-"""Expensive proofs of systems that have another proof in CI."""
-
-
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize(
     ("path", "name"),
-    nightly_if(lambda case: case.values[1] in FURTHER_PROOFS, proofs(PROVED, in_ci_if_system)),
+    nightly_if(lambda case: case.values[1] == PROGRESS, proofs(PROVED, in_ci_if_system)),
 )
 def test_a_shipped_proof_proves(path: Path, name: str) -> None:
     proof_checks.is_proved(path, name)

@@ -155,19 +155,12 @@ def sessions() -> dict[str, list[Command]]:
 
 SESSIONS = sessions()
 
-SLOW_SESSIONS = (
-    "docs/how-to/matrix.md: modelcheck matrix streams/exactly_once_matrix",
-    "docs/how-to/pictures.md: build/",
-    "docs/how-to/pipelines.md: modelcheck audit",
-    "docs/how-to/pipelines.md: modelcheck matrix",
-)
-
 
 @pytest.mark.usefixtures("as_in_a_terminal")
 @pytest.mark.parametrize(
     "session",
     nightly_if(
-        lambda case: case.id.startswith(SLOW_SESSIONS),
+        lambda case: bool(re.search("pipelines.md: modelcheck (matrix|audit)", case.id)),  # slow
         [pytest.param(session, id=name) for name, session in SESSIONS.items()],
     ),
 )
