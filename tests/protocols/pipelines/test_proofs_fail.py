@@ -226,7 +226,7 @@ def test_no_capacity_of_a_check_keeps_a_long_run_from_reaching_the_sink(chain: s
     file = load(text_of(chain))
     plan = pipeline_plan(file, claimed_check(file, "only"))
     assert plan.file is not None
-    instance = instances(plan.file, "only")({"EVENTS": 12, "ROOM": 14, "A": 11, "B": 12})
+    instance = instances(plan.file, "only")({"EVENTS": 12, "ROOM": 14, "A": 11, "B": 12, "UNIT": 2})
     assert instance is not None
     model = model_to_search(instance, {})
     initial = list(model.initial)
