@@ -105,7 +105,7 @@ FIRST_HITS = {
     "inductive invariant": "docs/how-to/prove.html",
     "fairness": "docs/reference/language.html",
     "Kafka": "docs/reference/modules.html",
-    "TLA+": "docs/how-to/patterns.html",
+    "TLA+": "docs/how-to/tla.html",
     "runtime error": "docs/reference/language.html",
     "initial state": "docs/reference/language.html",
     "capacity": "docs/reference/language.html",
