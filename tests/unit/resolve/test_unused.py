@@ -219,6 +219,22 @@ def test_no_file_of_ours_has_a_warning() -> None:
             continue
         if warnings:
             warned[path.relative_to(ROOT).as_posix()] = [each.headline for each in warnings]
-    # An unread ghost is the subject of this case.
-    unread = "tests/cases/ghost_for_the_reader_costs_no_states.model"
-    assert warned == {unread: ["`bus.last` is never read"]}
+    assert warned == {
+        # An unread ghost is the subject of this case.
+        "tests/cases/ghost_for_the_reader_costs_no_states.model": ["`bus.last` is never read"],
+        # These variables matter only for how a state is stored.
+        "tests/cases/collections_of_records_with_different_bounds.model": [
+            "`high.kept` is never read",
+            "`low.kept` is never read",
+        ],
+        "tests/cases/process_without_members.model": ["`box.first_word` is never read"],
+        # The export must translate suspicious code faithfully too.
+        "tests/differential/tlc/pitfalls/optional_collections.model": [
+            "this copies the old value of `s.log`",
+            "this copies the old value of `s.copies`",
+        ],
+        "tests/unit/tla/golden/updates.model": [
+            "`store.unread` is never read",
+            "this write to `Node.mark` survives the `lose` of the same step",
+        ],
+    }
