@@ -48,9 +48,16 @@ _SMALL_GROWTH = 1.1
 """The table's growth factor when memory is too short for `_GROWTH`."""
 
 _SMALL_LINES = 1 << 17
-_MEDIUM_LINES = 1 << 20
+"""Tables of up to 8 MiB double."""
+
 _AMPLE_BYTES = 1 << 30
-"""Tables double up to 8 MiB, or up to 64 MiB if the budget is ample. That saves rehashing."""
+_MEDIUM_LINES = 1 << 20
+_MEDIUM_GROWTH = 1.6
+_EXTRA_LINES = 1 << 16
+"""With an ample budget, a table of up to 64 MiB grows to 16 bytes for each state plus 4 MiB.
+
+That saves rehashing, on which a search of a few million states would spend a tenth of its time.
+"""
 
 _SPARE_SEGMENTS = 32
 """When the arena grows, one spare segment is added per this many existing segments."""
@@ -373,13 +380,19 @@ class Store:
         share = for_each_state / (for_each_state + self.shape.stride)
         return int(min(self.budget, 1 << 46) * share) + _LINE_BYTES
 
+    def _next_lines(self) -> int:
+        """Return the size to which the hash table grows if the budget has room for it."""
+        if self.lines < _SMALL_LINES:
+            return 2 * self.lines
+        if self.lines < _MEDIUM_LINES and self.budget >= _AMPLE_BYTES:
+            return int(self.lines * _MEDIUM_GROWTH) + _EXTRA_LINES
+        return int(self.lines * _GROWTH)
+
     def _grow_table(self, pool: ThreadPool, wanted: int) -> None:
         """Enlarge the hash table for at least `wanted` states. Raises OutOfMemory, Stopped."""
         assert self._table is not None
-        doubles_up_to = _MEDIUM_LINES if self.budget >= _AMPLE_BYTES else _SMALL_LINES
-        factor = 2.0 if self.lines < doubles_up_to else _GROWTH
         least = -(-int(wanted / self._most_load + 1) // _LINE_SLOTS)
-        lines = max(int(self.lines * factor), least)
+        lines = max(self._next_lines(), least)
         try:
             self._check((lines - self.lines) * _LINE_BYTES)
         except OutOfMemory:
