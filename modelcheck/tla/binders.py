@@ -22,6 +22,8 @@ Wrap: TypeAlias = Callable[[Symbol, Expr, Expr], Expr]
 _ZERO = tla.Numeral(0)
 _ONE = tla.Numeral(1)
 _MOST_FOLDED_ROUNDS = 32
+_MOST_FOLDED_ROUNDS_IN_ALL = 10_000
+"""Nested folds multiply their rounds."""
 
 
 class TlaBinder(NamedTuple):
@@ -109,10 +111,23 @@ def _quantifier(
 
 def _total(term: terms.Count | terms.Sum, binders: Sequence[Binder], scope: TlaScope) -> Expr:
     """Translate a `count` or `sum`, which visits every occurrence in a bag or sequence."""
-    is_count = isinstance(term, terms.Count)
     if not binders:
         body = scope.of(term.body)
-        return build.if_then_else(body, _ONE, _ZERO) if is_count else body
+        return build.if_then_else(body, _ONE, _ZERO) if isinstance(term, terms.Count) else body
+    domain = binders[0].domain
+    if not (isinstance(domain, terms.Values) and isinstance(domain.term.type, Bag | Seq)):
+        return _total_over(domain_set(domain, scope), term, binders, scope)
+    collection = scope.of(domain.term)
+    if collection.symbols.keys().isdisjoint([prelude.SUM, prelude.CARDINALITY]):
+        return _total_over(collection, term, binders, scope)
+    # The collection is written twice, which would double the text at each level of nested sums.
+    return build.sharing("items", collection, lambda name: _total_over(name, term, binders, scope))
+
+
+def _total_over(
+    collection: Expr, term: terms.Count | terms.Sum, binders: Sequence[Binder], scope: TlaScope
+) -> Expr:
+    """Do as `_total`, given the set, bag or sequence over which the first binder ranges."""
     # The sum ranges over `keys`: the positions of a sequence, or else the distinct elements.
     element: build.Lets = []
     copies: Expr = _ONE
@@ -120,14 +135,16 @@ def _total(term: terms.Count | terms.Sum, binders: Sequence[Binder], scope: TlaS
         case terms.Values(sequence) if isinstance(sequence.type, Seq):
             first = enter(binders[0], scope, tla.LocalName(binders[0].name))
             key: Symbol = tla.BoundName("i")
-            keys = build.infix(_ONE, "..", build.apply(prelude.LEN, scope.of(sequence)))
-            element = [(first.name, build.select(scope.of(sequence), key))]
-        case domain:
+            keys = build.infix(_ONE, "..", build.apply(prelude.LEN, collection))
+            element = [(first.name, build.select(collection, key))]
+        case terms.Values(bag) if isinstance(bag.type, Bag):
             first = enter(binders[0], scope)
-            key, keys = first.name, first.domain
-            if isinstance(domain, terms.Values) and isinstance(domain.term.type, Bag):
-                copies = build.apply(prelude.COPIES_IN, key, scope.of(domain.term))
-    if is_count and len(binders) == 1 and copies is _ONE:
+            key, keys = first.name, values.elements(collection, bag.type)
+            copies = build.apply(prelude.COPIES_IN, key, collection)
+        case _:
+            first = enter(binders[0], scope)
+            key, keys = first.name, collection
+    if isinstance(term, terms.Count) and len(binders) == 1 and copies is _ONE:
         counts = build.let_in(element, _satisfies(first, term.body))
         return build.apply(prelude.CARDINALITY, build.filtered(key, keys, counts))
     rest = build.let_in(first.lets, _total(term, binders[1:], first.inner))
@@ -150,7 +167,7 @@ def _constant_fold(term: terms.Fold, scope: TlaScope) -> tla.Numeral | None:
         return None
     value = scope.of(term.initial)
     for number in range(low.value, high.value + 1):
-        if not isinstance(value, tla.Numeral):
+        if not isinstance(value, tla.Numeral) or next(scope.rounds) >= _MOST_FOLDED_ROUNDS_IN_ALL:
             return None
         inner = scope.knowing(term.name, value).knowing(binder.name, tla.Numeral(number))
         value = inner.of(term.body)

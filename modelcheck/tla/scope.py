@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from itertools import count
 
-from attrs import Factory, evolve
+from attrs import Factory, evolve, field
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.terms import Term
@@ -20,6 +21,7 @@ class TlaScope:
     variables  for each variable of the model, by position: a state variable, its value if it is
                constant, or in the abstract model of a refinement its mapping
     is_primed  true inside a primed expression
+    rounds     numbers the rounds of all constant folds that the translation computes
     """
 
     translate: Callable[[Term, TlaScope], Expr]
@@ -27,10 +29,18 @@ class TlaScope:
     variables: Mapping[int, Expr]
     names: Mapping[str, Expr] = Factory(dict)
     is_primed: bool = False
+    rounds: Iterator[int] = Factory(count)
+    _translated: dict[int, tuple[Term, Expr]] = field(init=False, factory=dict)
 
     def of(self, term: Term) -> Expr:
-        """Translate an expression."""
-        return self.translate(term, self)
+        """Translate an expression, at most once in this scope.
+
+        Some callers ask twice for an operand, which would double the work at each level of nesting.
+        """
+        if id(term) not in self._translated:
+            # The entry keeps the expression alive, so that no other one gets its `id`.
+            self._translated[id(term)] = term, self.translate(term, self)
+        return self._translated[id(term)][1]
 
     def knowing(self, name: str, value: Expr) -> TlaScope:
         """Return the scope in which a name of the model stands for `value`."""

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from unittest.mock import Mock
+
 import pytest
 
 from modelcheck.diagnostics import SpecError
+from modelcheck.tla.binders import ranging_expression
 from modelcheck.tla.export import TlaExport, export_model
 from modelcheck.tla.omissions import Omission, OmissionKind
 from tests import corpus
@@ -38,6 +41,12 @@ template Relay(ON: bool)
 
 def exported(text: str) -> TlaExport:
     return export_model(load(f"{STATE}{text}\ncheck c\n  expect holds\n").instance("c").model, "P")
+
+
+def nested(level: str, inner: str, depth: int) -> str:
+    for n in range(depth):
+        inner = f"({level.format(i=f'i{n}', t=f't{n}', inner=inner)})"
+    return inner
 
 
 def test_type_ok_has_the_declared_bounds_and_not_the_inferred_ones() -> None:
@@ -110,6 +119,32 @@ def test_effects_whose_calls_multiply_are_rejected() -> None:
     chain = "".join(f"effect e{n + 1}()\n  e{n}()\n  e{n}()\n" for n in range(9))
     with pytest.raises(SpecError, match="calls effects more than"):
         exported(f"effect e0()\n  s.n += 1\n{chain}action go\n  e9()")
+
+
+@pytest.mark.parametrize(
+    "level",
+    [
+        "sum {i} in s.q ++ [{inner}]: {i} mod 2",
+        "count {i} in s.q ++ [{inner}]: {i} > 1",
+        "fold {t} = {inner} for {i} in 1..2: s.x + {t}",
+        "fold {t} = 0 for {i} in 1..min({inner}, 3): {i}",
+    ],
+)
+def test_nesting_does_not_multiply_the_work_or_the_text(
+    level: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    translate = Mock(wraps=ranging_expression)
+    monkeypatch.setattr("modelcheck.tla.expressions.ranging_expression", translate)
+    module = exported(f"invariant I\n  {nested(level, 's.x', depth=6)} < 99").module
+    assert translate.call_count == 6
+    assert body_of("I", module).count("s_x") <= 6 + 1
+
+
+@pytest.mark.slow
+def test_nested_constant_folds_are_left_to_tlc_if_their_rounds_multiply() -> None:
+    level = "fold {t} = 0 for {i} in 1..30: ({t} + {i} + {inner}) mod 7"
+    module = exported(f"invariant I\n  {nested(level, '1', depth=3)} < s.x").module
+    assert "FoldRange" in body_of("I", module)
 
 
 def test_the_guide_has_every_kind_of_omission() -> None:
