@@ -33,7 +33,8 @@ class Incident:
     text             a clause that can follow "if": "a broker of topic loses its disk"
     arguments        the arguments of the `use` that switch it on, with their values as text
     assumption       the assumption below which it is declared
-    is_assumed_away  true if that assumption applies
+    is_assumed_away  true if that assumption applies; None in the variants that an audit searches,
+                     which are built without their assumptions
     is_switched_on   true if the `use` has these arguments already, or larger numbers
     steps            the full names of the actions by which it happens
     needs_step       false if it is part of every run, or if the settings absorb it without a step
@@ -46,7 +47,7 @@ class Incident:
     text: str
     arguments: tuple[tuple[str, str], ...]
     assumption: Assumption
-    is_assumed_away: bool
+    is_assumed_away: bool | None
     is_switched_on: bool
     steps: tuple[str, ...]
     needs_step: bool

@@ -147,7 +147,7 @@ class _IncidentMaker:
             text=filled(text, Frame((), {})).strip(),
             arguments=tuple((each.name, each.value) for each in switches),
             assumption=assumption,
-            is_assumed_away=assumption in view.assumptions,
+            is_assumed_away=assumption in view.assumptions if self.terms.is_described else None,
             is_switched_on=all(each.is_on for each in switches),
             steps=steps,
             needs_step=bool(declared.steps) and not is_absorbed,

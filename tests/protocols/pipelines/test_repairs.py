@@ -88,6 +88,7 @@ def test_a_shared_search_gives_what_the_variants_own_search_gives(chain: str) ->
     incidents = [tuple(Change(e.stage, *each) for each in e.arguments) for e in model.incidents]
     options = SearchOptions(engine="reference", keep_going=True)
     build = partial(instance_for_verdicts, file, "only", Settings(), is_described=False)
+    assert {each.is_assumed_away for each in build(()).model.incidents} == {None}, "it is unknown"
     variants = Variants(build, options)
     tried = [*incidents, *((each,) for each in model.changes)]
     outcomes = {e: outcome for e in tried if (outcome := variants.outcome(e)) is not None}
