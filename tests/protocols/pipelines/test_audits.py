@@ -171,7 +171,8 @@ def test_the_proposed_changes_are_enough_and_each_is_needed(chain: str) -> None:
     for change, proposal in changes.items():
         fewer = edited(text, (each for each in changes if each != change))
         runs = [(e.incident.name if e.incident else None, e.settings) for e in proposal.prevents]
-        runs.append((None, Settings()))  # a key without an upsert may stall only after a crash
+        if len(proposal.settings) > 1:  # a key without an upsert may stall only after a crash
+            runs.append((None, Settings()))
         try:
             assert any(violated(fewer, *each) - violated(changed, *each) for each in runs), change
         except SpecError as error:  # another change needs this one, as an upsert needs its key

@@ -158,7 +158,8 @@ def test_a_condition_on_a_small_number_is_not_proved_of_a_larger_one(condition: 
     proof, instance, _ = small(text, False)
     task = Task(proof, lambda _: None, PATIENT)
     # `s.n` starts with any value, so what is proved of it must hold in every state.
-    lines = (e for e in candidates(proof) if re.search(r"s\.n\)? \+ 1", printed(proof, e)))
+    lines = [e for e in candidates(proof) if re.search(r"s\.n\)? \+ 1", printed(proof, e))]
+    assert lines or condition.startswith("forall"), "the pattern finds nothing"
     for line in lines:
         if try_induction(task, Argument((), (Invariant("L", (line,)),), "induction"), ()):
             assert all(truth_table(instance, line)), printed(proof, line)
