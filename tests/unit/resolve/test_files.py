@@ -226,3 +226,17 @@ def test_the_same_file_may_be_loaded_and_closed_again() -> None:
     first, second = file["small"], file["small"]
     assert first.model == second.model
     assert model(text) == first.model
+
+
+def test_a_variant_cannot_hide_a_parameter_that_hides_an_imported_name(main: Path) -> None:
+    text = """\
+protocol Mail
+import "./network.model"
+template Timer(DELAY: int)
+  type Wait = DELAY
+  state
+    timer
+      wait: Wait? = none
+use Timer(DELAY = 2) as retry
+"""
+    assert ids(text, main) == ["not-a-type"]

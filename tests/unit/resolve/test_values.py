@@ -253,3 +253,10 @@ def test_tuples_are_compared_part_by_part() -> None:
     term = "(1, 5) < (2, 0) and not (2, 0) < (1, 5) and (1, 2) <= (1, 2) and (1, 2, 3) > (1, 2, 2)"
     text = invariant(term, COUNTER) + "\nstops when true\n" + check("")
     assert verdict(text, "Claim") == "holds"
+
+
+def test_a_set_keeps_its_capacity_as_an_argument_of_a_let() -> None:
+    """Two elements weigh 2^61, but all 16 would overflow 64 bits."""
+    text = f"{COUNTER}    few: set of Value up to 2 = {{3, 5}}\n"
+    text += f"let weight(items: set of Value) = size(items) * {2**60}\n"
+    assert ids(invariant("weight(store.few) > 0", text) + check("MAX = 15")) == []

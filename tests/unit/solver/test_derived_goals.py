@@ -108,3 +108,17 @@ def test_a_lemma_that_does_not_follow_must_be_inductive(
     (result,) = run_proofs(opened(text), None, ProofOptions(suggest=False, self_check=False))
     assert result.goal_results[0].verdict is ProofVerdict.PROVED
     assert (result.verdict is ProofVerdict.PROVED) == is_true
+
+
+@pytest.mark.slow
+def test_a_goal_that_is_hard_to_derive_gets_the_most_work(monkeypatch: pytest.MonkeyPatch) -> None:
+    ask = queries._ask
+
+    def demanding(query: Query, options: ProofOptions, strategies: Any, dropped: Any) -> Answer:
+        if query.about == Consequence(True) and not any(e in GROUPS["full"] for e in strategies):
+            return Answer("unknown", 0, "it gave up")
+        return ask(query, options, strategies, dropped)
+
+    monkeypatch.setattr(queries, "_ask", demanding)
+    text = FILE.format(goal="v.x > -1", first="true", using="Second")
+    assert line(monkeypatch, text, "Goal").verdict is ProofVerdict.PROVED

@@ -44,3 +44,9 @@ def test_it_is_accepted_if_the_type_has_a_value_or_none_is_needed(
     group: str, type_: str, n: int
 ) -> None:
     _close(group, type_, n)
+
+
+def test_an_unknown_type_is_not_also_reported_as_empty() -> None:
+    with pytest.raises(SpecError) as rejected:
+        _close("w", "Missing", 1)
+    assert [each.id for each in rejected.value.diagnostics] == ["unknown-type"]

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from modelcheck import describe
 from modelcheck.loading import loader
 from modelcheck.reference.replay import replay
 from modelcheck.results.proof import ProofResult, ProofVerdict
@@ -130,3 +131,10 @@ def test_axioms_that_contradict_one_another_prove_nothing(tmp_path: Path, line: 
     assert all(each.verdict is ProofVerdict.PROVED for each in found.goal_results)
     assert found.alive is None
     assert found.verdict is ProofVerdict.UNKNOWN
+
+
+def test_an_axiom_is_not_reported_as_a_condition_on_the_initial_states(tmp_path: Path) -> None:
+    found = proved(f"{TRUTH}\naxiom Safe\n  SAFE\n", tmp_path, "Any")
+    assert found.verdict is ProofVerdict.PROVED
+    shown = " ".join(describe(found).split())
+    assert "axiom Safe" in shown and "an initial state exists" not in shown

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+import z3
 
 from modelcheck import describe
 from modelcheck.diagnostics import SpecError
@@ -15,6 +16,7 @@ from modelcheck.loading import loader
 from modelcheck.lsp.completion import complete
 from modelcheck.lsp.rename import rename
 from modelcheck.lsp.workspace import Workspace
+from modelcheck.model.rank import RankObligation
 from modelcheck.parse.formatter import format_text
 from modelcheck.reference.replay import replay
 from modelcheck.report.proofs import json_output as proof_json
@@ -23,6 +25,7 @@ from modelcheck.report.proofs.problems import proof_problems
 from modelcheck.resolve.proof import open_proof
 from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.results.proof import ProofResult, ProofVerdict, Reach
+from modelcheck.results.query_subject import RankCondition
 from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import Answer, ProofOptions, Query, SolverEffort, ask
 from modelcheck.solver.rank.prover import Prover
@@ -420,6 +423,27 @@ def test_a_condition_that_is_not_decided_quickly_gets_the_full_time(
     monkeypatch.setattr("modelcheck.solver.rank.prover.ask", slow)
     (result,) = run_proofs(load(box(DOWN)), None, options)
     assert result.verdict is ProofVerdict.PROVED
+
+
+@pytest.mark.slow
+def test_the_solver_need_not_find_an_argument_that_is_only_compared_with_a_variable(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """In a model this small, quantifier instantiation would find `id`, so it is switched off."""
+
+    def without_instantiation(query: Query, options: ProofOptions) -> Answer:
+        if query.about != RankCondition(RankObligation("stuck")):
+            return ask(query, options)
+        solver = z3.SimpleSolver()
+        solver.set(mbqi=False, ematching=False)
+        solver.add(*query.assertions)
+        is_proved = solver.check() == z3.unsat
+        return Answer("unsat", 0.0) if is_proved else Answer("unknown", 0.0, "it gave up")
+
+    monkeypatch.setattr("modelcheck.solver.rank.prover.ask", without_instantiation)
+    down = DOWN.replace("down", "down(id in Id)\n  when id >= box.next")
+    text = box(f"type Id = 0..MAX\n{down}", more="    next: Id = 0")
+    assert came(proved(text)) == "proved"
 
 
 OFFERS = """\

@@ -210,3 +210,22 @@ def test_a_slow_machine_gets_the_same_suggestion() -> None:
     (result,) = run_proofs(tokens(), None, options, wait)
     suggestion = result.goal_results[0].suggestion
     assert now > 0 and suggestion is not None and suggestion.proves
+
+
+@pytest.mark.slow
+def test_the_last_round_finds_a_counterexample_that_takes_much_work(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """The solver gives up on every false query, and the earlier rounds reach no instance."""
+    ask = queries.ask
+
+    def giving_up(query: Query, *more: Any) -> Answer:
+        answer = ask(query, *more)
+        return Answer("unknown", 0, "it gave up") if answer.status == "sat" else answer
+
+    monkeypatch.setattr(queries, "ask", giving_up)
+    monkeypatch.setattr("modelcheck.solver.counterexample.Examples.small", lambda *_: None)
+    monkeypatch.setattr("modelcheck.proving.table.BRIEF_WORK", 0)
+    (result,) = run_proofs(copies(lines="Goal by induction"), None, ProofOptions(suggest=False))
+    assert result.verdict is ProofVerdict.NOT_INDUCTIVE
+    judge(result)

@@ -186,6 +186,19 @@ def test_a_parameter_of_the_design_is_not_lifted_with_a_limit_that_mentions_it(
     assert not conform(model, [step("take")] * 3)
 
 
+@pytest.mark.slow
+def test_a_rounded_bound_of_an_enumerated_type_grows_instead_of_being_removed(
+    conform: Conform, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """`Slot` is the same for MAX = 2 and 3, so at first MAX does not seem to affect it."""
+    # If MAX were removed, its usual value would make this test exhaust the memory.
+    monkeypatch.setattr("modelcheck.conformance.tracking.bounds.UNBOUNDED", 10_000)
+    guard = "when exists i in Slot: i == s.x\n  limit 2 * s.x < MAX"
+    model = counter(guard, "Slot", "type Slot = 0..MAX div 2")
+    result = conform(model, [step("up")] * 3)
+    assert result and result.removed == ()
+
+
 def test_a_capacity_that_no_limit_mentions_is_not_lifted(conform: Conform) -> None:
     model = QUEUE.replace("  limit len(s.q) < MAX\n", "").replace("v mod 2 == 1", "true")
     assert needs(conform(model, [step("push", v=1)] * 3)) == {"MAX": 4}

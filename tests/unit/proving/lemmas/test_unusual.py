@@ -21,7 +21,7 @@ from modelcheck.proving.lemmas.text import declaration, term_of
 from modelcheck.proving.lemmas.vocabulary import Vocabulary
 from modelcheck.results.proof import ProofVerdict
 from modelcheck.running.proofs import run_proofs
-from modelcheck.solver.formulas.symbols import Unsupported
+from modelcheck.solver.formulas.symbols import MOST_IN_TABLE, Unsupported
 from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.steps import StepEncoding, Steps
@@ -307,3 +307,8 @@ def test_a_search_that_finds_nothing_does_not_blame_the_lack_of_an_instance(
     monkeypatch.setattr(LemmaSearch, "prove", in_vain)
     (result,) = run_proofs(file_with(alarm("s.armed")), options=PATIENT)
     assert result.goal_results[-1].reason == "no lemmas were found that prove it"
+
+
+@pytest.mark.slow
+def test_a_lemma_is_found_beside_a_set_that_is_too_large_for_a_table() -> None:
+    is_found(alarm("s.armed", f"    on: set of 0..{MOST_IN_TABLE} = {{}}"))
