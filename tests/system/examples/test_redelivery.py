@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import nullcontext
+from contextlib import closing, nullcontext
 from typing import ClassVar
 
 import asyncpg
@@ -84,6 +84,30 @@ def test_a_connection_that_is_never_opened_again_is_no_failure(servers: Servers)
     result = result_of(OneConnection, servers, schedule=["handle(w1) [kill 1]"])
     assert result.failure is None
     assert [each.name for each in result.gaps] == ["handle.reconnect"]
+
+
+def test_what_a_handler_does_after_a_kill_at_its_commit_is_no_failure(servers: Servers) -> None:
+    class AlertsOnAnyError(Shop):
+        def setup(self) -> None:
+            self.port = modelcheck.through(servers.postgres.port)
+            self.alerts = 0
+
+        def handle(self, w: str) -> None:
+            address = servers.postgres.address
+            with closing(psycopg.connect(address, port=self.port, autocommit=True)) as db:
+                try:
+                    db.execute("update wallet set n = %s", [1])
+                except BaseException:  # a dead process would not get here
+                    self.alerts += 1
+                    raise
+
+        def observe(self) -> object:
+            return {"shop": super().observe(), "alerts": self.alerts}
+
+    waive = ["handle/lost-connection", "handle/lost-reply"]
+    result = result_of(AlertsOnAnyError, servers, waive=waive)
+    assert result.failure is None, str(result)
+    assert "handle.after-kill" in [each.name for each in result.gaps]
 
 
 @pytest.mark.nightly

@@ -335,7 +335,7 @@ class RedeliverySearch(Racer):
         if stop.interruption is not Interruption.KILL or stop.point is None:
             return None
         # At an `await`, a request of the living call may still be on its way.
-        if stop.point.contact is Contact.AWAIT or not stop.counts(stop.point):
+        if stop.point.contact is Contact.AWAIT:
             return None
         at_kill, run = self._killed(schedule, Breakpoint(point=stop.point))
         if run.error is not None or at_kill in (None, run.state):
