@@ -75,6 +75,8 @@ def test_a_race_is_found_through_psycopg(pool, version):
     assert any(each.call.startswith(bug) for each in result.failure.timeline)
     # Only an observation during the pause shows the race of `rescue`, and none is made at a reply.
     window = "before it sends `update job" if bug == "rescue" else "`select 1 from job where"
+    if version == (Jobs, "cancel"):  # it reads the job before a correct `claim` has committed
+        window = "before the implicit commit of `update job"
     assert window in paused.detail
     assert "change" in [each.function for each in paused.stack]
 
