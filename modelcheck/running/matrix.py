@@ -105,7 +105,7 @@ def unchanged_checks(file: File, settings: SettingsLike = None) -> tuple[str, ..
     Values are compared as they are written.
 
     >>> from modelcheck import load
-    >>> unchanged_checks(load("streams/exactly_once_matrix"), {"FAILURES": 2})
+    >>> unchanged_checks(load("streams/exactly_once_matrix"), {"FAILURES": 3})
     ('larger',)
     """
     given = Settings.of(settings)
