@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 
 from attrs import asdict, evolve
 
 from modelcheck.browse.diagram import diagram_document, shown_document
 from modelcheck.browse.page import Document
 from modelcheck.browse.stepping import ManualStepper
+from modelcheck.callbacks import do_nothing
 from modelcheck.diagnose.proof_variables import with_proof_variables
 from modelcheck.diagnose.replay import Departure, Opened
 from modelcheck.loading import shipped
@@ -265,12 +266,20 @@ def _indent(line: str) -> int:
     return len(line) - len(line.lstrip(" "))
 
 
-def matrix_document(file: File, matrix: Matrix) -> Document:
+def matrix_document(
+    file: File, matrix: Matrix, start_item: Callable[[], None] = do_nothing
+) -> Document:
     """Build the data for the HTML page of a matrix.
 
     Each cell has its verdict. A violated cell also has its trace, and the changes of a single axis
     that would make it hold.
+
+    start_item  restarts the time limit, which applies to the picture of each cell separately
     """
+    cells = []
+    for cell, outcome in matrix.cells:
+        start_item()
+        cells.append(_cell(matrix, cell, outcome))
     called = shipped.called(file.path)
     return {
         "kind": "matrix",
@@ -280,7 +289,7 @@ def matrix_document(file: File, matrix: Matrix) -> Document:
         "settings": str(matrix.common),
         "notes": caveat_phrases(matrix),
         "axes": [asdict(axis) for axis in matrix.axes],
-        "cells": [_cell(matrix, cell, outcome) for cell, outcome in matrix.cells],
+        "cells": cells,
     }
 
 

@@ -36,6 +36,7 @@ from modelcheck.browse.outline import outline
 from modelcheck.browse.page import Document, page
 from modelcheck.browse.static_report import entry, index_document
 from modelcheck.browse.stepping import ManualStepper
+from modelcheck.callbacks import do_nothing
 from modelcheck.diagnose.replay import Departure, open_run
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.loading import import_paths, loader, shipped
@@ -68,6 +69,7 @@ class Website:
     search   searches a check, and does not stop at a failure
     records  the paths of recorded traces, whose models are served too
     run_check  runs a check as `modelcheck check` does, up to its leading run; by default `search`
+    start_item  restarts the time limit of the work between searches
     """
 
     def __init__(
@@ -76,11 +78,13 @@ class Website:
         search: Callable[[Check], Outcome],
         records: Sequence[Path] = (),
         run_check: Callable[[Check], Outcome] | None = None,
+        start_item: Callable[[], None] = do_nothing,
     ) -> None:
         self._paths = {shipped.called(path.as_posix()): path for path in paths}
         self._records = {path.as_posix(): path for path in records}
         self._search = search
         self._run_check = run_check or search
+        self._start_item = start_item
         self._files: dict[str, tuple[str, File]] = {}
         self._outcomes: dict[tuple[object, ...], Outcome] = {}
 
@@ -159,7 +163,7 @@ class Website:
         places = product(*(axis.values for axis in axes))
         cells = (cell for place in places for cell in cells_at(file, file.checks[0].name, place))
         searched = ((cell, self._outcome(name, cell.check, self._search)) for cell in cells)
-        return matrix_document(file, Matrix.of(axes, searched))
+        return matrix_document(file, Matrix.of(axes, searched), self._start_item)
 
     def _run(
         self,

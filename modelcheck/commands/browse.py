@@ -72,7 +72,8 @@ class Browsing:
             elif len(own) == 1:
                 check = check or self._first_failed_check(own[0])
                 keys = {"file": shipped.called(own[0].as_posix()), "check": check, "property": name}
-            site = Website([*own, *shipped.protocols()], self._search, records, self._run_check)
+            paths = [*own, *shipped.protocols()]
+            site = Website(paths, self._search, records, self._run_check, self._start_item)
             server = _listening(port)
             address = server.address
             if keys:
@@ -107,8 +108,11 @@ class Browsing:
                     return name
         return None
 
-    def _answer(self, site: Website, route: str, query: str) -> str | None:
+    def _start_item(self) -> None:
         interruption.start_item(_SECONDS if self.out.seconds is None else self.out.seconds)
+
+    def _answer(self, site: Website, route: str, query: str) -> str | None:
+        self._start_item()
         with self.out.guarded(f"page {route}?{query}"):
             return site.answer(route, query)
         text = "The request failed. See the terminal in which `modelcheck browse` is running."

@@ -236,7 +236,7 @@ class MatrixSearch:
         self, file: File, name: str, matrix: Matrix, searched: Sequence[_SearchedCell]
     ) -> None:
         if self.html:
-            write_file(self.html, page(matrix_document(file, matrix)))
+            write_file(self.html, page(matrix_document(file, matrix, self.out.start_item)))
         if self.out.as_json:
             self.out.files[file.path] = {"matrix": tables.record(matrix)}
         self._record_results(file, name, matrix)

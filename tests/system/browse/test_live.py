@@ -34,7 +34,8 @@ def model(tmp_path_factory):
 @pytest.fixture(scope="module")
 def address(model):
     """Of a server, which ends with its command."""
-    call = "browse", model.name, "read_before_fence", "--at", "4", "--no-open"
+    # With the default time limit, the load of the machine could decide a test.
+    call = "browse", model.name, "read_before_fence", "--at", "4", "--no-open", "--seconds", "600"
     with subprocess.Popen(
         [sys.executable, "-m", "modelcheck", *call],
         cwd=model.parent,
