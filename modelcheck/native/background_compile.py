@@ -57,7 +57,7 @@ def compile_ir(
                for all models
     addresses  the IR of a second module, with the constants that differ from run to run
 
-    Raises BadIR; in a subprocess also OutOfTime and OutOfMemory, according to the current budget.
+    Raises BadIR and OutOfMemory; in a subprocess also OutOfTime, according to the current budget.
     """
     inlined = parts if level else ()
     shared = () if level else parts
@@ -99,7 +99,7 @@ def _loaded(codes: Sequence[bytes], addresses: str) -> Native:
 
 @cache
 def kernel_code(part: str) -> bytes:
-    """Return the object code of a kernel file for all unoptimised models. Raises BadIR."""
+    """Return the object code of a kernel file for unoptimised models. Raises as `object_code`."""
     return cached(cache_key("", 1, (part,)), lambda: object_code("", 1, (part,)))
 
 
@@ -214,6 +214,8 @@ def main() -> int:
         code = code or object_code(text, level, parts)
     except BadIR:
         return 1
+    except OutOfMemory:
+        return _OUT_OF_MEMORY
     # Not left to the parent: it may have ended, and the next holder of the lock looks at once.
     if _has_cache():
         write_entry(key, code)

@@ -16,6 +16,7 @@ from attrs import field
 
 from modelcheck.lazy_attrs import define
 from modelcheck.native.kernel.abi import CHECKSUM, FOLDER
+from modelcheck.native.memory import require_address_space
 
 NativeFunction: TypeAlias = Callable[..., int]
 """A compiled function that takes addresses and integers and returns an i64. Releases the GIL."""
@@ -24,6 +25,14 @@ LIGHT = 1
 """The level that gives small code most of the speed of level 2, in a third of the time."""
 
 _BITCODE = FOLDER / "bitcode"
+
+# LLVM aborts the process if an allocation fails, so it is called only if there is room for it.
+# We measured up to 4 MiB for a kernel file, and 15 bytes for each character of unoptimised IR.
+_COMPILER_BYTES = 6 << 20
+_BYTES_PER_CHARACTER = 32
+_BYTES_PER_OPTIMISED_CHARACTER = 128
+_LINKER_BYTES = 1 << 20
+_COPIES_OF_AN_OBJECT_FILE = 4
 
 _INTERFACE = (
     "step",
@@ -155,10 +164,14 @@ def linked_text(text: str, parts: Sequence[str]) -> str:
 
 
 def object_code(text: str, level: int, parts: Sequence[str] = ()) -> bytes:
-    """Compile LLVM IR and kernel files to an object file for the host CPU. Raises BadIR.
+    """Compile LLVM IR and kernel files to an object file for the host CPU.
 
     level  LLVM's optimisation level, except that `LIGHT` runs only a few passes
+
+    Raises BadIR, and OutOfMemory if `ulimit -v` leaves too little for the compiler.
     """
+    per_character = _BYTES_PER_OPTIMISED_CHARACTER if level else _BYTES_PER_CHARACTER
+    require_address_space(_COMPILER_BYTES + per_character * len(text))
     with _linked(text, parts, level) as (module, machine):
         if text:  # the kernel alone is already optimised by clang
             builder = llvm.create_pass_builder(machine, llvm.create_pipeline_tuning_options(level))
@@ -179,7 +192,8 @@ def _light_passes() -> Any:
 
 
 def link(*codes: bytes) -> Native:
-    """Load object files into this process, so that their functions can be called."""
+    """Load object files into this process, to call their functions. Raises OutOfMemory."""
+    require_address_space(_LINKER_BYTES + _COPIES_OF_AN_OBJECT_FILE * sum(map(len, codes)))
     engine = llvm.create_mcjit_compiler(llvm.parse_assembly(""), _machine(0))
     for code in codes:
         engine.add_object_file(llvm.ObjectFileRef.from_data(code))

@@ -87,6 +87,13 @@ def address_space_is_limited() -> bool:
     return _address_space_limit() is not None
 
 
+def require_address_space(size: int) -> None:
+    """Raise OutOfMemory if `ulimit -v` leaves fewer than `size` bytes."""
+    left = _left_in_address_space()
+    if left is not None and left < size:
+        raise OutOfMemory("the limit on the address space is too low")
+
+
 def share_one_heap() -> None:
     """Under `ulimit -v`, keep glibc from reserving 64 MiB of addresses for each new thread."""
     if sys.platform == "linux" and address_space_is_limited():

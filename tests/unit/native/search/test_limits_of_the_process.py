@@ -23,7 +23,8 @@ COMMAND = [sys.executable, "-m", "modelcheck", "check"]
 LARGE = [*COMMAND, str(TWO_PHASE), "n9", "--symmetry", "off"]
 SMALL = [*COMMAND, str(TWO_PHASE), "n4"]
 _LONG_SECONDS = 120
-_MORE_ADDRESSES = 200 << 20
+_MORE_ADDRESSES = 60 << 20
+"""Enough to compile and search `SMALL` with an empty cache, and far too little for `LARGE`."""
 _SEARCHING = 200 << 20
 """A process with so much memory is inside its search."""
 
@@ -57,23 +58,44 @@ def test_seconds_end_it_inside_a_level() -> None:
     assert "stopped by seconds: 0.3; at least " in out
 
 
-def addresses_of_version() -> int:
-    """The most address space that `--version` takes, in bytes."""
-    text = (
-        "import sys; sys.argv = ['modelcheck', '--version']\n"
-        "from modelcheck.cli import main\n"
-        "try: main()\n"
-        "except SystemExit: pass\n"
-        "print([l for l in open('/proc/self/status') if l.startswith('VmPeak')][0])"
-    )
+def addresses_of_the_engine() -> int:
+    """The address space of a process that has only imported the engine and LLVM, in bytes."""
+    text = "import psutil, modelcheck.native.engine; print(psutil.Process().memory_info().vms)"
     _, out, _ = run(sys.executable, "-c", text)
-    return int(out.split("VmPeak:")[1].split()[0]) << 10
+    return int(out)
+
+
+_COMPILES_WITH_MORE_AND_MORE_ADDRESSES = """
+import resource, sys, psutil
+from modelcheck.native.budget import OutOfMemory
+from modelcheck.native.jit import object_code
+
+functions, level, *parts = sys.argv[1:]
+text = "".join(f"define i64 @f{i}(i64 %x) {{ ret i64 %x }}\\n" for i in range(int(functions)))
+used = psutil.Process().memory_info().vms
+_, hard = resource.getrlimit(resource.RLIMIT_AS)
+for mebibytes in range(1, 100):
+    resource.setrlimit(resource.RLIMIT_AS, (used + (mebibytes << 20), hard))
+    try:
+        object_code(text, int(level), parts)
+    except OutOfMemory:
+        continue
+    sys.exit(0)
+sys.exit("it was never compiled")
+"""
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux enforces the limit")
+@pytest.mark.parametrize("arguments", ["0 1 search", "0 1 walk", "2000 0", "500 2"])
+def test_the_compiler_does_not_abort_for_lack_of_addresses(arguments: str) -> None:
+    program = _COMPILES_WITH_MORE_AND_MORE_ADDRESSES
+    assert run(sys.executable, "-c", program, *arguments.split()) == (0, "", "")
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
 @pytest.mark.parametrize("threads", ["1", "2"])
 def test_scarce_addresses_end_it_honestly(threads: str) -> None:
-    most = addresses_of_version() + _MORE_ADDRESSES
+    most = addresses_of_the_engine() + _MORE_ADDRESSES
     code, out, err = run(*LARGE, "-j", threads, "--disk", "off", addresses=most)
     assert code == 3, (out, err)
     assert "PASS" not in out
