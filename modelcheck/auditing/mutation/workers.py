@@ -14,6 +14,7 @@ from typing import Any, TypeVar
 
 from modelcheck.auditing.mutation.searcher import MutantSearcher
 from modelcheck.auditing.progress import AuditProgress, Monitor
+from modelcheck.native.memory import address_space_is_limited
 from modelcheck.worker_pool import WorkerPool, can_fork
 
 T = TypeVar("T")
@@ -29,7 +30,8 @@ class Workers:
         self.searcher = searcher
         self.monitor = monitor
         self._pool: WorkerPool[MutantSearcher] | None = None
-        if count > 1 and can_fork():
+        # The pool needs threads with large stacks, and can hang if one of them does not start.
+        if count > 1 and can_fork() and not address_space_is_limited():
             with suppress(OSError):
                 self._must_stop = multiprocessing.RawValue("b", 0)
                 self._pool = WorkerPool(searcher, count, self._prepare)

@@ -105,6 +105,20 @@ def test_scarce_addresses_end_it_honestly(threads: str) -> None:
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
+def test_an_audit_forks_no_workers_where_addresses_are_limited() -> None:
+    text = (
+        "import os; from modelcheck.cli import main\n"
+        "os.register_at_fork(after_in_parent=lambda: os.write(2, b'forked'))\n"
+        "main()"
+    )
+    audit = [sys.executable, "-c", text, "audit", str(TWO_PHASE), "n4", "-j", "2"]
+    expected, _, err = run(*audit)
+    assert "forked" in err
+    code, _, err = run(*audit, addresses=4 << 30)
+    assert (code, err) == (expected, "")
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
 def test_where_addresses_are_limited_a_thread_takes_little_more_than_its_stack() -> None:
     text = (
         "import psutil; from modelcheck.native.threads import start_threads\n"
