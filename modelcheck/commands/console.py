@@ -369,6 +369,18 @@ class Console:
         except Exception as error:
             if "KeyboardInterrupt" in repr(error):  # ctypes wraps one that meets a native call
                 raise KeyboardInterrupt from None
+            self._report_unexpected(stage, error)
+
+    def _report_unexpected(self, stage: str, error: Exception) -> None:
+        from modelcheck.native.memory import address_space_is_nearly_full
+
+        # Not every failed allocation is a MemoryError. Python 3.11 raises SystemError if it has
+        # no room for a frame, and Z3 says that its library was not found.
+        if address_space_is_nearly_full():
+            self.add_code(NOT_DECIDED)
+            complain(f"out of memory: {visible(stage)}")
+            complain(f"  {type(error).__name__} near the limit of `ulimit -v`; raise that limit")
+        else:
             self.add_code(report_bug(stage, error))
 
     @contextmanager

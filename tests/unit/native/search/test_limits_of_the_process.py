@@ -130,6 +130,36 @@ def test_where_addresses_are_limited_a_thread_takes_little_more_than_its_stack()
     assert int(out) < 32 << 20
 
 
+_FAILS_WITH_SOME_ADDRESSES_LEFT = """
+import resource, sys, psutil
+from modelcheck.cli import main
+from modelcheck.native import engine
+
+def fail(*_):
+    _, hard = resource.getrlimit(resource.RLIMIT_AS)
+    resource.setrlimit(resource.RLIMIT_AS, (psutil.Process().memory_info().vms + left, hard))
+    raise SystemError("error return without exception set")
+
+left = int(sys.argv.pop()) << 20
+engine.prepare = fail
+sys.exit(main())
+"""
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux enforces the limit")
+@pytest.mark.parametrize(
+    ("mebibytes", "expected", "message"), [(24, 3, "out of memory"), (1000, 70, "this is a bug")]
+)
+def test_an_error_is_no_bug_when_the_addresses_are_used_up(
+    mebibytes: int, expected: int, message: str
+) -> None:
+    command = [sys.executable, "-c", _FAILS_WITH_SOME_ADDRESSES_LEFT, "check", str(TWO_PHASE), "n4"]
+    code, _, err = run(*command, str(mebibytes), addresses=4 << 30)
+    assert code == expected
+    assert message in err
+    assert "SystemError" in err
+
+
 @pytest.mark.parametrize("command", ["check", "simulate"])
 def test_a_full_disk_is_no_success(command: str) -> None:
     full = Path("/dev/full")
