@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from itertools import count
 from typing import NamedTuple, TypeAlias, assert_never
+
+from attrs import evolve
 
 from modelcheck.model import terms
 from modelcheck.model.terms import Binder, Term
@@ -23,7 +26,7 @@ _ZERO = tla.Numeral(0)
 _ONE = tla.Numeral(1)
 _MOST_FOLDED_ROUNDS = 32
 _MOST_FOLDED_ROUNDS_IN_ALL = 10_000
-"""Nested folds multiply their rounds."""
+"""Nested folds multiply their rounds, so a fold shares this budget with all folds inside it."""
 
 
 class TlaBinder(NamedTuple):
@@ -88,6 +91,8 @@ def ranging_expression(term: Ranging, scope: TlaScope) -> Expr:
             chosen = build.filtered(only.name, only.domain, _satisfies(only, body))
             return build.apply(prelude.THE, chosen)
         case terms.Fold():
+            if scope.rounds is None:
+                scope = evolve(scope, rounds=count())
             return _constant_fold(term, scope) or _fold(term, scope)
         case _:
             assert_never(term)
@@ -165,6 +170,7 @@ def _constant_fold(term: terms.Fold, scope: TlaScope) -> tla.Numeral | None:
         return None
     if high.value - low.value >= _MOST_FOLDED_ROUNDS:
         return None
+    assert scope.rounds is not None
     value = scope.of(term.initial)
     for number in range(low.value, high.value + 1):
         if not isinstance(value, tla.Numeral) or next(scope.rounds) >= _MOST_FOLDED_ROUNDS_IN_ALL:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from itertools import count
 
 from attrs import Factory, evolve, field
 
@@ -21,7 +20,7 @@ class TlaScope:
     variables  for each variable of the model, by position: a state variable, its value if it is
                constant, or in the abstract model of a refinement its mapping
     is_primed  true inside a primed expression
-    rounds     numbers the rounds of all constant folds that the translation computes
+    rounds     numbers the rounds computed within the outermost enclosing fold; None outside folds
     """
 
     translate: Callable[[Term, TlaScope], Expr]
@@ -29,7 +28,7 @@ class TlaScope:
     variables: Mapping[int, Expr]
     names: Mapping[str, Expr] = Factory(dict)
     is_primed: bool = False
-    rounds: Iterator[int] = Factory(count)
+    rounds: Iterator[int] | None = None
     _translated: dict[int, tuple[Term, Expr]] = field(init=False, factory=dict)
 
     def of(self, term: Term) -> Expr:

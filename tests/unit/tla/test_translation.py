@@ -147,6 +147,27 @@ def test_nested_constant_folds_are_left_to_tlc_if_their_rounds_multiply() -> Non
     assert "FoldRange" in body_of("I", module)
 
 
+def test_a_heavy_fold_takes_no_rounds_from_a_later_one(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("modelcheck.tla.binders._MOST_FOLDED_ROUNDS_IN_ALL", 20)
+    heavy = nested("fold {t} = 0 for {i} in 1..5: ({t} + {i} + {inner}) mod 7", "1", depth=2)
+    light = "(fold t = 0 for i in 1..3: t + MS) div MS"  # MS is too large for TLC
+    module = exported(f"invariant A\n  {heavy} < s.x\ninvariant B\n  {light} > s.x").module
+    assert "FoldRange" in body_of("A", module)
+    assert body_of("B", module) == "3 > s_x"
+
+
+def test_nested_folds_share_their_rounds_even_if_left_to_tlc(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    rounds, depth = 20, 6
+    translate = Mock(wraps=ranging_expression)
+    monkeypatch.setattr("modelcheck.tla.expressions.ranging_expression", translate)
+    monkeypatch.setattr("modelcheck.tla.binders._MOST_FOLDED_ROUNDS_IN_ALL", rounds)
+    level = "fold {t} = 0 for {i} in 1..2: (s.x + {t} + {inner}) mod 3"
+    exported(f"invariant I\n  {nested(level, 's.x', depth=depth)} < 99")
+    assert translate.call_count <= 2 * rounds + depth
+
+
 def test_the_guide_has_every_kind_of_omission() -> None:
     guide = (corpus.ROOT / "docs" / "how-to" / "tla.md").read_text("utf-8")
     assert [each for each in OmissionKind if f"| `{each.value}` |" not in guide] == []
