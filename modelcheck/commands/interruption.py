@@ -19,6 +19,7 @@ from typing import NoReturn
 
 from modelcheck.callbacks import never
 from modelcheck.model.deadline import Clock, Deadline
+from modelcheck.model.stopping import renew_condition
 
 _PATIENCE_SECONDS = 0.5
 
@@ -73,6 +74,8 @@ class StopSignals:
         Searches watch the limit by themselves. This is for all that is evaluated around them.
         """
         self._item_deadline = Deadline(seconds, clock=self._clock)
+        if not self.item_is_over():  # or each item would extend the grace of a stopped command
+            renew_condition(self.item_is_over)
 
     def item_is_over(self) -> bool:
         """Return true if the current piece of work must stop."""

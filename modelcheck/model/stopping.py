@@ -35,7 +35,7 @@ class OutOfTime(Exception):
 class StopCondition:
     """The condition under which `poll` raises OutOfTime; reusable for several blocks in turn.
 
-    is_over  asked at most 20 times a second, and never again after it has returned true
+    is_over  asked at most 20 times a second, and once it has returned true, not until `renew`
     grace    seconds for which the work may go on after that, in all blocks together
     """
 
@@ -54,6 +54,12 @@ class StopCondition:
             raise OutOfTime
         wait = self._grace if self._was_over else _BETWEEN_CHECKS_SECONDS
         self.next_check = time.monotonic() + wait
+
+    def renew(self) -> None:
+        """Forget that `is_over` has returned true, and ask it again at the next `poll`."""
+        if self._was_over:
+            self._was_over = False
+            self.next_check = -math.inf
 
     @contextmanager
     def applied(self) -> Iterator[None]:
@@ -99,6 +105,13 @@ def running_to_the_end() -> Iterator[None]:
     condition = _CURRENT.get()
     with stopping_when(bool if condition is None else condition.is_over, math.inf):
         yield
+
+
+def renew_condition(is_over: Callable[[], object]) -> None:
+    """Renew the innermost block's condition if it asks `is_over`, whose limit has begun anew."""
+    condition = _CURRENT.get()
+    if condition is not None and condition.is_over == is_over:
+        condition.renew()
 
 
 def poll() -> None:

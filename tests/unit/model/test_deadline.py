@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from types import SimpleNamespace
+
 import pytest
 
 from modelcheck.commands.interruption import StopSignals, TimeUp
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import INTERRUPTION, Stop, StopReason
-from modelcheck.model.stopping import OutOfTime
+from modelcheck.model.stopping import OutOfTime, poll, stopping_when
 from modelcheck.native.budget import Budget
 
 
@@ -97,6 +100,47 @@ def test_an_item_ends_without_ending_the_command(clock: FakeClock) -> None:
     assert interruption.item_is_over() and not interruption.is_requested()
     interruption.start_item(3)
     assert not interruption.item_is_over()
+
+
+@pytest.fixture
+def work_for(clock: FakeClock, monkeypatch: pytest.MonkeyPatch) -> Callable[[float], None]:
+    """A function that lets some seconds pass and then polls."""
+    monkeypatch.setattr("modelcheck.model.stopping.time", SimpleNamespace(monotonic=clock))
+
+    def work(seconds: float) -> None:
+        clock.now += seconds
+        poll()
+
+    return work
+
+
+def test_an_item_that_ends_in_its_grace_does_not_stop_the_next(
+    clock: FakeClock, work_for: Callable[[float], None]
+) -> None:
+    interruption = StopSignals(clock)
+    with stopping_when(interruption.item_is_over, grace=1):
+        interruption.start_item(3)
+        work_for(3)
+        interruption.start_item(3)
+        work_for(2)
+        work_for(1)
+        with pytest.raises(OutOfTime):
+            work_for(1)
+
+
+@pytest.mark.parametrize("is_of_command", [True, False])
+def test_a_new_item_does_not_extend_the_grace_of_another_limit(
+    is_of_command: bool, clock: FakeClock, work_for: Callable[[float], None]
+) -> None:
+    interruption = StopSignals(clock)
+    deadline = Deadline(3, clock=clock)
+    if is_of_command:
+        interruption.deadline = deadline
+    with stopping_when(interruption.item_is_over if is_of_command else deadline.is_over, grace=1):
+        work_for(3)
+        interruption.start_item(60)
+        with pytest.raises(OutOfTime):
+            work_for(1)
 
 
 def test_the_limit_of_the_command_ends_every_item(clock: FakeClock) -> None:
