@@ -200,7 +200,7 @@ def test_a_single_check_gets_the_report_of_the_command(stem: str) -> None:
 def test_a_vacuity_error_fails_the_result(name: str | None) -> None:
     result = modelcheck.check(MODELS / "vacuous_election.model", name, vacuity="error")
     assert result.status is Status.FAIL
-    assert "2 vacuity errors" in str(result)
+    assert "2 vacuity errors" in " ".join(str(result).split())  # the path decides where it wraps
     assert "2 vacuity errors" in repr(result)
 
 
