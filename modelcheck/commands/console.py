@@ -375,8 +375,9 @@ class Console:
         from modelcheck.native.memory import address_space_is_nearly_full
 
         # Not every failed allocation is a MemoryError. Python 3.11 raises SystemError if it has
-        # no room for a frame, and Z3 says that its library was not found.
-        if address_space_is_nearly_full():
+        # no room for a frame, and Z3 says that its library was not found. A failed assertion,
+        # such as a disagreement of the engines, is a bug however little memory is left.
+        if address_space_is_nearly_full() and not isinstance(error, AssertionError):
             self.add_code(NOT_DECIDED)
             complain(f"out of memory: {visible(stage)}")
             complain(f"  {type(error).__name__} near the limit of `ulimit -v`; raise that limit")

@@ -98,6 +98,7 @@ def test_scarce_addresses_end_it_honestly(threads: str) -> None:
     most = addresses_of_the_engine() + _MORE_ADDRESSES
     code, out, err = run(*LARGE, "-j", threads, "--disk", "off", addresses=most)
     assert code == 3, (out, err)
+    assert "stopped by memory" in out
     assert "PASS" not in out
     assert "smaller instance" not in out + err  # there is no room to compile one
     code, out, err = run(*SMALL, "-j", threads, addresses=most)
@@ -107,9 +108,9 @@ def test_scarce_addresses_end_it_honestly(threads: str) -> None:
 @pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
 def test_an_audit_forks_no_workers_where_addresses_are_limited() -> None:
     text = (
-        "import os; from modelcheck.cli import main\n"
+        "import os, sys; from modelcheck.cli import main\n"
         "os.register_at_fork(after_in_parent=lambda: os.write(2, b'forked'))\n"
-        "main()"
+        "sys.exit(main())"
     )
     audit = [sys.executable, "-c", text, "audit", str(TWO_PHASE), "n4", "-j", "2"]
     expected, _, err = run(*audit)
@@ -138,9 +139,10 @@ from modelcheck.native import engine
 def fail(*_):
     _, hard = resource.getrlimit(resource.RLIMIT_AS)
     resource.setrlimit(resource.RLIMIT_AS, (psutil.Process().memory_info().vms + left, hard))
-    raise SystemError("error return without exception set")
+    raise getattr(__builtins__, kind)("the reason")
 
 left = int(sys.argv.pop()) << 20
+kind = sys.argv.pop()
 engine.prepare = fail
 sys.exit(main())
 """
@@ -148,16 +150,21 @@ sys.exit(main())
 
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux enforces the limit")
 @pytest.mark.parametrize(
-    ("mebibytes", "expected", "message"), [(24, 3, "out of memory"), (1000, 70, "this is a bug")]
+    ("kind", "mebibytes", "expected", "message"),
+    [
+        ("SystemError", 24, 3, "out of memory"),
+        ("SystemError", 1000, 70, "this is a bug"),
+        ("AssertionError", 24, 70, "this is a bug"),
+    ],
 )
 def test_an_error_is_no_bug_when_the_addresses_are_used_up(
-    mebibytes: int, expected: int, message: str
+    kind: str, mebibytes: int, expected: int, message: str
 ) -> None:
     command = [sys.executable, "-c", _FAILS_WITH_SOME_ADDRESSES_LEFT, "check", str(TWO_PHASE), "n4"]
-    code, _, err = run(*command, str(mebibytes), addresses=4 << 30)
+    code, _, err = run(*command, kind, str(mebibytes), addresses=4 << 30)
     assert code == expected
     assert message in err
-    assert "SystemError" in err
+    assert kind in err
 
 
 @pytest.mark.parametrize("command", ["check", "simulate"])
