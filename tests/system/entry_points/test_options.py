@@ -119,7 +119,8 @@ def test_the_keywords_and_defaults_are_those_of_the_command(function: str) -> No
     assert keywords.keys() - options.keys() == {"reporter", *NOT_IN_COMMAND.get(function, ())}
     command = command_of(function)
     words = ["x" for each in command.params if each.required]
-    defaults = command.make_context(function, words).params
+    # click keeps the help option of the first context, so that needs the settings of the program.
+    defaults = command.make_context(function, words, **cli.program.context_settings).params
     of_command = {name: in_python(defaults[option.name]) for name, option in options.items()}
     assert {name: in_python(keywords[name]) for name in options} == of_command
 
