@@ -17,7 +17,7 @@ from tests.markers import nightly_after, release_after
 from .__main__ import main
 from .comparison import TlcDisagrees, runtime_errors, silently_left_out
 from .findings import differences, search_within
-from .stored import TlcRecord, read_records, write_records
+from .stored import GROUPS, TlcRecord, read_records, write_records
 from .subjects import GENERATED, ComparedCheck, all_checks
 
 RECORDED = read_records()
@@ -65,6 +65,12 @@ def test_a_generated_model_has_the_results_of_tlc(subject: ComparedCheck) -> Non
 @pytest.mark.parametrize("subject", of_groups("protocols", "starters", "specs"), ids=str)
 def test_a_shipped_check_has_the_results_of_tlc(subject: ComparedCheck) -> None:
     assert_agrees(subject, RECORDED[subject])
+
+
+def test_every_group_has_records() -> None:
+    """Without its file of records, a test above would have no case, and pytest would skip it."""
+    assert {each.group for each in AGREED} == set(GROUPS)
+    assert len(of_groups(GENERATED)) >= 200
 
 
 def test_every_record_is_of_a_check_that_exists() -> None:
