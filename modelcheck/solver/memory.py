@@ -11,6 +11,7 @@ is asked again only if an edit has changed its step, its line, or a hypothesis t
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
+from functools import cached_property
 from typing import Any, TypeVar
 
 from attrs import field
@@ -29,17 +30,24 @@ class Memory:
               find out which hypotheses that needs
     attempts  the outcome of each failed attempt that no deadline has ended, by query and strategy
     done      the keys of other work that would show nothing new if it were repeated
-    names     the numbering of symbols for the solvers that several queries share
     """
 
     is_kept: bool = False
     attempts: dict[Hashable, Any] = field(factory=dict, init=False)
     done: set[Hashable] = field(factory=set, init=False)
-    names: PositionalNames = field(factory=PositionalNames, init=False)
     _cores: dict[int, list[frozenset[int]]] = field(factory=dict, init=False)
     """By the last assertion of the query, which belongs to each core."""
     _formulas: dict[int, Any] = field(factory=dict, init=False)
     _latest: dict[Hashable, tuple[object, Any]] = field(factory=dict, init=False)
+
+    @cached_property
+    def names(self) -> PositionalNames:
+        """The numbering of symbols for the solvers that several queries share.
+
+        It lives in Z3's main context, which the workers of `ask_all` must not use. They can create
+        a `Memory`, so the numbering is created only when it is first needed.
+        """
+        return PositionalNames()
 
     def addresses(self, formulas: Iterable[Any]) -> tuple[int, ...]:
         """Return the numbers that identify Z3 formulas, and keep the formulas alive."""
