@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import ExitStack, contextmanager
 
 from modelcheck.api.arguments import (
     StrPath,
@@ -17,8 +18,10 @@ from modelcheck.api.reporter import Relay, Reporter
 from modelcheck.api.time_limit import raising_timeout_after
 from modelcheck.loading.file import File, named_proofs
 from modelcheck.model.settings import SettingsLike, as_names
+from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.results.proof import Interrupted, ProofResult, ProofResults
 from modelcheck.running.proofs import run_proofs
+from modelcheck.solver.main_context import holding_main_context
 from modelcheck.solver.queries import ProofOptions
 
 
@@ -57,6 +60,9 @@ def prove(
 
     A pipeline has a `PipelineProofResult` for each check that expects it to hold, under the name of
     that check. Its stages bring their own lemmas, and what they do not cover is a gap.
+
+    If several threads call this function, their proofs run one at a time. The wait does not count
+    towards `seconds`. A reporter that asks to stop during the wait causes a TimeoutError.
 
     Raises SpecError if the file has nothing to prove, no proof of that name, or an invalid one;
     OSError if the certificate cannot be written; and ValueError or TimeoutError as `check` does.
@@ -102,6 +108,20 @@ def prove(
         relay.partial_result(result)
         return result
 
-    if name is None and (proofs := named_proofs(loaded)):
-        return ProofResults(tuple(prove_one(proof.name) for proof in proofs))
-    return ProofResults((prove_one(name),))
+    # The time limits begin inside this block, so the wait for another thread does not count.
+    with _holding_solver(relay):
+        if name is None and (proofs := named_proofs(loaded)):
+            return ProofResults(tuple(prove_one(proof.name) for proof in proofs))
+        return ProofResults((prove_one(name),))
+
+
+@contextmanager
+def _holding_solver(relay: Relay) -> Iterator[None]:
+    """Wait until no other thread uses the solver. Raises TimeoutError if the reporter ends that."""
+    with ExitStack() as held:
+        try:
+            with stopping_when(lambda: relay.progress("waiting for another thread's proof")):
+                held.enter_context(holding_main_context())
+        except OutOfTime:
+            raise TimeoutError("stopped while waiting for another thread's proof") from None
+        yield

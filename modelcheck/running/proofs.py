@@ -29,10 +29,12 @@ from modelcheck.results.outcome import Outcome
 from modelcheck.results.proof import ProofResult, ProofResults
 from modelcheck.running.pipeline_proofs import prove_pipeline
 from modelcheck.running.search import scenario_results
+from modelcheck.solver.main_context import holding_main_context
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.source import Source
 
 
+@holding_main_context()
 @rejecting_long_chains()
 def run_proofs(
     file: File,
@@ -103,6 +105,7 @@ def _with_default_proof(file: File, given: Sequence[tree.Setting]) -> tuple[File
     return File(file.path, resolved), scope
 
 
+@holding_main_context()
 @rejecting_long_chains()
 def run_bounded(
     check: Check,

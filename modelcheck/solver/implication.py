@@ -9,9 +9,11 @@ from modelcheck.results.query_subject import Consequence
 from modelcheck.solver.formulas.algebra import negated
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.formulas.system import System
+from modelcheck.solver.main_context import holding_main_context
 from modelcheck.solver.queries import ProofOptions, ask_cheaply, build_query
 
 
+@holding_main_context()
 def follows(model: Model, goal: Invariant, premises: Iterable[Invariant]) -> bool:
     """Return true if `goal` is shown to hold in each well-typed state that satisfies the premises.
 

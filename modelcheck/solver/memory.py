@@ -44,8 +44,8 @@ class Memory:
     def names(self) -> PositionalNames:
         """The numbering of symbols for the solvers that several queries share.
 
-        It lives in Z3's main context, which the workers of `ask_all` must not use. They can create
-        a `Memory`, so the numbering is created only when it is first needed.
+        Creating it calls Z3 in the main context, which the workers of `ask_all` must not do. They
+        may create a `Memory` but never read `names`, so it is created on first use.
         """
         return PositionalNames()
 

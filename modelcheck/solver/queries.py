@@ -273,7 +273,10 @@ class Incremental:
         return [self._originals[each.ast.value] for each in self._solver.unsat_core()]
 
     def model(self) -> z3.ModelRef:
-        """Return the satisfying model that the last `check` found, for a `Decoder`."""
+        """Return the satisfying model that the last `check` found, for a `Decoder`.
+
+        All models share one context, so the workers of `ask_all` must not call this.
+        """
         return self._solver.model().translate(_OF_MODELS)
 
 

@@ -6,33 +6,58 @@ tests watch which thread makes each call, instead of waiting for a crash.
 
 from __future__ import annotations
 
+import os
+import subprocess
+import sys
 import threading
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any
 
 import pytest
 import z3
 
+from modelcheck import Reporter, prove
+from modelcheck.model.model import Invariant
+from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.results.query_subject import BaseCase
+from modelcheck.running.proofs import run_bounded, run_proofs
+from modelcheck.solver import queries
+from modelcheck.solver.implication import follows
+from modelcheck.solver.main_context import holding_main_context
 from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import ProofOptions, Query, ask_all, build_query
 from modelcheck.solver.strategies import GROUPS, Strategy
 
 from .test_repeatable import only
+from .tokens import TOKENS, opened
+
+_HANG_SECONDS = 300
+"""Turns a deadlock into a failure of its test, before pytest ends the whole process."""
+
+PROVABLE = f"""{TOKENS}
+check small
+  Node = 1, MAX = 1
+  expect holds
+proof Kept
+  for any Node, MAX
+  FenceNeverFalls by induction using TokenWasGranted
+"""
 
 
 def threads_in_main_context(monkeypatch: pytest.MonkeyPatch) -> set[threading.Thread]:
     """Return a set that gets each thread that calls Z3 in its main context from now on.
 
-    Z3's bindings check for an error after each call. The exception is the release of an object,
-    which any thread may do.
+    The context of Z3's models counts too. Z3's bindings check for an error after each call. They
+    skip that only when they release an object, which any thread may do.
     """
     threads = set()
-    main_context = z3.main_ctx().ref().value
+    watched = {z3.main_ctx().ref().value, queries._OF_MODELS.ref().value}
     check_error = z3.z3core.Elementaries.Check
 
     def recording(function: Any, context: Any) -> None:
-        if context.value == main_context:
+        if context.value in watched:
             threads.add(threading.current_thread())
         check_error(function, context)
 
@@ -63,3 +88,112 @@ def test_the_workers_stay_out_of_the_main_context(
     ((_, answer),) = ask_all([contradiction()], ProofOptions(threads=2, memory=memory()))
     assert answer.strategy == GROUPS["quick"][0], "a worker has proved the query"
     assert threads == {threading.current_thread()}
+
+
+@pytest.mark.parametrize("entry", ["proof", "bounded check", "implication"])
+def test_an_entry_into_the_solver_waits_within_its_time_limit(
+    entry: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    file = opened(PROVABLE)
+    check = file["small"]
+    goal, *premises = (each for each in check.model.properties if isinstance(each, Invariant))
+    entries: dict[str, Callable[[], object]] = {
+        "proof": lambda: run_proofs(file),
+        "bounded check": lambda: run_bounded(check, 1),
+        "implication": lambda: follows(check.model, goal, premises),
+    }
+
+    def enter_without_time() -> None:
+        with stopping_when(lambda: True):
+            entries[entry]()
+
+    threads = threads_in_main_context(monkeypatch)
+    with ThreadPoolExecutor(1) as pool, holding_main_context():
+        error = pool.submit(enter_without_time).exception(_HANG_SECONDS)
+    assert isinstance(error, OutOfTime) and not threads
+
+
+@pytest.mark.slow
+def test_the_proofs_of_two_threads_run_one_after_the_other(
+    monkeypatch: pytest.MonkeyPatch, here: Path
+) -> None:
+    Path("tokens.model").write_text(PROVABLE, "utf-8")
+    events: list[str] = []
+    first_has_begun = threading.Event()
+    second_has_arrived = threading.Event()
+    with_time_limit = ProofOptions.with_time_limit
+
+    def start_clock(options: ProofOptions, seconds: float | None) -> ProofOptions:
+        events.append("a time limit begins")
+        return with_time_limit(options, seconds)
+
+    class First(Reporter):
+        def progress(self, stage: str, done: int, total: int | None) -> None:
+            first_has_begun.set()
+            second_has_arrived.wait()
+            events.append("the first proof is running")
+
+    class Second(Reporter):
+        def progress(self, stage: str, done: int, total: int | None) -> None:
+            second_has_arrived.set()
+
+    monkeypatch.setattr(ProofOptions, "with_time_limit", start_clock)
+    with ThreadPoolExecutor(2) as pool:
+        first = pool.submit(prove, "tokens.model", reporter=First())
+        first.add_done_callback(lambda _: first_has_begun.set())  # it may fail before it begins
+        first_has_begun.wait()
+        second = pool.submit(prove, "tokens.model", reporter=Second())
+        second.add_done_callback(lambda _: second_has_arrived.set())
+        assert first.result() and second.result()
+    assert events[0] == events[-1] == "a time limit begins"
+    assert set(events[1:-1]) == {"the first proof is running"}
+
+
+def test_a_reporter_can_end_the_wait_for_another_thread() -> None:
+    stages = []
+
+    class Impatient(Reporter):
+        def progress(self, stage: str, done: int, total: int | None) -> None:
+            stages.append(stage)
+
+        def should_stop(self) -> bool:
+            return True
+
+    with ThreadPoolExecutor(1) as pool, holding_main_context():
+        error = pool.submit(prove, opened(PROVABLE), reporter=Impatient()).exception(_HANG_SECONDS)
+    assert isinstance(error, TimeoutError)
+    assert stages == ["waiting for another thread's proof"]
+
+
+FORKING = """\
+import os
+from threading import Thread
+from modelcheck.solver.main_context import holding_main_context
+
+def fork():
+    if os.fork() == 0:
+        try:
+            with holding_main_context():
+                print("usable", flush=True)
+        except RuntimeError as error:
+            print(error, flush=True)
+        os._exit(0)
+    os.wait()
+
+fork()
+with holding_main_context():
+    fork()
+    other = Thread(target=fork)
+    other.start()
+    other.join()
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(not hasattr(os, "fork"), reason="the system cannot fork")
+def test_a_forked_process_does_not_wait_for_a_thread_of_its_parent() -> None:
+    command = [sys.executable, "-c", FORKING]
+    output = subprocess.check_output(command, text=True, timeout=_HANG_SECONDS)
+    when_free, when_held_by_itself, when_held_by_another = output.splitlines()
+    assert when_free == when_held_by_itself == "usable"
+    assert "forked while another thread was using it" in when_held_by_another
