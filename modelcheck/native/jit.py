@@ -57,7 +57,7 @@ _INTERFACE = (
 """Functions that only the model and the kernel call, so that LLVM may inline and drop them."""
 
 
-class BadIR(Exception):
+class BadIR(AssertionError):
     """Raised when the generated LLVM IR is invalid or the kernel's bitcode is stale: our bug."""
 
 

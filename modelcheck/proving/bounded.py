@@ -35,7 +35,7 @@ from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.queries import ProofOptions
 
 
-class NotARun(Exception):
+class NotARun(AssertionError):
     """Raised when a run from the solver fails to replay, which is a bug in modelcheck.
 
     name    the property that the run was to violate or satisfy

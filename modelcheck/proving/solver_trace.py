@@ -24,7 +24,7 @@ from modelcheck.results.trace import Trace
 from modelcheck.solver.counterexample import Example
 
 
-class Disagreement(Exception):
+class Disagreement(AssertionError):
     """Raised when the solver and an explicit engine disagree, which is a bug in modelcheck."""
 
 

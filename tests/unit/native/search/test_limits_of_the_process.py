@@ -132,17 +132,17 @@ def test_where_addresses_are_limited_a_thread_takes_little_more_than_its_stack()
 
 
 _FAILS_WITH_SOME_ADDRESSES_LEFT = """
-import resource, sys, psutil
+import pkgutil, resource, sys, psutil
 from modelcheck.cli import main
 from modelcheck.native import engine
 
 def fail(*_):
     _, hard = resource.getrlimit(resource.RLIMIT_AS)
     resource.setrlimit(resource.RLIMIT_AS, (psutil.Process().memory_info().vms + left, hard))
-    raise getattr(__builtins__, kind)("the reason")
+    raise kind("the subject", "the reason")
 
 left = int(sys.argv.pop()) << 20
-kind = sys.argv.pop()
+kind = pkgutil.resolve_name(sys.argv.pop())
 engine.prepare = fail
 sys.exit(main())
 """
@@ -152,9 +152,12 @@ sys.exit(main())
 @pytest.mark.parametrize(
     ("kind", "mebibytes", "expected", "message"),
     [
-        ("SystemError", 24, 3, "out of memory"),
-        ("SystemError", 1000, 70, "this is a bug"),
-        ("AssertionError", 24, 70, "this is a bug"),
+        ("builtins:SystemError", 24, 3, "out of memory"),
+        ("builtins:SystemError", 1000, 70, "this is a bug"),
+        ("builtins:AssertionError", 24, 70, "this is a bug"),
+        ("modelcheck.native.jit:BadIR", 24, 70, "this is a bug"),
+        ("modelcheck.proving.bounded:NotARun", 24, 70, "this is a bug"),
+        ("modelcheck.proving.solver_trace:Disagreement", 24, 70, "this is a bug"),
     ],
 )
 def test_an_error_is_no_bug_when_the_addresses_are_used_up(
@@ -164,7 +167,7 @@ def test_an_error_is_no_bug_when_the_addresses_are_used_up(
     code, _, err = run(*command, kind, str(mebibytes), addresses=4 << 30)
     assert code == expected
     assert message in err
-    assert kind in err
+    assert kind.partition(":")[2] in err
 
 
 @pytest.mark.parametrize("command", ["check", "simulate"])
