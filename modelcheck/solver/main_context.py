@@ -12,13 +12,19 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
-from contextlib import contextmanager
-from threading import RLock
+from contextlib import contextmanager, suppress
+from threading import RLock, local
 
 from modelcheck.model.stopping import poll
 
 _POLL_SECONDS = 0.05
 
+
+class _ThreadState(local):
+    has_lock = False
+
+
+_THREAD = _ThreadState()
 _LOCK = RLock()
 
 _is_abandoned = False
@@ -38,12 +44,20 @@ def holding_main_context() -> Iterator[None]:
             "the solver cannot be used, because this process was forked while another thread was "
             "using it; start the process with the method `spawn` of multiprocessing instead"
         )
-    while not _LOCK.acquire(timeout=_POLL_SECONDS):
-        poll()
+    if _THREAD.has_lock:
+        yield
+        return
     try:
+        while not _LOCK.acquire(timeout=_POLL_SECONDS):
+            poll()
+        _THREAD.has_lock = True
         yield
     finally:
-        _LOCK.release()
+        _THREAD.has_lock = False
+        # Ctrl-C can arrive just as `acquire` returns, so only the lock knows whether it was
+        # acquired. An RLock refuses to be released by a thread that does not own it.
+        with suppress(RuntimeError):
+            _LOCK.release()
 
 
 def _after_fork() -> None:

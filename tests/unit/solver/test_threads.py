@@ -14,6 +14,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 import z3
@@ -23,7 +24,7 @@ from modelcheck.model.model import Invariant
 from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.results.query_subject import BaseCase
 from modelcheck.running.proofs import run_bounded, run_proofs
-from modelcheck.solver import queries
+from modelcheck.solver import main_context, queries
 from modelcheck.solver.implication import follows
 from modelcheck.solver.main_context import holding_main_context
 from modelcheck.solver.memory import Memory
@@ -163,6 +164,37 @@ def test_a_reporter_can_end_the_wait_for_another_thread() -> None:
         error = pool.submit(prove, opened(PROVABLE), reporter=Impatient()).exception(_HANG_SECONDS)
     assert isinstance(error, TimeoutError)
     assert stages == ["waiting for another thread's proof"]
+
+
+def is_free_for_another_thread(lock: threading.RLock) -> bool:
+    def try_lock() -> bool:
+        if is_free := lock.acquire(blocking=False):
+            lock.release()
+        return is_free
+
+    with ThreadPoolExecutor(1) as pool:
+        return pool.submit(try_lock).result()
+
+
+def test_only_the_outermost_block_releases_the_lock() -> None:
+    with holding_main_context():
+        with holding_main_context():
+            pass
+        assert not is_free_for_another_thread(main_context._LOCK)
+    assert is_free_for_another_thread(main_context._LOCK)
+
+
+def test_ctrl_c_at_the_end_of_the_wait_releases_the_lock(monkeypatch: pytest.MonkeyPatch) -> None:
+    lock = threading.RLock()
+
+    def acquire(timeout: float) -> bool:
+        lock.acquire(timeout=timeout)
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(main_context, "_LOCK", Mock(acquire=acquire, release=lock.release))
+    with pytest.raises(KeyboardInterrupt), holding_main_context():
+        pass
+    assert is_free_for_another_thread(lock)
 
 
 FORKING = """\
