@@ -78,7 +78,7 @@ from modelcheck.native.shape import KernelShape, Tuning
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
 from modelcheck.native.tier_up import stop_optimising
 from modelcheck.results.conclude import why_open
-from modelcheck.results.expectations import foresees, matters
+from modelcheck.results.expectations import expects_length, foresees, matters
 from modelcheck.results.outcome import (
     KINDS,
     Coverage,
@@ -482,6 +482,9 @@ class NativeRun:
         """Return true if nothing needs the trace to a state or loop that misses a goal."""
         # The trace shows whether a `limit` may be the cause: see `diagnose/limit_notes.py`.
         if any(self.stats.at_limits) and matters(self.check, name):
+            return False
+        # The length of a livelock is known only from its shortest trace.
+        if steps is None and expects_length(self.check, name):
             return False
         return self.is_foreseen(name, steps, verdict)
 

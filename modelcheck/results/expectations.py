@@ -140,6 +140,14 @@ def foresees(check: Check, name: str, steps: int | None, verdict: Verdict = Verd
     return not matters(check, name)
 
 
+def expects_length(check: Check, name: str) -> bool:
+    """Return true if the check says after how many steps it expects the result of `name`."""
+    return any(
+        isinstance(each, ExpectProperty) and each.name == name and each.steps is not None
+        for each in check.expectations
+    )
+
+
 def check_expectations(
     check: Check, results: Sequence[PropertyResult], stats: Stats, *, complete: bool
 ) -> tuple[bool | None, tuple[Expectation, ...]]:
@@ -227,6 +235,9 @@ def _property(expected: ExpectProperty, result: PropertyResult) -> bool | None:
     if is_unspecific:
         # A search counts the steps to a state that blocks the goal, or else prefers a short stem
         # to a short lasso. So a fair run of any length tells nothing about the expected one.
+        return None
+    if result.verdict is Verdict.LIVELOCKS and result.trace is None:
+        # The length includes the loop, which was not built. `steps` is at most that of the stem.
         return None
     if not result.shortest and result.steps is not None and result.steps >= expected.steps:
         # The shortest trace may or may not have the expected length.

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import random
 from pathlib import Path
+from types import ModuleType
 from unittest.mock import Mock
 
 import pytest
@@ -11,11 +12,11 @@ from attrs import evolve
 
 from modelcheck.loading import loader
 from modelcheck.model.model import Check, ExpectProperty
-from modelcheck.native.graph import loop_search
+from modelcheck.native.graph import liveness, loop_search
 from modelcheck.native.options import SearchOptions
 from modelcheck.report.checks import matrix, summary, words
 from modelcheck.results.matrix import Cell
-from modelcheck.results.outcome import Outcome
+from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.running.search import search
 from tests import command
 from tests.searching import plain_search
@@ -35,6 +36,7 @@ def brief_and_same(check: Check) -> Outcome:
     assert [each.verdict for each in brief.results] == [each.verdict for each in full.results]
     bare = search(check, SearchOptions(traced=()))  # as `matrix --no-traces` searches
     assert [each.verdict for each in bare.results] == [each.verdict for each in full.results]
+    assert bare.as_expected == brief.as_expected == full.as_expected
     cell = Cell((), check, named=True)
     assert matrix.result_text(cell, bare) == matrix.result_text(cell, full)
     return brief
@@ -157,3 +159,25 @@ def test_only_the_named_properties_get_a_trace(tmp_path: Path) -> None:
     outcome, full = search(check, SearchOptions(traced=("Home",))), plain_search(check)
     assert traced(outcome) == {"Home"}
     assert (outcome["Home"], outcome["Returns"].steps) == (full["Home"], full["Returns"].steps)
+
+
+@pytest.mark.parametrize(("steps", "is_right"), [(0, False), (1, True), (2, False)])
+def test_the_expected_length_of_a_livelock_is_decided_without_traces(
+    steps: int, is_right: bool, tmp_path: Path
+) -> None:
+    text = WALK.format(expect=f"Falls fails in {steps} steps", limit="")
+    check = check_of(text, tmp_path)
+    assert plain_search(check, engine="reference").as_expected is is_right
+    assert search(check, SearchOptions(traced=())).as_expected is is_right
+
+
+@pytest.mark.parametrize("steps", [0, 1])
+@pytest.mark.parametrize("limited", [liveness, loop_search], ids=["stem", "loop"])
+def test_the_length_of_a_livelock_is_undecided_if_its_trace_is_too_long(
+    limited: ModuleType, steps: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(limited, "MOST_STEPS", -1)
+    text = WALK.format(expect=f"Falls fails in {steps} steps", limit="")
+    outcome = plain_search(check_of(text, tmp_path))
+    assert (outcome["Falls"].verdict, outcome.as_expected) == (Verdict.LIVELOCKS, None)
+    assert "UNDECIDED" in summary.line(outcome)
