@@ -23,6 +23,7 @@ from modelcheck.model.failure import Failure, Overflow
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.reference.replay import with_own_histories
 from modelcheck.results.estimate import Estimate
+from modelcheck.results.expectations import unchecked_lengths
 from modelcheck.results.outcome import (
     Coverage,
     DiskUse,
@@ -68,6 +69,8 @@ def cached_search(
 def _is_final(outcome: Outcome) -> bool:
     """Return true if no limit or failure affected the search or the passes that follow it."""
     if any(isinstance(each.reason, TraceLost) for each in outcome.results):
+        return False
+    if unchecked_lengths(outcome):  # memory may have been too short for the trace
         return False
     left_open = (each for each in outcome.results if each.verdict is Verdict.UNDECIDED)
     repeatable = (UndecidedReason.ENDED_EARLY, UndecidedReason.CHECK_FAILED)

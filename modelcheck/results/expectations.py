@@ -30,6 +30,7 @@ from modelcheck.model.model import (
     ExpectScenario,
     has_only_scenarios,
 )
+from modelcheck.results.obligations import lacks_shortest_lasso
 from modelcheck.results.outcome import (
     VIOLATED,
     Outcome,
@@ -148,6 +149,12 @@ def expects_length(check: Check, name: str) -> bool:
     )
 
 
+def unchecked_lengths(outcome: Outcome) -> list[str]:
+    """Return the properties whose livelocks have an expected length, but no shortest trace."""
+    names = (each.name for each in outcome.results if lacks_shortest_lasso(each))
+    return [name for name in names if expects_length(outcome.check, name)]
+
+
 def check_expectations(
     check: Check, results: Sequence[PropertyResult], stats: Stats, *, complete: bool
 ) -> tuple[bool | None, tuple[Expectation, ...]]:
@@ -236,8 +243,7 @@ def _property(expected: ExpectProperty, result: PropertyResult) -> bool | None:
         # A search counts the steps to a state that blocks the goal, or else prefers a short stem
         # to a short lasso. So a fair run of any length tells nothing about the expected one.
         return None
-    if result.verdict is Verdict.LIVELOCKS and result.trace is None:
-        # The length includes the loop, which was not built. `steps` is at most that of the stem.
+    if lacks_shortest_lasso(result):
         return None
     if not result.shortest and result.steps is not None and result.steps >= expected.steps:
         # The shortest trace may or may not have the expected length.

@@ -20,12 +20,27 @@ from modelcheck.results.reasons import AbstractLiveness, TraceTooLong
 def order(violation: PropertyResult) -> tuple[bool, bool, int, int]:
     """Return a sort key for liveness violations: blocking before livelock, then shortest first.
 
-    The steps before the loop count first. A trace that is too long to build comes last.
+    The steps before the loop count first. A livelock that is too long to build comes last.
     """
     steps = violation.steps or 0
     stem = steps if violation.trace is None else violation.trace.loop or 0
-    is_too_long = isinstance(violation.reason, TraceTooLong)
-    return violation.verdict is Verdict.LIVELOCKS, is_too_long, stem, steps
+    livelocks = violation.verdict is Verdict.LIVELOCKS
+    is_too_long = livelocks and isinstance(violation.reason, TraceTooLong)
+    return livelocks, is_too_long, stem, steps
+
+
+def preferred(violations: Sequence[PropertyResult]) -> PropertyResult:
+    """Return the liveness violation to report, which is the first in `order`."""
+    first = min(violations, key=order)
+    # A livelock whose shortest trace is unknown may have a shorter stem than the one that is shown.
+    if first.verdict is Verdict.LIVELOCKS and any(map(lacks_shortest_lasso, violations)):
+        return evolve(first, shortest=False)
+    return first
+
+
+def lacks_shortest_lasso(result: PropertyResult) -> bool:
+    """Return true for a livelock whose length is unknown: only its shortest trace gives that."""
+    return result.verdict is Verdict.LIVELOCKS and (result.trace is None or not result.shortest)
 
 
 def as_reported(each: Liveness, result: PropertyResult) -> PropertyResult:
@@ -42,7 +57,7 @@ def refined_liveness_result(
     """
     if not violations:
         return PropertyResult(each.name, "refines", Verdict.HOLDS)
-    first = min(violations, key=order)
+    first = preferred(violations)
     too_long = isinstance(first.reason, TraceTooLong)
     reason = AbstractLiveness(first.name, first.verdict is Verdict.BLOCKS, too_long)
     return evolve(first, name=each.name, kind="refines", reason=reason)

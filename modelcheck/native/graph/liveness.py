@@ -56,7 +56,7 @@ from modelcheck.native.passes.predicates import PassCode, Truths
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.marks import Goal, Test
 from modelcheck.results.expectations import matters
-from modelcheck.results.obligations import order
+from modelcheck.results.obligations import order, preferred
 from modelcheck.results.outcome import Coverage, PropertyResult, Verdict
 from modelcheck.results.reasons import TraceTooLong, UndecidedReason
 from modelcheck.results.trace import Trace
@@ -182,8 +182,8 @@ class Obligations:
             if self._families[claim] in settled:
                 continue
             found = self.broken(claim, best, expected_as)
-            if found is not None and (best is None or order(found) < order(best)):
-                best = found
+            if found is not None:
+                best = found if best is None else preferred([best, found])
             # Only the length of the loop that is drawn may differ within a family.
             # So the other claims are tried only if this trace has steps beyond its stem.
             loops = (

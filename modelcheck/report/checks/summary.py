@@ -38,7 +38,13 @@ from modelcheck.report.checks.words import (
 )
 from modelcheck.report.reasons import stopped_by
 from modelcheck.report.status import INDENT, UNALIGNED, XFAIL, Columns, result_line
-from modelcheck.results.expectations import expected_failures, fails_as_expected, is_listed, wanted
+from modelcheck.results.expectations import (
+    expected_failures,
+    fails_as_expected,
+    is_listed,
+    unchecked_lengths,
+    wanted,
+)
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.reasons import UndecidedReason
 from modelcheck.results.result import Status
@@ -219,6 +225,10 @@ def remarks(outcome: Outcome, known: Collection[str] = (), *, is_brief: bool = F
         notes.append(f"without `--keep-going`, these are undecided: {', '.join(few(names))}")
     if names := _short_of_memory(outcome):
         notes.append(f"to check only the rest, add `without {', '.join(names)}` to the check")
+    notes += [
+        f"the expected length of `{name}` was not checked: its shortest trace was not built"
+        for name in unchecked_lengths(outcome)
+    ]
     return [f"{INDENT}note: {visible(note)}" for note in notes]
 
 

@@ -12,6 +12,7 @@ from attrs import evolve
 
 from modelcheck.loading import loader
 from modelcheck.model.model import Check, ExpectProperty
+from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.graph import liveness, loop_search
 from modelcheck.native.options import SearchOptions
 from modelcheck.report.checks import matrix, summary, words
@@ -181,3 +182,81 @@ def test_the_length_of_a_livelock_is_undecided_if_its_trace_is_too_long(
     outcome = plain_search(check_of(text, tmp_path))
     assert (outcome["Falls"].verdict, outcome.as_expected) == (Verdict.LIVELOCKS, None)
     assert "UNDECIDED" in summary.line(outcome)
+    assert "the expected length of `Falls` was not checked" in str(summary.remarks(outcome))
+
+
+RINGS = """\
+protocol Rings
+
+state
+  walker
+    at: 0..10 = 0
+    side: 0..3 = 0
+
+fair action go_round
+  when walker.side == 0
+  walker.at := if walker.at == 10 then 0 else walker.at + 1
+
+action leave
+  when walker.side == 0 and walker.at == 0
+  walker.side := 1
+
+fair action spin
+  when walker.side == 1 or walker.side == 2
+  walker.side := 3 - walker.side
+
+action finish
+  when walker.side == 1
+  walker.side := 3
+
+stops when true
+
+liveness Both
+  {}
+  {}
+
+check all
+  expect Both fails in {steps} steps
+"""
+
+LIVELOCKING = ("eventually walker.side == 1", "walker.side == 1 ~> walker.side == 3")
+"""The first line has the shorter stem, and so decides the length, although its loop is longer."""
+
+BLOCKING = ("walker.at == 6 ~> false", "walker.at == 8 ~> false")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("steps", [2, 10])
+@pytest.mark.parametrize("lines", [LIVELOCKING, LIVELOCKING[::-1]])
+def test_another_livelock_does_not_give_the_length_of_one_that_is_too_long(
+    lines: tuple[str, str], steps: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    check = check_of(RINGS.format(*lines, steps=steps), tmp_path)
+    assert plain_search(check, engine="reference").as_expected is (steps == 10)
+    monkeypatch.setattr(loop_search, "MOST_STEPS", 5)
+    outcome = brief_and_same(check)
+    assert outcome.as_expected is None
+    assert traced(outcome) == {"Both"}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("steps", [6, 8])
+@pytest.mark.parametrize("lines", [BLOCKING, BLOCKING[::-1]])
+def test_the_nearest_blocked_state_counts_even_if_its_trace_is_too_long(
+    lines: tuple[str, str], steps: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(liveness, "MOST_STEPS", 5)
+    check = check_of(RINGS.format(*lines, steps=steps), tmp_path)
+    assert plain_search(check, unexpected_only=True).as_expected is (steps == 6)
+
+
+@pytest.mark.slow
+def test_a_length_that_was_undecided_for_lack_of_memory_is_not_cached(
+    here: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    Path("rings.model").write_text(RINGS.format(*LIVELOCKING, steps=10), "utf-8")
+    arguments = ("check", "rings.model", "--engine", "native", "--cache", "cache")
+    with monkeypatch.context() as patch:
+        patch.setattr(loop_search, "loop_in", Mock(side_effect=OutOfMemory))
+        assert command.run(*arguments).code == 3
+    assert command.run(*arguments).code == 0
