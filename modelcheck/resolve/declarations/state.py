@@ -208,8 +208,9 @@ class StateBlock:
         """Build the equation between a variable and its initial value; None for a constant."""
         written = declared.initial
         type_ = variable.type
-        words = (each for each in tree.nodes((written,)) if isinstance(each, tree.Name | tree.Call))
-        if written is None or not any(words):
+        # `Primary.epoch` reads the state although it has no lower-case name as an expression.
+        may_read = tree.Name | tree.Call | tree.Get
+        if written is None or not any(isinstance(e, may_read) for e in tree.nodes((written,))):
             return None
         unnamed = variable.owner.name if variable.owner.key and not member else None
         site = ExpressionSite(

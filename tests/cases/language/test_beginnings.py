@@ -58,6 +58,30 @@ def test_equations_are_solved(init: str, count: int, solved: str) -> None:
     assert run_simulation(check).outcome["Right"].verdict.value != "fails"
 
 
+REPLICAS = """
+type Role = Primary | Backup
+param FIRST: Role = Primary
+state
+  each Role
+    epoch: 0..2 in 0..2
+  store
+    fence: 0..2 = {member}.epoch
+action rest
+  store.fence := store.fence
+stops when true
+invariant Fenced
+  store.fence == Primary.epoch
+check c
+  expect holds, distinct 9
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("member", ["Primary", "FIRST"])
+def test_an_initial_value_reads_the_variable_of_a_constant_member(member: str) -> None:
+    comes_out(REPLICAS.format(member=member))
+
+
 def test_a_computed_value_outside_its_type_is_an_error() -> None:
     comes_out(RING.format(init="true", top="0..3 = s.a + 1", expected="range"))
 
