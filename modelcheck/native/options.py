@@ -62,7 +62,8 @@ class SearchOptions:
     trace_order      if "file": of all shortest traces, show the first in file order
     unexpected_only  build only the traces of violations that the check does not expect. An expected
                      livelock still gets a loop that confirms it, but perhaps not the shortest
-    traced           if given, it replaces `unexpected_only`: only these properties need a trace
+    traced           if given, it replaces `unexpected_only`: only these properties need a trace.
+                     A livelock whose length the check expects gets one too, to measure that length
     liveness_traces  if false, a violated liveness property has a verdict, but no trace or length
     error_traces     if false, a runtime error in a step has a length, but no trace or description.
                      Inferred bounds cannot be raised without these
