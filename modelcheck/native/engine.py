@@ -359,7 +359,7 @@ class NativeRun:
         explored = self.explored
         file = self.explored.file
         return Measured(
-            threads=self.options.threads,
+            threads=explored.threads,
             compile=self.prepared.seconds,
             bits=layout.bits,
             words=layout.words,

@@ -80,6 +80,7 @@ class Explored:
     complete   every state was expanded
     partial    a level was begun and not finished; `counts` and `exact` differ
     limits     the limits that stopped the search
+    threads    the number of threads that searched, which is less than requested if memory is short
     bytes      the memory allocated for the states and the hash table
     load       the fraction of the table's slots in use
     estimate   the estimated size of the whole search, if it is not complete
@@ -101,6 +102,7 @@ class Explored:
     partial: bool
     limits: tuple[Stop, ...]
     seconds: float
+    threads: int
     bytes: int
     load: float
     estimate: Estimate | None
@@ -556,6 +558,7 @@ class BreadthFirstSearch(Searcher):
             partial=not self.between_levels,
             limits=self.cut,
             seconds=time.monotonic() - self.started,
+            threads=self.pool.size,
             bytes=0 if store is None else store.bytes,
             load=0.0 if store is None else store.load,
             estimate=None if not self.levels or self.complete else self._estimate(),

@@ -28,7 +28,7 @@ from modelcheck.native.memory import Words
 from modelcheck.native.record import joined
 from modelcheck.native.search.levels import Levels, Range, length, without
 from modelcheck.native.search.packets import Absorbing, packed
-from modelcheck.native.search.store import Stopped, Store, job_of
+from modelcheck.native.search.store import Stopped, Store, job_of, threads_that_fit
 from modelcheck.native.threads import ThreadPool, stoppable
 from modelcheck.native.tier_up import TieredCode, TierUp, stop_optimising
 
@@ -96,6 +96,7 @@ class Searcher:
         self.budget = budget
         self.beside = beside
         self.started = time.monotonic()
+        threads = min(threads, threads_that_fit(program.shape, budget))
         self.pool = ThreadPool(threads, self._stop, self._tick)
         self.tier_up = TierUp(budget, [program], self._stop)  # the next call has the new code
         self.store: Store | None = None

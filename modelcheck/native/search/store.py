@@ -64,6 +64,9 @@ _SPARE_SEGMENTS = 32
 
 _HUGE_PAGES_FROM = 1 << 22
 
+_SHARE_OF_THREADS = 1 / 8
+"""The most of the budget that the threads' buffers may take. The rest is needed for states."""
+
 _MOST_CANDIDATES = (1 << 32) - 2
 """The sieve of a search on disk has 32-bit slots."""
 
@@ -99,6 +102,12 @@ class Worker:
         c.allocate("queue", 1 + shape.buffer * sum(C.REQUEST_WORDS + words for words in largest))
         c.allocate("hashes", shape.buffer)
         c.allocate("fetched", shape.buffer + C.LOOK_AHEAD)
+
+
+def threads_that_fit(shape: KernelShape, budget: int) -> int:
+    """Return how many threads a store of `budget` bytes can afford; at least one."""
+    buffer_bytes = Worker(struct("Store"), shape).c.bytes
+    return max(1, int(budget * _SHARE_OF_THREADS) // buffer_bytes)
 
 
 def job_of(ranges: Sequence[Range], chunk: int) -> Struct:

@@ -207,9 +207,16 @@ def test_liveness_and_always_possible_are_undecided() -> None:
 def test_a_check_that_leaves_liveness_out_passes_on_disk(tmp_path: Path) -> None:
     path = tmp_path / "shelves.model"
     path.write_text(SHELVES)
-    ran = command.run("check", str(path), "--memory", "6M", "--disk", str(tmp_path))
+    ran = command.run("check", str(path), "--memory", "6M", "--disk", str(tmp_path), "-j", "12")
     assert ran.code == 0 and "continues on disk" in ran.err
     assert "1,048,576 states" in ran.out and "Drains left out" in ran.out  # 4 ** 10
+
+
+def test_a_search_uses_only_the_threads_that_fit_into_its_memory() -> None:
+    """The buffers of 64 threads alone would take more than the limit."""
+    outcome = search(grid(), SearchOptions(threads=64, limits=Limits(memory=6 << 20)))
+    assert outcome and outcome.stats.distinct == STATES
+    assert outcome.stats.measured.threads < 64
 
 
 SHELVES = """\
