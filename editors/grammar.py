@@ -14,10 +14,10 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import NamedTuple
 
-from modelcheck.parse.parser import keywords
-from modelcheck.parse.tokens import SYMBOLS
-from modelcheck.parse.words import DECLARATIONS, RESERVED, words
-from modelcheck.resolve.symbols.builtins import BUILTINS
+from modelcheck.language.parse.parser import keywords
+from modelcheck.language.parse.tokens import SYMBOLS
+from modelcheck.language.parse.words import DECLARATIONS, RESERVED, words
+from modelcheck.language.resolve.symbols.builtins import BUILTINS
 
 HERE = Path(__file__).resolve().parent
 TEXTMATE = HERE / "vscode" / "syntaxes" / "model.tmLanguage.json"

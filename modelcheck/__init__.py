@@ -11,49 +11,51 @@ from __future__ import annotations
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
+from modelcheck.core.results import presentation as _presentation
+
 _MODULES = {
     # Running a model
-    "check": "api.checks",
-    "simulate": "api.simulations",
-    "prove": "api.proofs",
-    "audit": "api.audits",
-    "conform": "api.logs",
-    "check_history": "api.histories",
-    "drive": "api.driving",
-    "drive_async": "api.driving",
-    "load": "loading.loader",
-    "File": "loading.file",
-    "Check": "model.model",
-    "Settings": "model.settings",
-    "Reporter": "api.reporter",
+    "check": "frontends.api.checks",
+    "simulate": "frontends.api.simulations",
+    "prove": "frontends.api.proofs",
+    "audit": "frontends.api.audits",
+    "conform": "frontends.api.logs",
+    "check_history": "frontends.api.histories",
+    "drive": "frontends.api.driving",
+    "drive_async": "frontends.api.driving",
+    "load": "language.loading.loader",
+    "File": "language.loading.file",
+    "Check": "core.model.model",
+    "Settings": "core.model.settings",
+    "Reporter": "frontends.api.reporter",
     # Results
-    "Result": "results.result",
-    "Status": "results.result",
-    "FileResult": "running.result",
-    "Outcome": "results.outcome",
-    "PropertyResult": "results.outcome",
-    "Verdict": "results.outcome",
-    "StopReason": "model.limits",
-    "SimulationResult": "results.sample",
-    "ProofResults": "results.proof",
-    "ProofResult": "results.proof",
-    "PipelineProofResult": "results.pipeline_proof",
-    "ProofVerdict": "results.proof",
+    "Result": "core.results.result",
+    "Status": "core.results.result",
+    "FileResult": "frontends.running.result",
+    "Outcome": "core.results.outcome",
+    "PropertyResult": "core.results.outcome",
+    "Verdict": "core.results.outcome",
+    "StopReason": "support.limits",
+    "SimulationResult": "core.results.sample",
+    "ProofResults": "core.results.proof",
+    "ProofResult": "core.results.proof",
+    "PipelineProofResult": "pipelines.proofs.result",
+    "ProofVerdict": "core.results.proof",
     "Audit": "auditing.result",
     "MutantVerdict": "auditing.mutation.result",
     "LogResult": "conformance.logs.result",
     "HistoryResult": "conformance.histories.result",
     "DriveResult": "conformance.drive.result",
-    "describe": "api.description",
+    "describe": "frontends.api.description",
     "reason_text": "report.reasons",
     # Traces
-    "Trace": "results.trace",
-    "walk": "api.readable",
-    "Position": "api.readable",
-    "Plain": "model.plain",
-    "Record": "model.plain",
-    "describe_trace": "api.readable",
-    "violation_message": "api.readable",
+    "Trace": "core.results.trace",
+    "walk": "frontends.api.readable",
+    "Position": "frontends.api.readable",
+    "Plain": "core.model.plain",
+    "Record": "core.model.plain",
+    "describe_trace": "frontends.api.readable",
+    "violation_message": "frontends.api.readable",
     # Adapters for `drive`
     "pause": "conformance.drive.pausing.stage",
     "through": "conformance.drive.pausing.stage",
@@ -62,30 +64,14 @@ _MODULES = {
     "may_take": "conformance.drive.adapters.events",
     "take_if_enabled": "conformance.drive.adapters.events",
     # Errors
-    "SpecError": "diagnostics",
-    "Diagnostic": "diagnostics",
-    "Mismatch": "api.driving",
-    "Undecided": "api.driving",
+    "SpecError": "support.diagnostics",
+    "Diagnostic": "support.diagnostics",
+    "Mismatch": "frontends.api.driving",
+    "Undecided": "frontends.api.driving",
 }
 """The public names, each with the module that defines it."""
 
 if TYPE_CHECKING:  # the same names; `as` tells a type checker that they are exported
-    from modelcheck.api.audits import audit as audit
-    from modelcheck.api.checks import check as check
-    from modelcheck.api.description import describe as describe
-    from modelcheck.api.driving import Mismatch as Mismatch
-    from modelcheck.api.driving import Undecided as Undecided
-    from modelcheck.api.driving import drive as drive
-    from modelcheck.api.driving import drive_async as drive_async
-    from modelcheck.api.histories import check_history as check_history
-    from modelcheck.api.logs import conform as conform
-    from modelcheck.api.proofs import prove as prove
-    from modelcheck.api.readable import Position as Position
-    from modelcheck.api.readable import describe_trace as describe_trace
-    from modelcheck.api.readable import violation_message as violation_message
-    from modelcheck.api.readable import walk as walk
-    from modelcheck.api.reporter import Reporter as Reporter
-    from modelcheck.api.simulations import simulate as simulate
     from modelcheck.auditing.mutation.result import MutantVerdict as MutantVerdict
     from modelcheck.auditing.result import Audit as Audit
     from modelcheck.conformance.drive.adapters.events import may_take as may_take
@@ -97,28 +83,44 @@ if TYPE_CHECKING:  # the same names; `as` tells a type checker that they are exp
     from modelcheck.conformance.drive.result import DriveResult as DriveResult
     from modelcheck.conformance.histories.result import HistoryResult as HistoryResult
     from modelcheck.conformance.logs.result import LogResult as LogResult
-    from modelcheck.diagnostics import Diagnostic as Diagnostic
-    from modelcheck.diagnostics import SpecError as SpecError
-    from modelcheck.loading.file import File as File
-    from modelcheck.loading.loader import load as load
-    from modelcheck.model.limits import StopReason as StopReason
-    from modelcheck.model.model import Check as Check
-    from modelcheck.model.plain import Plain as Plain
-    from modelcheck.model.plain import Record as Record
-    from modelcheck.model.settings import Settings as Settings
+    from modelcheck.core.model.model import Check as Check
+    from modelcheck.core.model.plain import Plain as Plain
+    from modelcheck.core.model.plain import Record as Record
+    from modelcheck.core.model.settings import Settings as Settings
+    from modelcheck.core.results.outcome import Outcome as Outcome
+    from modelcheck.core.results.outcome import PropertyResult as PropertyResult
+    from modelcheck.core.results.outcome import Verdict as Verdict
+    from modelcheck.core.results.proof import ProofResult as ProofResult
+    from modelcheck.core.results.proof import ProofResults as ProofResults
+    from modelcheck.core.results.proof import ProofVerdict as ProofVerdict
+    from modelcheck.core.results.result import Result as Result
+    from modelcheck.core.results.result import Status as Status
+    from modelcheck.core.results.sample import SimulationResult as SimulationResult
+    from modelcheck.core.results.trace import Trace as Trace
+    from modelcheck.frontends.api.audits import audit as audit
+    from modelcheck.frontends.api.checks import check as check
+    from modelcheck.frontends.api.description import describe as describe
+    from modelcheck.frontends.api.driving import Mismatch as Mismatch
+    from modelcheck.frontends.api.driving import Undecided as Undecided
+    from modelcheck.frontends.api.driving import drive as drive
+    from modelcheck.frontends.api.driving import drive_async as drive_async
+    from modelcheck.frontends.api.histories import check_history as check_history
+    from modelcheck.frontends.api.logs import conform as conform
+    from modelcheck.frontends.api.proofs import prove as prove
+    from modelcheck.frontends.api.readable import Position as Position
+    from modelcheck.frontends.api.readable import describe_trace as describe_trace
+    from modelcheck.frontends.api.readable import violation_message as violation_message
+    from modelcheck.frontends.api.readable import walk as walk
+    from modelcheck.frontends.api.reporter import Reporter as Reporter
+    from modelcheck.frontends.api.simulations import simulate as simulate
+    from modelcheck.frontends.running.result import FileResult as FileResult
+    from modelcheck.language.loading.file import File as File
+    from modelcheck.language.loading.loader import load as load
+    from modelcheck.pipelines.proofs.result import PipelineProofResult as PipelineProofResult
     from modelcheck.report.reasons import reason_text as reason_text
-    from modelcheck.results.outcome import Outcome as Outcome
-    from modelcheck.results.outcome import PropertyResult as PropertyResult
-    from modelcheck.results.outcome import Verdict as Verdict
-    from modelcheck.results.pipeline_proof import PipelineProofResult as PipelineProofResult
-    from modelcheck.results.proof import ProofResult as ProofResult
-    from modelcheck.results.proof import ProofResults as ProofResults
-    from modelcheck.results.proof import ProofVerdict as ProofVerdict
-    from modelcheck.results.result import Result as Result
-    from modelcheck.results.result import Status as Status
-    from modelcheck.results.sample import SimulationResult as SimulationResult
-    from modelcheck.results.trace import Trace as Trace
-    from modelcheck.running.result import FileResult as FileResult
+    from modelcheck.support.diagnostics import Diagnostic as Diagnostic
+    from modelcheck.support.diagnostics import SpecError as SpecError
+    from modelcheck.support.limits import StopReason as StopReason
 
     __version__: str
 
@@ -127,12 +129,9 @@ else:  # a type checker that saw `__getattr__` would accept every misspelt name
 
     def __getattr__(name: str) -> Any:
         if name == "__version__":
-            from importlib.metadata import PackageNotFoundError, version
+            from modelcheck.support.version import installed_version
 
-            try:
-                return version("modelcheck")
-            except PackageNotFoundError:  # run from a checkout that is not installed
-                return "0+unknown"
+            return installed_version()
         if name not in _MODULES:
             raise AttributeError(f"module 'modelcheck' has no attribute {name!r}")
         return getattr(import_module(f"modelcheck.{_MODULES[name]}"), name)
@@ -140,3 +139,12 @@ else:  # a type checker that saw `__getattr__` would accept every misspelt name
 
 def __dir__() -> list[str]:
     return [*globals(), *_MODULES]
+
+
+def _load_presenter() -> _presentation.Presenter:
+    from modelcheck.frontends.api import description
+
+    return description
+
+
+_presentation.register_presenter(_load_presenter)

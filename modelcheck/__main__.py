@@ -1,6 +1,6 @@
 """The entry point for `python -m modelcheck`."""
 
-from modelcheck.cli import main
+from modelcheck.frontends.cli import main
 
 if __name__ == "__main__":
     main()

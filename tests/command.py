@@ -19,7 +19,7 @@ import pytest
 from attrs import field, frozen
 from click.testing import CliRunner
 
-from modelcheck import cli
+from modelcheck.frontends import cli
 
 
 @frozen

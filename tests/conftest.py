@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.native.options import Hunting
+from modelcheck.engines.native.options import Hunting
 from tests import corpus
 from tests.uncached import uncached
 
@@ -66,7 +66,7 @@ def _runs_take_no_time() -> Iterator[None]:
     Documents leave that time out: see `stopped_clock.py`.
     """
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("modelcheck.commands.console.monotonic", lambda: 0.0)
+        patch.setattr("modelcheck.frontends.commands.console.monotonic", lambda: 0.0)
         yield
 
 
@@ -92,7 +92,7 @@ def _our_own_edits_are_not_blamed() -> Iterator[None]:
 def _searches_run_alone() -> Iterator[None]:
     """Keep a command in this process from starting random runs, however slow the machine is."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("modelcheck.native.options.Hunting", lambda: Hunting(after=inf))
+        patch.setattr("modelcheck.engines.native.options.Hunting", lambda: Hunting(after=inf))
         yield
 
 
@@ -103,7 +103,7 @@ def _commands_do_not_fork() -> Iterator[None]:
     Otherwise that would depend on whether pytest has a thread. To get workers, use `forking.py`.
     """
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("modelcheck.commands.parallel.schedule.can_fork", lambda: False)
+        patch.setattr("modelcheck.frontends.commands.parallel.schedule.can_fork", lambda: False)
         yield
 
 

@@ -13,15 +13,15 @@ from pathlib import Path
 
 from coverage import Coverage
 
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
-from modelcheck.native.lower.program import lower
+from modelcheck.engines.native.lower.program import lower
+from modelcheck.language.loading import loader
+from modelcheck.support.limits import Limits
 from tests import corpus
 from tests.differential.native.agreement import WRITTEN
 from tests.protocols import catalog
 from tests.searching import plain_search
 
-MEASURED = ["*/modelcheck/native/lower/*", "*/modelcheck/interpreter/*"]
+MEASURED = ["*/modelcheck/engines/native/lower/*", "*/modelcheck/core/interpreter/*"]
 SUGGESTIONS = 5
 
 Branch = tuple[str, int, int]

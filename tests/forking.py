@@ -11,8 +11,8 @@ from tests.command import Ran
 
 _PROGRAM = """
 import ctypes, math, os, sys
-from modelcheck.native import options
-from modelcheck.cli import main
+from modelcheck.engines.native import options
+from modelcheck.frontends.cli import main
 
 if sys.platform == "linux":  # PR_SET_PDEATHSIG: a failed test must not leave an endless search
     ctypes.CDLL(None).prctl(1, 9)
@@ -21,7 +21,7 @@ if sys.platform == "linux":  # PR_SET_PDEATHSIG: a failed test must not leave an
 hunting = options.Hunting(after=math.inf)
 options.Hunting = lambda: hunting
 # The models of tests are small, but they are run here in order to get workers.
-from modelcheck.commands.parallel import schedule
+from modelcheck.frontends.commands.parallel import schedule
 small_model = schedule._SMALL_MODEL_CHARACTERS
 schedule._SMALL_MODEL_CHARACTERS = 0
 os.register_at_fork(after_in_parent=lambda: open("forked", "w").close())

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from modelcheck.native.cluster.exchange import Tick, WorkerContext
+from modelcheck.engines.native.cluster.exchange import Tick, WorkerContext
 
 
 class InProcess:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from functools import cache
 from pathlib import Path
 
-from modelcheck.loading.file import File
-from modelcheck.loading.loader import load_file, load_source
-from modelcheck.source import Source
+from modelcheck.language.loading.file import File
+from modelcheck.language.loading.loader import load_file, load_source
+from modelcheck.support.source import Source
 
 
 def load(text: str, path: str = "example.model") -> File:

@@ -12,13 +12,13 @@ from unittest.mock import patch
 import pytest
 from attrs import evolve
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check, Model
-from modelcheck.native.budget import current_budget
-from modelcheck.native.lower.program import Program, lower
-from modelcheck.native.search import prepare, stepper
-from modelcheck.results.outcome import Outcome
+from modelcheck.core.model.model import Check, Model
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.engines.native.budget import current_budget
+from modelcheck.engines.native.lower.program import Program, lower
+from modelcheck.engines.native.search import prepare, stepper
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
 from tests.searching import plain_search
 
 End: TypeAlias = tuple[dict[str, Any], Limits]

@@ -8,11 +8,11 @@ from pathlib import Path
 from random import Random
 from typing import Any
 
-from modelcheck.model import types
-from modelcheck.model.model import Model
-from modelcheck.model.types import Type
-from modelcheck.model.values import State, values_of
-from modelcheck.reference.semantics import ActionInstance, Semantics
+from modelcheck.core.model import types
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.types import Type
+from modelcheck.core.model.values import State, values_of
+from modelcheck.engines.reference.semantics import ActionInstance, Semantics
 
 Line = dict[str, Any]
 

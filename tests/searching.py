@@ -8,13 +8,13 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check
-from modelcheck.native.control_groups import processors
-from modelcheck.native.options import SearchOptions
-from modelcheck.results.outcome import Outcome
-from modelcheck.results.progress import Progress
-from modelcheck.running.search import search
+from modelcheck.checking.search import search
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.core.results.progress import Progress
+from modelcheck.engines.native.control_groups import processors
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.support.limits import Limits
 
 
 def plain_search(

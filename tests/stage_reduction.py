@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from enum import Enum
 
-from modelcheck.checking.search import native
-from modelcheck.checking.stages.search import is_reducible, search_by_stages
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check
-from modelcheck.model.terms import Term
-from modelcheck.native.options import SearchOptions
-from modelcheck.recursion import deep_recursion
-from modelcheck.reference import engine as reference
-from modelcheck.reference.semantics import Semantics
-from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.results.progress import Progress
+from modelcheck.core.model.model import Check
+from modelcheck.core.model.terms import Term
+from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.core.results.progress import Progress
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.reference import engine as reference
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.engines.search.native import native
+from modelcheck.engines.search.stages.search import is_reducible, search_by_stages
+from modelcheck.support.limits import Limits
+from modelcheck.support.recursion import deep_recursion
 
 
 class Compared(Enum):

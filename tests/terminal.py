@@ -8,7 +8,7 @@ from contextlib import redirect_stderr, redirect_stdout
 import pytest
 from rich.cells import cell_len
 
-from modelcheck import cli
+from modelcheck.frontends import cli
 
 
 class _Terminal(io.StringIO):

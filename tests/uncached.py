@@ -10,15 +10,15 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from unittest.mock import patch
 
-from modelcheck import cache
+from modelcheck.support import cache
 
 
 @contextmanager
 def _with_answer(is_code_current: Callable[[], bool]) -> Iterator[None]:
     with (
-        patch("modelcheck.native.lower.stored.is_code_current", is_code_current),
-        patch("modelcheck.checking.remembered_capacities.is_code_current", is_code_current),
-        patch("modelcheck.proving.hints.is_code_current", is_code_current),
+        patch("modelcheck.engines.native.lower.stored.is_code_current", is_code_current),
+        patch("modelcheck.engines.search.remembered_capacities.is_code_current", is_code_current),
+        patch("modelcheck.engines.proving.hints.is_code_current", is_code_current),
     ):
         yield
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import time
 
-from modelcheck.model.deadline import Deadline
+from modelcheck.support.deadline import Deadline
 
 
 def install() -> None:
@@ -20,8 +20,8 @@ def install() -> None:
 if __name__ == "__main__":
     install()
     # The command's own deadline is made on import, and must get the new clock too.
-    from modelcheck.cli import main
-    from modelcheck.commands.interruption import interruption
+    from modelcheck.frontends.cli import main
+    from modelcheck.frontends.commands.interruption import interruption
 
     interruption._clock = time.process_time
     main()

@@ -15,14 +15,14 @@ from multiprocessing import get_context
 from pathlib import Path
 from typing import NamedTuple
 
-import modelcheck.proving.prove  # noqa: F401  (once, before the forks)
+import modelcheck.engines.proving.prove  # noqa: F401  (once, before the forks)
 from benchmarks.proofs import cpu_clock, hints
-from modelcheck.loading import loader
+from modelcheck.core.results.proof import ProofResult, ProofVerdict
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.loading import loader
 from modelcheck.report.proofs.text import findings
-from modelcheck.results.proof import ProofResult, ProofVerdict
-from modelcheck.running.proofs import run_proofs
-from modelcheck.solver.queries import ProofOptions
-from modelcheck.source import Source
+from modelcheck.support.source import Source
 
 LIMIT_SECONDS = 60
 

@@ -34,7 +34,9 @@ SHIPPED = (
     "fencing/sealed_ledgers",
 )
 STARTERS = sorted(
-    path for path in (ROOT / "modelcheck" / "starters").glob("*.model") if path.stem != "pipeline"
+    path
+    for path in (ROOT / "modelcheck" / "frontends" / "starters").glob("*.model")
+    if path.stem != "pipeline"
 )
 """The stages of a pipeline bring their own lemmas, so nothing is inferred for it."""
 

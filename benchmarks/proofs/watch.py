@@ -14,11 +14,11 @@ import time
 
 from benchmarks import ROOT
 from benchmarks.proofs import cpu_clock
-from modelcheck.loading import loader
-from modelcheck.running.proofs import run_proofs
-from modelcheck.solver.memory import Memory
-from modelcheck.solver.queries import ProofOptions
-from modelcheck.source import Source
+from modelcheck.engines.solver.memory import Memory
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.loading import loader
+from modelcheck.support.source import Source
 
 
 def measure(protocol: str, proof: str, old: str, new: str) -> dict[str, float | str]:

@@ -20,20 +20,20 @@ from pathlib import Path
 from statistics import median
 
 from benchmarks.cases import Figures
-from modelcheck.diagnose.deciding_step import deciding_step
-from modelcheck.diagnose.first_difference import Exit
-from modelcheck.diagnose.replay import open_run
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader, shipped
-from modelcheck.loading.file import File
-from modelcheck.loading.records import read_record
-from modelcheck.model.model import Check, Expectation, ExpectError, ExpectProperty, Reachable
-from modelcheck.native.control_groups import processors
-from modelcheck.native.options import SearchOptions
+from modelcheck.checking.records import read_record
+from modelcheck.checking.search import search
+from modelcheck.core.model.model import Check, Expectation, ExpectError, ExpectProperty, Reachable
+from modelcheck.core.results.outcome import VIOLATED, PropertyResult
+from modelcheck.engines.native.control_groups import processors
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.language.loading import loader, shipped
+from modelcheck.language.loading.file import File
+from modelcheck.language.resolve.file import CheckInfo
 from modelcheck.report.checks import words
-from modelcheck.resolve.file import CheckInfo
-from modelcheck.results.outcome import VIOLATED, PropertyResult
-from modelcheck.running.search import search
+from modelcheck.report.diagnose.deciding_step import deciding_step
+from modelcheck.report.diagnose.first_difference import Exit
+from modelcheck.report.diagnose.replay import open_run
+from modelcheck.support.diagnostics import SpecError
 
 
 def measure(

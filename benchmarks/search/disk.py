@@ -17,14 +17,14 @@ from contextlib import closing
 
 from attrs import evolve, frozen
 
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check
-from modelcheck.model.settings import Settings
-from modelcheck.native.engine import NativeRun
-from modelcheck.native.options import SearchOptions
-from modelcheck.native.search import prepare
-from modelcheck.native.tier_up import FOR_LONG_SEARCHES
+from modelcheck.core.model.model import Check
+from modelcheck.core.model.settings import Settings
+from modelcheck.engines.native.engine import NativeRun
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.native.search import prepare
+from modelcheck.engines.native.tier_up import FOR_LONG_SEARCHES
+from modelcheck.language.loading import loader
+from modelcheck.support.limits import Limits
 
 MOST_STATES = 12_000_000
 """A search ends with the level in which it has this many states, unless it uses symmetry."""

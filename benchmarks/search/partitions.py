@@ -16,9 +16,9 @@ from tempfile import TemporaryDirectory
 
 from attrs import frozen
 
-from modelcheck.loading import loader
-from modelcheck.native.options import SearchOptions
-from modelcheck.running.search import search
+from modelcheck.checking.search import search
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.language.loading import loader
 from tests.in_process import InProcess
 
 PARTITIONS = 16

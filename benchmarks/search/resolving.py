@@ -14,7 +14,7 @@ from pathlib import Path
 from time import process_time
 
 import modelcheck
-from modelcheck.loading import loader, shipped
+from modelcheck.language.loading import loader, shipped
 
 ROUNDS = 3
 """The fastest one counts. The first also imports the resolver and parses the files."""

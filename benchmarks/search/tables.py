@@ -23,7 +23,9 @@ from benchmarks.search.waiting import waiting_cases
 from benchmarks.search.watch import EDITS
 
 INSTANCES = known()
-STARTERS = sorted(each.stem for each in (ROOT / "modelcheck" / "starters").glob("*.model"))
+STARTERS = sorted(
+    each.stem for each in (ROOT / "modelcheck" / "frontends" / "starters").glob("*.model")
+)
 
 
 def _quick(case: Case) -> Case:

@@ -24,7 +24,7 @@ def waiting_cases(starters: Sequence[str]) -> Iterator[Case]:
     yield _passing("short_and_long", (*two_phase, "n3", "n9"))
     asking = Program("modelcheck", python("modelcheck", "--help"), _read_help, is_ours=True)
     yield Case("help", (asking,))
-    plugin = ("--disable-plugin-autoload", "-p", "modelcheck.pytest_plugin")
+    plugin = ("--disable-plugin-autoload", "-p", "modelcheck.frontends.pytest_plugin")
     yield evolve(_passing("pytest", python("pytest", "-q", *plugin)), prepare=_write_empty_test)
 
 

@@ -44,7 +44,7 @@ _LIMIT_SECONDS = 600
 
 def measure(starter: str, folder: Path) -> dict[str, float]:
     """Return the processor seconds that the edit takes with `--watch`, and without."""
-    text = (ROOT / "modelcheck" / "starters" / f"{starter}.model").read_text("utf-8")
+    text = (ROOT / "modelcheck" / "frontends" / "starters" / f"{starter}.model").read_text("utf-8")
     old, new = EDITS[starter]
     assert text.count(old) == 1, "the starter has changed"
     path = folder / f"{starter}.model"

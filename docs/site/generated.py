@@ -14,16 +14,16 @@ from pathlib import Path
 import click
 from attrs import frozen
 
-from modelcheck.browse.page import Document, page
-from modelcheck.browse.static_report import INDEX, record_entry, record_pages, rendered
-from modelcheck.cli import program
-from modelcheck.commands.record import known
-from modelcheck.diagnose.replay import Departure, open_run
-from modelcheck.loading import loader
-from modelcheck.loading.assumption_pages import module_page
-from modelcheck.loading.records import file_of
+from modelcheck.checking.records import file_of
+from modelcheck.frontends.browse.page import Document, page
+from modelcheck.frontends.browse.static_report import INDEX, record_entry, record_pages, rendered
+from modelcheck.frontends.cli import program
+from modelcheck.frontends.commands.record import known
+from modelcheck.language.loading import loader
 from modelcheck.report.checks.finding_picture import picture_of_finding
+from modelcheck.report.diagnose.replay import Departure, open_run
 from modelcheck.report.help import explanations
+from modelcheck.report.help.assumption_pages import module_page
 from modelcheck.report.trace.picture.svg import svg
 
 ROOT = Path(__file__).resolve().parents[2]

@@ -75,6 +75,7 @@ nav:
       - Speed of the search: benchmarks/search/README.md
       - Speed of proofs: benchmarks/proofs/README.md
       - Speed on real code: benchmarks/real_code/README.md
+      - Architecture: ARCHITECTURE.md
       - The source: docs/explanation/reading.md
       - Contributing: CONTRIBUTING.md
       - Security: SECURITY.md

@@ -28,7 +28,6 @@ from math import inf
 
 from attrs import evolve
 
-from modelcheck.analysis.fairness_instances import promises
 from modelcheck.auditing import guarantees
 from modelcheck.auditing.bounds import Bounds, recording
 from modelcheck.auditing.caveats import caveats_of
@@ -37,7 +36,6 @@ from modelcheck.auditing.findings.collect import file_findings, with_findings
 from modelcheck.auditing.findings.hidden_deadlock import hidden_deadlock
 from modelcheck.auditing.findings.main_effect import lost_effect
 from modelcheck.auditing.findings.weak_properties import weak_properties
-from modelcheck.auditing.incidents.selection import has_only_stages, pipeline_checks
 from modelcheck.auditing.mutation.controls import trial_by_control
 from modelcheck.auditing.mutation.evidence import Evidence, MutantRecord
 from modelcheck.auditing.mutation.larger import larger_instances
@@ -52,20 +50,22 @@ from modelcheck.auditing.mutation.unmutated import Unmutated, ill_typed, unmutat
 from modelcheck.auditing.mutation.well_typed import well_typed
 from modelcheck.auditing.mutation.workers import Workers
 from modelcheck.auditing.pipelines import as_written, with_pipelines
-from modelcheck.auditing.progress import AuditProgress, Monitor
 from modelcheck.auditing.queue import Queue
 from modelcheck.auditing.result import Audit, Section
 from modelcheck.auditing.settings import AuditSettings
 from modelcheck.auditing.tolerance.search import BudgetSearch, faults_to_vary
 from modelcheck.checking.allowance import COMPILING, Allowance, stored_states
+from modelcheck.checking.audit_progress import AuditProgress, Monitor
 from modelcheck.checking.fairness_needed import with_fairness_needed
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.loading.file import File
-from modelcheck.model.model import Check, Liveness, Refinement, is_lemma
-from modelcheck.native.options import SearchOptions
-from modelcheck.recursion import deep_recursion, with_reserved_stack
-from modelcheck.results.outcome import Outcome, declared
-from modelcheck.running.search import search
+from modelcheck.checking.search import search
+from modelcheck.core.analysis.fairness_instances import promises
+from modelcheck.core.model.model import Check, Liveness, Refinement, is_lemma
+from modelcheck.core.results.outcome import Outcome, declared
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.language.loading.file import File
+from modelcheck.pipelines.incidents.selection import has_only_stages, pipeline_checks
+from modelcheck.support.diagnostics import Diagnostic, SpecError
+from modelcheck.support.recursion import deep_recursion, with_reserved_stack
 
 
 @deep_recursion()
@@ -78,7 +78,9 @@ def run_audit(
     progress: Callable[[AuditProgress], object],
     on_section: Callable[[Audit, Section], None],
 ) -> Audit:
-    """Audit the named checks of a file, or all. `api/audits.py` describes the errors and the cost.
+    """Audit the named checks of a file, or all.
+
+    `frontends/api/audits.py` describes the errors and the cost.
 
     progress    called often; if it returns true, the audit ends early and is not `clean`
     on_section  called with the audit so far, as soon as each section of it is known

@@ -14,9 +14,9 @@ from typing import TypeAlias
 
 from attrs import evolve
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.capacities import BoundTooLarge, Inferred
-from modelcheck.model.model import Check, Model
+from modelcheck.core.model.capacities import BoundTooLarge, Inferred
+from modelcheck.core.model.model import Check, Model
+from modelcheck.support.diagnostics import SpecError
 
 Bounds: TypeAlias = dict[Inferred, int]
 """The size of each inferred bound."""

@@ -27,8 +27,8 @@ from modelcheck.auditing.phrases import (
     runtime_errors_text,
 )
 from modelcheck.auditing.result import Audit
-from modelcheck.model.model import has_only_scenarios
-from modelcheck.results.caveats import Caveats, Gap
+from modelcheck.core.model.model import has_only_scenarios
+from modelcheck.core.results.caveats import Caveats, Gap
 
 
 def caveats_of(audit: Audit) -> Caveats:

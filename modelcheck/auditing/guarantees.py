@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 
-from modelcheck.model.model import (
+from modelcheck.core.model.model import (
     AlwaysPossible,
     Liveness,
     Model,
@@ -17,7 +17,7 @@ from modelcheck.model.model import (
     Reachable,
     is_lemma,
 )
-from modelcheck.results.outcome import VIOLATED, Outcome, declared
+from modelcheck.core.results.outcome import VIOLATED, Outcome, declared
 
 
 def is_guarantee(prop: Property) -> bool:

@@ -6,10 +6,10 @@ from collections.abc import Iterable, Sequence
 
 from modelcheck.auditing.mutation.result import CheckViolation, LargerInstance, MutantResult
 from modelcheck.auditing.result import Audit
-from modelcheck.loading import shipped
-from modelcheck.model.settings import Settings
-from modelcheck.results.outcome import Verdict
-from modelcheck.text import command_line, plural
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.language.loading import shipped
+from modelcheck.support.text import command_line, plural
 
 
 def sizes_text(sizes: Settings) -> str:

@@ -8,26 +8,26 @@ from functools import partial
 from attrs import evolve
 
 from modelcheck.auditing.findings.collect import unused_comment
-from modelcheck.auditing.incidents.findings import (
+from modelcheck.auditing.result import Audit, Finding
+from modelcheck.auditing.settings import AuditSettings
+from modelcheck.checking.audit_progress import Monitor
+from modelcheck.checking.search import search
+from modelcheck.checking.variants.variants import interpreted_if_small
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.caveats import Caveats, Gap
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.language.loading.file import File
+from modelcheck.pipelines.incidents.findings import (
     PREVENTABLE,
     accepting_comments,
     finding_of,
     gaps_of,
 )
-from modelcheck.auditing.incidents.search import audit_pipeline
-from modelcheck.auditing.incidents.selection import has_only_stages, untried_checks
-from modelcheck.auditing.progress import Monitor
-from modelcheck.auditing.result import Audit, Finding
-from modelcheck.auditing.settings import AuditSettings
-from modelcheck.checking.repairs.variants import interpreted_if_small
-from modelcheck.diagnostics import Diagnostic, listing
-from modelcheck.lint.accepted import acceptances
-from modelcheck.loading.file import File
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check
-from modelcheck.native.options import SearchOptions
-from modelcheck.results.caveats import Caveats, Gap
-from modelcheck.running.search import search
+from modelcheck.pipelines.incidents.search import audit_pipeline
+from modelcheck.pipelines.incidents.selection import has_only_stages, untried_checks
+from modelcheck.report.lint.accepted import acceptances
+from modelcheck.support.diagnostics import Diagnostic, listing
+from modelcheck.support.limits import Limits
 
 _MOST_INTERPRETED = 2_000
 """A check with fewer states is searched in less time than it takes to compile the first model."""

@@ -13,20 +13,20 @@ from typing import Literal, TypeAlias
 
 from attrs import field
 
-from modelcheck.auditing.incidents.result import HarmfulRun, PipelineAudit
 from modelcheck.auditing.mutation.mutants import Mutant
 from modelcheck.auditing.mutation.result import LargerInstance, MutantResult
 from modelcheck.auditing.mutation.unmutated import Unmutated
 from modelcheck.auditing.settings import AuditSettings
 from modelcheck.auditing.tolerance.result import Tolerance
-from modelcheck.diagnostics import Diagnostic
-from modelcheck.lazy_attrs import frozen
-from modelcheck.loading.file import File
-from modelcheck.model.model import is_lemma
-from modelcheck.results.caveats import Caveats
-from modelcheck.results.outcome import Outcome, declared
-from modelcheck.results.public_result import PublicResult
-from modelcheck.results.result import Status
+from modelcheck.core.model.model import is_lemma
+from modelcheck.core.results.caveats import Caveats
+from modelcheck.core.results.outcome import Outcome, declared
+from modelcheck.core.results.public_result import PublicResult
+from modelcheck.core.results.result import Status
+from modelcheck.language.loading.file import File
+from modelcheck.pipelines.incidents.result import HarmfulRun, PipelineAudit
+from modelcheck.support.diagnostics import Diagnostic
+from modelcheck.support.lazy_attrs import frozen
 
 
 class Section(Enum):

@@ -6,10 +6,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 
 from attrs import evolve
 
-from modelcheck.checking.engines import search
-from modelcheck.loading.file import File
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import (
+from modelcheck.core.model.model import (
     ERROR_KINDS,
     Check,
     Expectation,
@@ -17,9 +14,12 @@ from modelcheck.model.model import (
     ExpectProperty,
     Model,
 )
-from modelcheck.native.options import SearchOptions
-from modelcheck.native.shared_code import SharedCode
-from modelcheck.results.outcome import Outcome
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.native.shared_code import SharedCode
+from modelcheck.engines.search.dispatch import search
+from modelcheck.language.loading.file import File
+from modelcheck.support.limits import Limits
 
 INTERPRETED_STATES = 150
 """For a check with at most this many states, the reference engine is done before the compiler."""

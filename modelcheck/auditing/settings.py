@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from modelcheck.lazy_attrs import frozen
+from modelcheck.support.lazy_attrs import frozen
 
 
 @frozen(kw_only=True)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from math import inf
 
-from modelcheck.lazy_attrs import define
-from modelcheck.results.outcome import Outcome
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.support.lazy_attrs import define
 
 COMPILING = 50_000
 """About as many states are searched in the time that compiling a model takes."""

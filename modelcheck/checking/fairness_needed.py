@@ -12,8 +12,8 @@ from typing import TypeAlias
 
 from attrs import evolve
 
-from modelcheck.analysis.fairness_instances import promises
-from modelcheck.model.model import (
+from modelcheck.core.analysis.fairness_instances import promises
+from modelcheck.core.model.model import (
     Action,
     Check,
     ExpectProperty,
@@ -21,8 +21,8 @@ from modelcheck.model.model import (
     Property,
     Refinement,
 )
-from modelcheck.results.expectations import matters
-from modelcheck.results.outcome import FairnessNeeded, Mark, Outcome, PropertyResult, Verdict
+from modelcheck.core.results.expectations import matters
+from modelcheck.core.results.outcome import FairnessNeeded, Mark, Outcome, PropertyResult, Verdict
 
 Decide: TypeAlias = Callable[[Check], Outcome]
 """A function that searches a check and returns its outcome."""

@@ -10,11 +10,11 @@ import heapq
 from collections.abc import Callable, Iterator
 from operator import ge
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.deadline import Deadline
-from modelcheck.model.limits import INTERRUPTION
-from modelcheck.model.settings import Settings
-from modelcheck.results.outcome import LargerInstances, Outcome, Sizes, Verdict
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import LargerInstances, Outcome, Sizes, Verdict
+from modelcheck.support.deadline import Deadline
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import INTERRUPTION
 
 LEAST_SECONDS_TO_TRY = 0.1
 """With less time than this, no further instance is searched."""

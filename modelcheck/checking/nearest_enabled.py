@@ -12,22 +12,22 @@ from itertools import chain
 
 from attrs import evolve
 
-from modelcheck.checking.search import rejecting_uncompiled
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.constant import constant
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Action, Check, EventPattern, ExpectProperty, StepProperty
-from modelcheck.model.terms import And, Equal, Name, Not, Term, Truth
-from modelcheck.model.types import Type
-from modelcheck.model.values import State, Value
-from modelcheck.native.engine import NativeRun, NotCompiled
-from modelcheck.native.options import SearchOptions
-from modelcheck.reference.replay import Wanted, selector
-from modelcheck.reference.semantics import Semantics
-from modelcheck.results.conclude import why_open
-from modelcheck.results.progress import Progress
-from modelcheck.results.reasons import Reason
-from modelcheck.results.trace import LinkedRun, Trace
+from modelcheck.core.model.constant import constant
+from modelcheck.core.model.model import Action, Check, EventPattern, ExpectProperty, StepProperty
+from modelcheck.core.model.terms import And, Equal, Name, Not, Term, Truth
+from modelcheck.core.model.types import Type
+from modelcheck.core.model.values import State, Value
+from modelcheck.core.results.conclude import why_open
+from modelcheck.core.results.progress import Progress
+from modelcheck.core.results.reasons import Reason
+from modelcheck.core.results.trace import LinkedRun, Trace
+from modelcheck.engines.native.engine import NativeRun, NotCompiled
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.reference.replay import Wanted, selector
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.engines.search.native import rejecting_uncompiled
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.limits import Limits
 
 _NAME = "taken"
 

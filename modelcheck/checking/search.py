@@ -1,196 +1,88 @@
-"""Runs the native engine, and completes its findings with the interpreter.
+"""One search of one check. Code that needs only verdicts calls `search` instead of the runner.
 
-Invariants, step properties, `reachable`, deadlock and runtime errors come from
-the native search, `always possible`, `refines` and liveness from native passes
-over the states that it has found.
+The engines are imported on first use, because commands that only load a file import this module.
 """
 
 from __future__ import annotations
 
-import gc
-from collections.abc import Iterator, Sequence
-from contextlib import closing, contextmanager
+from functools import partial
 
 from attrs import evolve
 
-from modelcheck.diagnostics import Diagnostic, Label, SpecError
-from modelcheck.interpreter.choices import choices
-from modelcheck.interpreter.frame import Frame
-from modelcheck.linearizability.numbering import with_new_history
-from modelcheck.model.deadline import Deadline
-from modelcheck.model.effort import charged_to, count_one
-from modelcheck.model.model import ERROR_KINDS, Check, Model, Obligation, Refinement
-from modelcheck.model.values import Binding, State
-from modelcheck.native.budget import OutOfMemory
-from modelcheck.native.cluster.exchange import NoCluster
-from modelcheck.native.engine import Answer, NativeRun, NotCompiled, OrderMatters
-from modelcheck.native.graph.properties import GraphChecker
-from modelcheck.native.layout import Unsupported
-from modelcheck.native.lower.claims import Names
-from modelcheck.native.options import SearchOptions
-from modelcheck.native.search.checkpoint import NoCheckpoint
-from modelcheck.native.symmetry import symmetry_of
-from modelcheck.reference.refinement import map_state, mapped_misfit
-from modelcheck.reference.replay import with_own_histories
-from modelcheck.reference.semantics import Semantics
-from modelcheck.results.conclude import broken_off, conclude, outgrown
-from modelcheck.results.outcome import Outcome, PropertyResult, Stats
-from modelcheck.results.progress import NOTHING, Progress
-from modelcheck.results.reasons import NoTimeForTrace, NotInitial
+from modelcheck.core.model.model import Check, has_only_scenarios
+from modelcheck.core.results.outcome import Outcome, PropertyResult
+from modelcheck.core.results.progress import Progress
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.language.loading.long_chains import rejecting_long_chains
+from modelcheck.support.deadline import Deadline
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
 
-_MANY_BYTES = 1 << 25
+ENGINES = ("native", "reference")
+"""The names of the search engines; the first is the default."""
 
 
-@contextmanager
-def rejecting_uncompiled() -> Iterator[None]:
-    """Turn the native engine's exceptions into SpecError (cannot compile) or MemoryError."""
-    try:
-        yield
-    except OutOfMemory as error:  # where no limit of the search applies: in a trace
-        raise MemoryError(str(error)) from None
-    except Unsupported as unsupported:
-        span = unsupported.span
-        diagnostic = Diagnostic(
-            "not-native",
-            f"the native engine does not support {unsupported.what}",
-            None if span is None else Label(span),
-            help=("use `modelcheck check --engine reference`, which is much slower",),
-        )
-        raise SpecError([diagnostic]) from None
+@rejecting_long_chains()
+def search(check: Check, options: SearchOptions, progress: Progress | None = None) -> Outcome:
+    """Run a check's scenarios and search its states, beside random runs if the options say so.
 
-
-@rejecting_uncompiled()
-def native(
-    check: Check,
-    options: SearchOptions,
-    progress: Progress | None = None,
-    deadline: Deadline | None = None,
-) -> Outcome:
-    """Search a check with the native engine, and return the outcome. Raises SpecError.
-
-    deadline  replaces `options.limits.seconds`, if the time began to run before this search
+    Raises SpecError if there is nothing to check, and ValueError for an unknown engine or an option
+    that the engine does not support.
     """
-    deadline = deadline or Deadline(options.limits.seconds)
-    try:
-        return _freed(_search(check, options, progress, deadline))
-    except (OrderMatters, Unsupported):  # perhaps only symmetry reduction is unsupported
-        if not (options.symmetry and symmetry_of(check.model)):
-            raise
-    gc.collect()
-    plain = evolve(options, symmetry=False)
-    return _freed(_search(check, plain, progress, deadline))
+    if options.engine not in ENGINES:
+        raise ValueError(f"no engine {options.engine!r}; the engines are {', '.join(ENGINES)}")
+    if options.engine == "reference" and (options.checkpoint or options.cluster):
+        raise ValueError("checkpoints and clusters require the native engine")
+    from modelcheck.checking.scenarios import with_scenarios
+    from modelcheck.engines.search import dispatch
+    from modelcheck.engines.search.hunt import Hunt
+    from modelcheck.report.diagnose.after_error import with_possible_causes
+    from modelcheck.report.diagnose.empty_check import nothing_to_check
+    from modelcheck.report.diagnose.fair_loop import with_loop_fairness
+    from modelcheck.report.diagnose.idle_faults import with_idle_faults
+    from modelcheck.report.diagnose.limit_notes import with_edge, with_edge_of_runs
+    from modelcheck.report.diagnose.removed_rules import with_removed_rules
+
+    def annotate(outcome: Outcome) -> Outcome:
+        return with_edge(with_loop_fairness(outcome))
+
+    deadline = Deadline(options.limits.seconds)
+    scenarios = scenario_results(check, options.limits, deadline)
+    started = deadline if scenarios else None  # the scenarios and the search share the time
+    if has_only_scenarios(check.expectations) and not (options.keep_going or options.until):
+        # The search ends at the initial states, so there is no point in compiling the model.
+        options = evolve(options, engine="reference", checkpoint=None, cluster=None)
+    if options.hunt is None or options.engine != "native":
+        outcome = dispatch.search(check, options, progress, annotate, started)
+    else:
+        hunt = Hunt(check, options, options.hunt, progress)
+        options = evolve(options, met=hunt.met)
+        exhaustive = partial(dispatch.search, check, options, annotate=annotate, started=started)
+        outcome = with_edge_of_runs(hunt.beside(exhaustive))
+    nothing = nothing_to_check(outcome)
+    if nothing is not None:
+        raise SpecError([nothing])
+    outcome = with_possible_causes(outcome)
+    outcome = with_removed_rules(outcome)
+    outcome = with_idle_faults(outcome)
+    return with_scenarios(outcome, scenarios)
 
 
-def _freed(outcome: Outcome) -> Outcome:
-    """Collect garbage after a large search, whose states are held by reference cycles."""
-    if outcome.stats.measured is not None and outcome.stats.measured.bytes > _MANY_BYTES:
-        gc.collect()
-    return outcome
+def search_and_explain(check: Check, options: SearchOptions, progress: Progress | None) -> Outcome:
+    """Search a check whose traces a user will read: a blocked trace is continued to its end."""
+    from modelcheck.report.diagnose.blocked import with_continuations
+
+    return with_continuations(search(check, options, progress))
 
 
-def _search(
-    check: Check, options: SearchOptions, progress: Progress | None, deadline: Deadline
-) -> Outcome:
-    # A state refers to its history of operations by a number. A checkpoint or a cluster shares
-    # these numbers with other processes, so the search starts a new numbering, and its outcome is
-    # converted back at the end.
-    renumbers = check.model.history is not None and (options.checkpoint or options.cluster)
-    searched = evolve(check, model=with_new_history(check.model)) if renumbers else check
-    count_one("searches")
-    try:
-        with (
-            charged_to("searching"),
-            closing(NativeRun(searched, options, progress, deadline)) as run,
-        ):
-            outcome = _outcome(run)
-    except NotCompiled as stopped:
-        # A limit or an interruption has ended the compilation, so nothing is decided.
-        outcome = broken_off(searched, NOTHING, stopped.limit)
-    except NoCheckpoint as error:
-        help = ("try again, give `--checkpoint` another directory, or omit the option",)
-        raise SpecError([Diagnostic("no-checkpoint", str(error), help=help)]) from None
-    except NoCluster as error:
-        raise SpecError([Diagnostic("no-cluster", error.reason, help=error.help)]) from None
-    return with_own_histories(evolve(outcome, check=check)) if renumbers else outcome
+def scenario_results(
+    check: Check, limits: Limits, deadline: Deadline
+) -> tuple[PropertyResult, ...]:
+    """Run a check's scenarios. Without a memory limit they get that of the native engine."""
+    if not check.model.scenarios:
+        return ()
+    from modelcheck.checking.scenarios import run_scenarios
+    from modelcheck.engines.native.memory import SHARE, available_memory
 
-
-@charged_to("concluding")
-def _outcome(run: NativeRun) -> Outcome:
-    """Build the outcome of a finished search, which includes its traces and graph passes.
-
-    `run.exceeded` has the inferred bounds that were too small; no verdict is of use then.
-    `run.trace_cut` is the limit, if any, that left no time for a trace, so it is read last.
-    """
-    if run.exceeded:
-        return outgrown(run.check, run.stats, run.explored.limits, run.exceeded)
-    answers = run.property_results()
-    # None stands for a property that needs a pass over the whole state graph.
-    checker = GraphChecker(run, liveness_choices) if None in answers else None
-    results = tuple(_all_results(run, answers, checker))
-    explored = run.explored
-    return conclude(
-        run.check,
-        results,
-        run.stats if checker is None else _with_checking_time(run.stats, checker.seconds),
-        complete=explored.complete,
-        limits=explored.limits or run.trace_cut,
-        outside=explored.counts.outside,
-    )
-
-
-def _with_checking_time(stats: Stats, seconds: float) -> Stats:
-    assert stats.measured is not None
-    return evolve(stats, measured=evolve(stats.measured, checking=seconds))
-
-
-def _all_results(
-    run: NativeRun, answers: Sequence[Answer], checker: GraphChecker | None
-) -> Iterator[PropertyResult]:
-    """Yield the result of every property, then of deadlock, then of each runtime error."""
-    for each, answer in zip(run.model.properties, answers, strict=True):
-        if answer is None:
-            assert checker is not None
-            answer = checker.results[each.name]
-            if isinstance(each, Refinement):
-                answer = _with_abstract_states(run, each, answer)
-        yield answer
-    yield run.deadlock()
-    for kind in ERROR_KINDS:
-        yield run.error(kind) if checker is None else checker.error(kind)
-
-
-def liveness_choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, Names]]:
-    """Yield each combination of values for the `forall` variables of a liveness obligation.
-
-    The binding is for reports, and has a (name, type, value) for each variable. The names are for
-    the compiler, and include those that patterns bind. The domains read no state, so the frame has
-    none; `choices` overwrites its names for each combination.
-    """
-    nowhere = Frame((), {})
-    types = {b.name: b.type for b in each.binders}
-    types |= {name: term.type for b in each.binders for name, term in b.lets}
-    for _ in choices(each.binders, Semantics(model).evaluators.of)(nowhere):
-        names = {name: (type_, nowhere.names[name]) for name, type_ in types.items()}
-        yield tuple((b.name, b.type, nowhere.names[b.name]) for b in each.binders), names
-
-
-def _with_abstract_states(
-    run: NativeRun, each: Refinement, result: PropertyResult
-) -> PropertyResult:
-    """Add to a refinement violation its abstract states, and the reason why the last is wrong."""
-    if result.trace is None:
-        return result
-    states = result.trace.states
-
-    def map_states() -> tuple[State, ...]:
-        semantics = Semantics(run.model)
-        return tuple(map_state(semantics, each, state) for state in states)
-
-    if (mapped := run.in_time(map_states)) is None:
-        return evolve(result, trace=None, reason=NoTimeForTrace())
-    result = evolve(result, trace=evolve(result.trace, mapped=mapped))
-    # A mapped state may fail to be initial because it does not even fit the abstract model's types,
-    # which is the more useful reason.
-    if isinstance(result.reason, NotInitial):
-        return evolve(result, reason=mapped_misfit(each.abstract, mapped[-1]) or result.reason)
-    return result
+    memory = limits.memory or int(SHARE * available_memory())
+    return run_scenarios(check, evolve(limits, memory=memory), deadline)

@@ -15,19 +15,19 @@ from attrs import evolve
 
 from modelcheck.checking.allowance import stored_states
 from modelcheck.checking.grow import LEAST_SECONDS_TO_TRY, lack_of_capacity
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.deadline import Clock, Deadline
-from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
-from modelcheck.model.model import (
+from modelcheck.core.model.model import (
     Check,
     ExpectCount,
     ExpectProperty,
     ExpectScenario,
     has_only_scenarios,
 )
-from modelcheck.model.settings import Settings
-from modelcheck.results.expectations import is_listed, matters
-from modelcheck.results.outcome import VIOLATED, Outcome, Proposal, SmallerInstances
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.expectations import is_listed, matters
+from modelcheck.core.results.outcome import VIOLATED, Outcome, Proposal, SmallerInstances
+from modelcheck.support.deadline import Clock, Deadline
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import INTERRUPTION, Limits, Stop, StopReason
 
 _MIN_SECONDS = 10
 _SHARE_OF_TIME = 0.25

@@ -1,1 +1,8 @@
-"""Compares a real system with a model: by driving the system, or by reading what it recorded."""
+"""Tests a real system: by driving its code, or by reading what it recorded.
+
+drive/      `modelcheck drive`: calls real code, overlaps the calls, and redelivers messages
+logs/       `modelcheck conform`: whether a run of the model explains a log
+histories/  `modelcheck conform --object`: whether a recorded history is linearizable
+records/    reads the JSON lines of logs and histories
+tracking/   finds the steps of a model that fit what a system reports
+"""

@@ -12,15 +12,15 @@ import json
 from collections.abc import Callable, Collection, Iterator, Sequence
 from typing import Any
 
-from modelcheck.model.assumption import Assumption
-from modelcheck.model.statements import Guard
-from modelcheck.model.view import View
+from modelcheck.core.model.assumption import Assumption
+from modelcheck.core.model.statements import Guard
+from modelcheck.core.model.view import View
+from modelcheck.core.results.caveats import Caveats, Gap
+from modelcheck.core.results.expectations import is_listed
+from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.core.results.result import Result, Status
 from modelcheck.report.status import INDENT
-from modelcheck.results.caveats import Caveats, Gap
-from modelcheck.results.expectations import is_listed
-from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.results.result import Result, Status
-from modelcheck.text import plural, visible, wrap
+from modelcheck.support.text import plural, visible, wrap
 
 MOST_GAPS_SHOWN = 10
 """Further gaps are only counted in the text. The JSON document has all of them."""

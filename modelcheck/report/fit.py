@@ -11,7 +11,7 @@ import re
 
 from rich.cells import cell_len
 
-from modelcheck.text import wrap_prose
+from modelcheck.support.text import wrap_prose
 
 _COMMAND = re.compile(r" *(?:= )?reproduce: (?=modelcheck )|(?: +|\$ )(?=modelcheck (?!.*\S  ))")
 """The text before a command that the user may copy. Two blanks would begin a description."""

@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from modelcheck.diagnostics import Diagnostic, Label
-from modelcheck.model.model import Model
+from modelcheck.core.model.model import Model
+from modelcheck.core.results.itf import encode, encode_state, encode_variables
+from modelcheck.core.results.trace import Step, Trace
 from modelcheck.report.trace.cells import member_name
-from modelcheck.results.itf import encode, encode_state, encode_variables
-from modelcheck.results.trace import Step, Trace
-from modelcheck.source import Span
+from modelcheck.support.diagnostics import Diagnostic, Label
+from modelcheck.support.source import Span
 
 SCHEMA = 1
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from modelcheck.text import prose, visible, visible_lines
+from modelcheck.support.text import prose, visible, visible_lines
 
 _MARKUP = re.compile(r"[\\`*\[\]<>|&~$#]|(?<![a-z0-9])_|_(?![a-z0-9])")
 _ACTIVE = re.compile(r"[\\`\[<&]|^~")

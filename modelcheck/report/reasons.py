@@ -1,14 +1,14 @@
-"""The sentences for the values of `results/reasons.py`, and for what stops a search."""
+"""The sentences for the values of `core/results/reasons.py`, and for what stops a search."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 from typing import assert_never
 
-from modelcheck.model.limits import Stop, StopReason
-from modelcheck.results import reasons
-from modelcheck.results.reasons import Evaluated, Reason, UndecidedReason
-from modelcheck.text import plural, size_text
+from modelcheck.core.results import reasons
+from modelcheck.core.results.reasons import Evaluated, Reason, UndecidedReason
+from modelcheck.support.limits import Stop, StopReason
+from modelcheck.support.text import plural, size_text
 
 _UNDECIDED = {
     UndecidedReason.ENDED_EARLY: (

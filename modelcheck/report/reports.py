@@ -13,15 +13,15 @@ from typing import Any, Literal, TypeAlias
 
 from attrs import evolve, field
 
-from modelcheck.callbacks import no_items
-from modelcheck.diagnostics import Diagnostic, Label
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.stopping import running_to_the_end
+from modelcheck.core.results.result import Result, Status
 from modelcheck.report import snippet
 from modelcheck.report.caveats import caveat_data, caveat_lines, caveat_phrases, declared_notes
-from modelcheck.results.result import Result, Status
-from modelcheck.source import Span
-from modelcheck.text import WIDTH, visible_lines
+from modelcheck.support.callbacks import no_items
+from modelcheck.support.diagnostics import Diagnostic, Label
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Span
+from modelcheck.support.stopping import running_to_the_end
+from modelcheck.support.text import WIDTH, visible_lines
 
 Notice: TypeAlias = Literal["error", "warning"]
 CiLabel: TypeAlias = Literal["passed", "failed", "not decided", "error", "warning"]
@@ -76,7 +76,7 @@ class Report:
     assumed      the notes that name the assumptions which the model declares
     notice       set if this is no verdict, but an error (which is undecided) or a warning
     about        the doc comment of the check, as one line
-    pages        the data of an HTML page for each trace, see `browse/documents.py`
+    pages        the data of an HTML page for each trace, see `frontends/browse/documents.py`
     is_expected_failure  true for a check that has passed with a counterexample: XFAIL
     recap        what the end of the run repeats of a failure, with the command that opens it
     """

@@ -20,10 +20,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from modelcheck.diagnostics import Diagnostic
-from modelcheck.lazy_attrs import frozen
-from modelcheck.source import Source, Span
-from modelcheck.text import WIDTH, ShownLine, visible, visible_lines, wrap, wrap_values
+from modelcheck.support.diagnostics import Diagnostic
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Source, Span
+from modelcheck.support.text import WIDTH, ShownLine, visible, visible_lines, wrap, wrap_values
 
 _ELLIPSIS = "..."
 _CONTEXT = 20  # columns shown before the first mark of a line that is cut

@@ -16,10 +16,10 @@ from collections.abc import Mapping, Sequence
 
 from attrs import field
 
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.settings import Settings
-from modelcheck.results.result import Status
-from modelcheck.text import plural, visible, wrap, wrap_values
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.result import Status
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.text import plural, visible, wrap, wrap_values
 
 INDENT = " " * len("PASS  ")
 """The margin of the notes below a result line."""

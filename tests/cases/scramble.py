@@ -26,7 +26,13 @@ _KEYWORDS = {
 }  # fmt: skip
 """Keywords of the language that have two words. They are also the tags of `Literal` types."""
 
-_LLVM_MODULES = ("native.ir", "native.jit", "native.kernel.", "native.link", "native.shape")
+_LLVM_MODULES = (
+    "engines.native.ir",
+    "engines.native.jit",
+    "engines.native.kernel.",
+    "engines.native.link",
+    "engines.native.shape",
+)
 """They handle only LLVM IR and C."""
 
 _LLVM = re.compile(
@@ -38,7 +44,7 @@ def _is_code(text: str, module: str) -> bool:
     """Whether a literal is a keyword or LLVM IR."""
     if text in _KEYWORDS or module.startswith(_LLVM_MODULES):
         return True
-    return module.startswith("native.") and _LLVM.search(text) is not None
+    return module.startswith("engines.native.") and _LLVM.search(text) is not None
 
 
 class _Scrambler(ast.NodeTransformer):
@@ -48,7 +54,7 @@ class _Scrambler(ast.NodeTransformer):
     def visit_Call(self, node: ast.Call) -> ast.AST:
         """Leave lists of keywords or of solver variables alone, and the lexer's patterns."""
         function = ast.unparse(node.func)
-        if self.module.startswith("parse.") and function in ("words", "re.compile"):
+        if self.module.startswith("language.parse.") and function in ("words", "re.compile"):
             return node
         if function in ("z3.Consts", "z3.Ints", "z3.Bools"):
             return node

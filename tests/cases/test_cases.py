@@ -11,9 +11,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
+from modelcheck.language.loading import loader
 from modelcheck.report.trace.violation import report
+from modelcheck.support.limits import Limits
 from tests.differential.native.agreement import compare as compare_states
 from tests.outcomes import NEVER, compare
 from tests.searching import plain_search

@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.reference.replay import replay
+from modelcheck.core.results.proof import ProofVerdict
+from modelcheck.engines.reference.replay import replay
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.loading import loader
 from modelcheck.report.proofs.counterexamples import run_of
-from modelcheck.results.proof import ProofVerdict
-from modelcheck.running.proofs import run_proofs
 
 # For each case the instance with the violation; None if the proof goes through.
 VIOLATED_IN = {

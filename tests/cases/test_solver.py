@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.results.outcome import VIOLATED, Outcome
-from modelcheck.results.proof import ProofVerdict
-from modelcheck.running.proofs import run_bounded, run_proofs
-from modelcheck.solver.queries import ProofOptions
+from modelcheck.core.results.outcome import VIOLATED, Outcome
+from modelcheck.core.results.proof import ProofVerdict
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.frontends.running.proofs import run_bounded, run_proofs
+from modelcheck.language.loading import loader
 from tests.searching import plain_search
 
 FILES = sorted(Path(__file__).parent.glob("solver_*.model"))

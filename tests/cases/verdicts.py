@@ -20,9 +20,9 @@ if TYPE_CHECKING:
 def verdicts(path: Path) -> dict[str, Any]:
     """For each check and each proof of the file, by name, what is decided."""
     from modelcheck import SpecError
-    from modelcheck.loading import loader
-    from modelcheck.running.proofs import run_proofs
-    from modelcheck.solver.queries import ProofOptions
+    from modelcheck.engines.solver.queries import ProofOptions
+    from modelcheck.frontends.running.proofs import run_proofs
+    from modelcheck.language.loading import loader
 
     file = loader.load_file(path)
     decided: dict[str, Any] = {}
@@ -43,7 +43,7 @@ def verdicts(path: Path) -> dict[str, Any]:
 
 def _of_check(check: Check) -> dict[str, Any]:
     from modelcheck.checking.smaller_instances import is_too_large
-    from modelcheck.model.limits import Limits
+    from modelcheck.support.limits import Limits
     from tests.searching import plain_search
 
     limited = plain_search(check, Limits(states=2), engine="reference")
@@ -66,9 +66,9 @@ def _of_outcome(outcome: Outcome) -> dict[str, Any]:
 
 def messages() -> list[str]:
     """One message each from several parts of the package, to see that they are scrambled."""
-    from modelcheck.diagnostics import there_are
-    from modelcheck.model.error_text import division_message
+    from modelcheck.core.model.error_text import division_message
     from modelcheck.report.usage_errors import no_proofs
+    from modelcheck.support.diagnostics import there_are
 
     return [there_are(["a"]), division_message("div", 0), no_proofs("a.model").headline]
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from unittest import mock
 
-from modelcheck.analysis import shared_calls
+from modelcheck.core.analysis import shared_calls
 from tests.uncached import uncached
 
 

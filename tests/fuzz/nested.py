@@ -14,10 +14,10 @@ from random import Random
 
 from attrs import frozen
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import AlwaysPossible, Check, Liveness, Refinement
-from modelcheck.native.layout import Unsupported
+from modelcheck.core.model.model import AlwaysPossible, Check, Liveness, Refinement
+from modelcheck.engines.native.layout import Unsupported
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
 from tests import outcomes
 from tests.differential.native.agreement import compare
 from tests.fuzz.generate.loading import resolve_files

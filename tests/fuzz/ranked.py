@@ -10,14 +10,14 @@ from __future__ import annotations
 import sys
 from random import Random
 
-from modelcheck.loading.file import File
-from modelcheck.resolve.proof import instances, open_proof
-from modelcheck.results.outcome import Verdict
-from modelcheck.results.proof import ProofResult
-from modelcheck.running.proofs import run_proofs
-from modelcheck.solver.queries import ProofOptions
-from modelcheck.solver.rank.prover import Prover
-from modelcheck.solver.task import Task
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.core.results.proof import ProofResult
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.rank.prover import Prover
+from modelcheck.engines.solver.task import Task
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.loading.file import File
+from modelcheck.language.resolve.proof import instances, open_proof
 from tests.loading import load
 from tests.searching import plain_search
 

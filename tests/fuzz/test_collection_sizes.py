@@ -9,13 +9,13 @@ from typing import Any
 
 import pytest
 
-from modelcheck.analysis.collection_sizes import UNKNOWN, CollectionSizes, most_of_type
-from modelcheck.diagnostics import SpecError
-from modelcheck.interpreter.frame import Evaluator, Frame
-from modelcheck.interpreter.terms import Evaluators
-from modelcheck.model.limits import Limits
-from modelcheck.model.terms import Term
-from modelcheck.model.types import Bag, Seq, Set
+from modelcheck.core.analysis.collection_sizes import UNKNOWN, CollectionSizes, most_of_type
+from modelcheck.core.interpreter.frame import Evaluator, Frame
+from modelcheck.core.interpreter.terms import Evaluators
+from modelcheck.core.model.terms import Term
+from modelcheck.core.model.types import Bag, Seq, Set
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
 from tests.fuzz.generate.loading import resolve_files
 from tests.fuzz.generate.population import model
 from tests.samples import Sample

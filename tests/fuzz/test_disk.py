@@ -8,14 +8,14 @@ from itertools import chain
 import pytest
 from attrs import evolve
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.limits import Limits, StopReason
-from modelcheck.model.model import Check, ExpectHolds
-from modelcheck.native.options import SearchOptions
-from modelcheck.native.shape import Tuning
-from modelcheck.results.outcome import Verdict
-from modelcheck.results.reasons import NeedsAllInMemory, Stopped
-from modelcheck.running.search import search
+from modelcheck.checking.search import search
+from modelcheck.core.model.model import Check, ExpectHolds
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.core.results.reasons import NeedsAllInMemory, Stopped
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.native.shape import Tuning
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits, StopReason
 from tests.fuzz.generate.drawn import draft
 from tests.markers import nightly_after, release_after
 from tests.outcomes import written_once

@@ -12,15 +12,15 @@ from typing import Any
 import pytest
 import z3
 
-from modelcheck.interpreter.frame import Failed
-from modelcheck.reference.semantics import Semantics
-from modelcheck.resolve.proof import open_proof
-from modelcheck.resolve.proof_model import elaborate_proof
-from modelcheck.solver.formulas.algebra import negated, term_of
-from modelcheck.solver.formulas.system import System
-from modelcheck.solver.order import ordered
+from modelcheck.core.interpreter.frame import Failed
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.engines.solver.formulas.algebra import negated, term_of
+from modelcheck.engines.solver.formulas.system import System
+from modelcheck.engines.solver.order import ordered
+from modelcheck.language.resolve.proof import open_proof
+from modelcheck.language.resolve.proof_model import elaborate_proof
 from tests.seeds import NewSeeds
-from tests.unit.solver.tokens import opened
+from tests.unit.engines.solver.tokens import opened
 
 FILE = """\
 protocol Drawn

@@ -14,13 +14,13 @@ from typing import Any
 import pytest
 from attrs import evolve, fields, has
 
-from modelcheck.analysis import fingerprint
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.model import Model
-from modelcheck.native.layout import Unsupported
-from modelcheck.native.lower import fragments
-from modelcheck.native.lower.program import lower
-from modelcheck.native.symmetry import symmetry_of
+from modelcheck.core.analysis import fingerprint
+from modelcheck.core.model.model import Model
+from modelcheck.engines.native.layout import Unsupported
+from modelcheck.engines.native.lower import fragments
+from modelcheck.engines.native.lower.program import lower
+from modelcheck.engines.native.symmetry import symmetry_of
+from modelcheck.support.diagnostics import SpecError
 from tests.fuzz.generate.drawn import generate
 from tests.fuzz.generate.generated import MAIN
 from tests.fuzz.generate.loading import resolve_files

@@ -5,13 +5,13 @@ from __future__ import annotations
 import pytest
 from attrs import evolve
 
-from modelcheck.checking.repairs.folding import ConstantFolder
-from modelcheck.checking.search import native
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check, ExpectHolds, Invariant, Reachable
-from modelcheck.native.options import SearchOptions
-from modelcheck.reference import engine as reference
+from modelcheck.checking.variants.folding import ConstantFolder
+from modelcheck.core.model.model import Check, ExpectHolds, Invariant, Reachable
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.reference import engine as reference
+from modelcheck.engines.search.native import native
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
 from tests.fuzz.generate.loading import fixed, resolve_files
 from tests.fuzz.generate.population import model
 from tests.loading import load

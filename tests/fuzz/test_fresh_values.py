@@ -7,9 +7,9 @@ from contextlib import suppress
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.solver.formulas.scalars import Unsupported
-from modelcheck.source import Source
+from modelcheck.engines.solver.formulas.scalars import Unsupported
+from modelcheck.language.loading import loader
+from modelcheck.support.source import Source
 from tests.differential.solver.agreement import walked
 from tests.outcomes import NEVER, compare
 from tests.searching import plain_search

@@ -6,11 +6,11 @@ from itertools import islice
 
 import pytest
 
-from modelcheck.checking.repairs.folding import ConstantFolder
-from modelcheck.checking.repairs.shared_steps import SharedSteps
-from modelcheck.model.model import Model
-from modelcheck.model.values import State
-from modelcheck.reference.semantics import Semantics
+from modelcheck.checking.variants.folding import ConstantFolder
+from modelcheck.checking.variants.shared_steps import SharedSteps
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.values import State
+from modelcheck.engines.reference.semantics import Semantics
 from tests.fuzz.generate.loading import fixed, resolve_files
 from tests.fuzz.generate.population import model
 from tests.loading import load

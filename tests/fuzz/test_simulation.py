@@ -7,16 +7,16 @@ from collections import Counter
 import pytest
 from attrs import evolve
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import ExpectHolds
-from modelcheck.native.options import Hunting, SearchOptions
-from modelcheck.native.simulation.simulate import SimulationOptions
-from modelcheck.reference.replay import replay
-from modelcheck.results.outcome import VIOLATED, Verdict
-from modelcheck.results.reasons import UndecidedReason
-from modelcheck.running.search import search
-from modelcheck.running.simulation import run_simulation
+from modelcheck.checking.search import search
+from modelcheck.checking.simulation import run_simulation
+from modelcheck.core.model.model import ExpectHolds
+from modelcheck.core.results.outcome import VIOLATED, Verdict
+from modelcheck.core.results.reasons import UndecidedReason
+from modelcheck.engines.native.options import Hunting, SearchOptions
+from modelcheck.engines.native.simulation.simulate import SimulationOptions
+from modelcheck.engines.reference.replay import replay
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
 from tests.differential.liveness.check_lasso import complaint
 from tests.fuzz.generate.loading import resolve_files
 from tests.fuzz.generate.population import FEW_STATES, model

@@ -13,7 +13,17 @@ from attrs import field, frozen
 
 ROOT = Path(__file__).resolve().parents[2]
 
-PACKAGES = ("resolve", "native", "solver", "checking", "proving", "auditing", "conformance")
+PACKAGES = (
+    "language/resolve",
+    "engines/native",
+    "engines/solver",
+    "engines/search",
+    "engines/proving",
+    "checking",
+    "pipelines",
+    "auditing",
+    "conformance",
+)
 """The packages that make verdicts."""
 
 _SWAPPED: dict[type[ast.cmpop], type[ast.cmpop]] = {

@@ -17,9 +17,9 @@ from pathlib import Path
 
 import click
 
-from modelcheck.commands.record import INDEX, worth_keeping
-from modelcheck.diagnose.replay import Departure, open_run
+from modelcheck.frontends.commands.record import INDEX, worth_keeping
 from modelcheck.report.checks import markdown, recorded
+from modelcheck.report.diagnose.replay import Departure, open_run
 from modelcheck.report.markup import plain
 
 from .gallery_list import FOLDER, Exhibit, exhibits

@@ -13,13 +13,13 @@ from pathlib import Path
 
 from attrs import frozen
 
-from modelcheck.loading import loader, shipped
-from modelcheck.loading.file import File
-from modelcheck.model.model import ExpectHolds
+from modelcheck.core.model.model import ExpectHolds
+from modelcheck.core.results.expectations import is_listed, wanted
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.language.loading import loader, shipped
+from modelcheck.language.loading.file import File
 from modelcheck.report.checks.summary import counts
 from modelcheck.report.checks.words import expectation, finding
-from modelcheck.results.expectations import is_listed, wanted
-from modelcheck.results.outcome import Outcome
 from tests.searching import plain_search
 
 from .gallery_list import linked

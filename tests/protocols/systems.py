@@ -13,19 +13,19 @@ from pathlib import Path
 
 from attrs import frozen
 
-from modelcheck.loading.file import File
-from modelcheck.model.assumption import Assumption
-from modelcheck.model.model import ExpectHolds, ExpectProperty
-from modelcheck.model.proof import Proof
-from modelcheck.parse import tree
-from modelcheck.parse.stored import parse
+from modelcheck.core.model.assumption import Assumption
+from modelcheck.core.model.model import ExpectHolds, ExpectProperty
+from modelcheck.core.model.proof import Proof
+from modelcheck.core.results.proof_assumptions import assumptions
+from modelcheck.engines.solver.assumed_sizes import assumed_sizes
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.language.loading.file import File
+from modelcheck.language.parse import tree
+from modelcheck.language.parse.stored import parse
+from modelcheck.language.resolve.file import CheckInfo
+from modelcheck.language.resolve.proof import open_proof
 from modelcheck.report.proofs.text import stated
-from modelcheck.resolve.file import CheckInfo
-from modelcheck.resolve.proof import open_proof
-from modelcheck.results.proof_assumptions import assumptions
-from modelcheck.solver.assumed_sizes import assumed_sizes
-from modelcheck.solver.queries import ProofOptions
-from modelcheck.source import Source
+from modelcheck.support.source import Source
 
 from .evidence import evidence, short_evidence
 from .limits import LIMITS

@@ -17,7 +17,7 @@ from tests.markers import release_if
 
 from .catalog import SYSTEMS
 
-STARTERS = sorted((corpus.ROOT / "modelcheck" / "starters").glob("*.model"))
+STARTERS = sorted((corpus.ROOT / "modelcheck" / "frontends" / "starters").glob("*.model"))
 LARGE_STARTERS = ("migration", "outbox", "payment", "pipeline", "reconcile")
 """The audit of each takes 20 seconds or more."""
 

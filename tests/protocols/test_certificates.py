@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 
 from tests.samples import Sample
-from tests.unit.solver.proof_checks import proofs
-from tests.unit.solver.second_solver import confirm_any_size, confirm_size_two
+from tests.unit.engines.solver.proof_checks import proofs
+from tests.unit.engines.solver.second_solver import confirm_any_size, confirm_size_two
 
 from .catalog import PROVED
 from .test_proofs import LONG, sampled_by_size

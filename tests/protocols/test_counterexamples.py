@@ -9,12 +9,12 @@ from xml.etree.ElementTree import fromstring
 
 import pytest
 
-from modelcheck.commands.record import INDEX, worth_keeping
-from modelcheck.diagnose.replay import follow, open_run
+from modelcheck.core.results.outcome import PropertyResult
+from modelcheck.frontends.commands.record import INDEX, worth_keeping
 from modelcheck.report.checks.recorded import read
 from modelcheck.report.checks.words import finding
+from modelcheck.report.diagnose.replay import follow, open_run
 from modelcheck.report.trace.table import table
-from modelcheck.results.outcome import PropertyResult
 from tests.command import run
 from tests.searching import plain_search
 
@@ -56,7 +56,8 @@ def test_a_record_opens_without_a_search_and_its_page_is_current(
 ) -> None:
     monkeypatch.chdir(ROOT)  # pages name the file as it is called from here
     monkeypatch.setattr(
-        "modelcheck.checking.engines.search", lambda *_, **__: pytest.fail("a search was started")
+        "modelcheck.engines.search.dispatch.search",
+        lambda *_, **__: pytest.fail("a search was started"),
     )
     for each in exhibits_of(file):
         made = pages(each)

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 import modelcheck
-from modelcheck.loading.file import File
+from modelcheck.language.loading.file import File
 from tests.loading import load
 from tests.searching import plain_search
 

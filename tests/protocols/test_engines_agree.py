@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.model.limits import Limits
+from modelcheck.support.limits import Limits
 from tests import outcomes
 from tests.differential.native import agreement
 

@@ -19,9 +19,9 @@ from itertools import product
 
 import pytest
 
-from modelcheck.model.model import ExpectHolds, ExpectProperty
-from modelcheck.results.outcome import Verdict
-from modelcheck.running.matrix import cells_at, free_axes
+from modelcheck.checking.matrix import cells_at, free_axes
+from modelcheck.core.model.model import ExpectHolds, ExpectProperty
+from modelcheck.core.results.outcome import Verdict
 
 from .mechanisms import outcome, shipped_protocol
 

@@ -11,17 +11,17 @@ from functools import cache
 import pytest
 from attrs import evolve, frozen
 
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
-from modelcheck.loading.settings import as_overrides
-from modelcheck.model.model import Invariant, StepProperty
-from modelcheck.model.proof import Proof
-from modelcheck.model.settings import Settings
-from modelcheck.resolve.proof import open_proof
-from modelcheck.results.outcome import Verdict
-from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import ProofOptions, SolverEffort, ask
-from modelcheck.source import Source
+from modelcheck.core.model.model import Invariant, StepProperty
+from modelcheck.core.model.proof import Proof
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.engines.solver.induction import Induction
+from modelcheck.engines.solver.queries import ProofOptions, SolverEffort, ask
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import File
+from modelcheck.language.loading.settings import as_overrides
+from modelcheck.language.resolve.proof import open_proof
+from modelcheck.support.source import Source
 from tests.searching import plain_search
 
 from .mechanisms import PROTOCOLS, shipped_protocol

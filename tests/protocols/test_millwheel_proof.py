@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.model.model import Invariant
-from modelcheck.resolve.proof import open_proof
-from modelcheck.results.proof import ProofVerdict
-from modelcheck.running.proofs import run_proofs
-from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import ProofOptions, ask
-from modelcheck.source import Source
+from modelcheck.core.model.model import Invariant
+from modelcheck.core.results.proof import ProofVerdict
+from modelcheck.engines.solver.induction import Induction
+from modelcheck.engines.solver.queries import ProofOptions, ask
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.loading import loader
+from modelcheck.language.resolve.proof import open_proof
+from modelcheck.support.source import Source
 
 from .mechanisms import PROTOCOLS
 

@@ -13,8 +13,8 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.resolve.declarations.module_uses import module_uses
-from modelcheck.running.proofs import run_proofs
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.resolve.declarations.module_uses import module_uses
 from tests.markers import nightly_if
 from tests.protocols.templates.test_templates import shipped
 

@@ -15,18 +15,18 @@ from typing import Any
 import pytest
 from attrs import evolve
 
-from modelcheck.loading.file import File
-from modelcheck.loading.settings import as_overrides
-from modelcheck.model.model import ExpectProperty, Invariant
-from modelcheck.model.settings import Settings
-from modelcheck.reference.replay import replay
-from modelcheck.reference.semantics import Semantics
-from modelcheck.resolve.proof import open_proof
-from modelcheck.results.proof import ProofVerdict
-from modelcheck.results.query_subject import InductiveStep
-from modelcheck.running.proofs import run_proofs
-from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import ProofOptions, SolverEffort, ask
+from modelcheck.core.model.model import ExpectProperty, Invariant
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.proof import ProofVerdict
+from modelcheck.core.results.query_subject import InductiveStep
+from modelcheck.engines.reference.replay import replay
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.engines.solver.induction import Induction
+from modelcheck.engines.solver.queries import ProofOptions, SolverEffort, ask
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.loading.file import File
+from modelcheck.language.loading.settings import as_overrides
+from modelcheck.language.resolve.proof import open_proof
 from tests import declared
 
 from .mechanisms import ROOT, shipped_protocol

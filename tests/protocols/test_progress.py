@@ -11,13 +11,13 @@ import pytest
 from attrs import Factory, evolve, frozen
 
 from modelcheck.checking.fairness_needed import with_fairness_needed
-from modelcheck.model.model import Invariant, Liveness
-from modelcheck.model.settings import Settings, SettingValue
-from modelcheck.resolve.proof import open_proof
-from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.solver.queries import ProofOptions, SolverEffort, ask
-from modelcheck.solver.rank.conditions import Conditions
-from modelcheck.solver.rank.prover import STUCK
+from modelcheck.core.model.model import Invariant, Liveness
+from modelcheck.core.model.settings import Settings, SettingValue
+from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.engines.solver.queries import ProofOptions, SolverEffort, ask
+from modelcheck.engines.solver.rank.conditions import Conditions
+from modelcheck.engines.solver.rank.prover import STUCK
+from modelcheck.language.resolve.proof import open_proof
 from tests.searching import plain_search
 
 from .catalog import path_of

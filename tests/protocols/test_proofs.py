@@ -9,16 +9,16 @@ from typing import Any
 import pytest
 from attrs import evolve
 
-from modelcheck.loading.settings import as_overrides
-from modelcheck.model.settings import Settings
-from modelcheck.proving.prove import prove
-from modelcheck.resolve.proof import check_models, instances, open_proof
+from modelcheck.core.model.settings import Settings
+from modelcheck.engines.proving.prove import prove
+from modelcheck.language.loading.settings import as_overrides
+from modelcheck.language.resolve.proof import check_models, instances, open_proof
 from tests import declared
 from tests.loading import load_once
 from tests.markers import nightly_if, sampled
 from tests.samples import Sample
-from tests.unit.solver import proof_checks
-from tests.unit.solver.proof_checks import SETTINGS, proofs
+from tests.unit.engines.solver import proof_checks
+from tests.unit.engines.solver.proof_checks import SETTINGS, proofs
 
 from .catalog import PROVED, SAMPLE, SYSTEMS, path_of
 

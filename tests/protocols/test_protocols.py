@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.model.model import ExpectError, ExpectHolds, ExpectProperty
+from modelcheck.core.model.model import ExpectError, ExpectHolds, ExpectProperty
 from tests import declared
 
 from .catalog import FILES, SYSTEMS, path_of, sweep

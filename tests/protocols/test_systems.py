@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from modelcheck.resolve.proof import open_proof
-from modelcheck.results.proof_assumptions import assumptions
+from modelcheck.core.results.proof_assumptions import assumptions
+from modelcheck.language.resolve.proof import open_proof
 
 from .mechanisms import shipped_protocol
 from .systems import PAGE, page

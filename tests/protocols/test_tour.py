@@ -10,8 +10,8 @@ import pytest
 from attrs import asdict
 from rich.cells import cell_len
 
-from modelcheck.commands.tour import Section, Tour
-from modelcheck.text import wrap_prose
+from modelcheck.frontends.commands.tour import Section, Tour
+from modelcheck.support.text import wrap_prose
 from tests.command import run
 from tests.markers import nightly_after
 

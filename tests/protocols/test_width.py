@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.commands.record import worth_keeping
-from modelcheck.commands.tour import Tour
+from modelcheck.frontends.commands.record import worth_keeping
+from modelcheck.frontends.commands.tour import Tour
 from modelcheck.report.checks import summary
 from modelcheck.report.fit import fit
 from modelcheck.report.trace import violation
-from modelcheck.text import command_line
+from modelcheck.support.text import command_line
 from tests.markers import release_after
 from tests.terminal import on_terminal, too_wide
 

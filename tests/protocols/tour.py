@@ -12,8 +12,8 @@ from functools import cache
 from itertools import product
 from pathlib import Path
 
-from modelcheck.commands.tour import Section, Tour
-from modelcheck.running.matrix import cells_at, matrix_axes
+from modelcheck.checking.matrix import cells_at, matrix_axes
+from modelcheck.frontends.commands.tour import Section, Tour
 from tests.command import run
 
 from .gallery_list import linked

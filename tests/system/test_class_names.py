@@ -13,7 +13,7 @@ import modelcheck
 
 PACKAGE = Path(modelcheck.__file__).parent
 
-SYNTAX_TREE = "parse/tree.py"
+SYNTAX_TREE = "language/parse/tree.py"
 """Its classes are named after the constructs of the language, as those of the model are."""
 
 

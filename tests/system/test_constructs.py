@@ -8,12 +8,12 @@ from urllib.parse import urlencode
 
 import pytest
 
-from modelcheck.browse.site import Website
 from modelcheck.conformance.drive.adapters.skeleton import skeleton
-from modelcheck.loading import loader
-from modelcheck.lsp.completion import complete
-from modelcheck.lsp.rename import rename
-from modelcheck.lsp.workspace import Workspace
+from modelcheck.frontends.browse.site import Website
+from modelcheck.frontends.lsp.completion import complete
+from modelcheck.frontends.lsp.rename import rename
+from modelcheck.frontends.lsp.workspace import Workspace
+from modelcheck.language.loading import loader
 from tests.command import run
 from tests.searching import plain_search
 from tests.system.browse.stock import data_of

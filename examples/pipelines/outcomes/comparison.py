@@ -11,15 +11,15 @@ from examples.pipelines.outcomes.symptoms import (
     symptoms_of_rows,
 )
 from examples.pipelines.outcomes.table import Rows, StagedFault, TableEntry
-from modelcheck.loading.file import File
-from modelcheck.loading.loader import load_source
-from modelcheck.model.limits import Limits, StopReason
-from modelcheck.model.model import Check
-from modelcheck.model.view import Change
-from modelcheck.native.options import SearchOptions
-from modelcheck.results.outcome import Outcome
-from modelcheck.running.search import search
-from modelcheck.source import Source
+from modelcheck.checking.search import search
+from modelcheck.core.model.model import Check
+from modelcheck.core.model.view import Change
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.language.loading.file import File
+from modelcheck.language.loading.loader import load_source
+from modelcheck.support.limits import Limits, StopReason
+from modelcheck.support.source import Source
 
 _HEAD = """\
 protocol Chain

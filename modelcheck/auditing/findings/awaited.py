@@ -39,10 +39,10 @@ from modelcheck.auditing.mutation.result import MutantVerdict
 from modelcheck.auditing.mutation.targets import Targets
 from modelcheck.auditing.mutation.trials import MutationTarget
 from modelcheck.auditing.result import Audit
-from modelcheck.lazy_attrs import frozen
-from modelcheck.lint.accepted import acceptance_of
-from modelcheck.model.model import Liveness
-from modelcheck.results.outcome import declared
+from modelcheck.core.model.model import Liveness
+from modelcheck.core.results.outcome import declared
+from modelcheck.report.lint.accepted import acceptance_of
+from modelcheck.support.lazy_attrs import frozen
 
 _FEWEST_REPEATED = 4
 """At least this many noticed mutants are searched for all their violations, in any check."""

@@ -27,7 +27,6 @@ from modelcheck.auditing.findings.declarations import (
 from modelcheck.auditing.findings.main_effect import LostEffect
 from modelcheck.auditing.findings.missing_properties import awaited_mutants, missing_properties
 from modelcheck.auditing.guarantees import violated
-from modelcheck.auditing.incidents.findings import PREVENTABLE
 from modelcheck.auditing.mutation.controls import has_control
 from modelcheck.auditing.mutation.mutants import Mutant
 from modelcheck.auditing.mutation.result import (
@@ -38,16 +37,17 @@ from modelcheck.auditing.mutation.result import (
 )
 from modelcheck.auditing.phrases import command_for, sizes_text, violation_text
 from modelcheck.auditing.result import Audit, Finding
-from modelcheck.diagnostics import Diagnostic, Label, Severity, listing
-from modelcheck.lint.accepted import Acceptance, acceptance_of, acceptances
-from modelcheck.lint.hollow import hollow_warnings, idle_rule
-from modelcheck.lint.vacuity import file_warnings
-from modelcheck.loading.file import File
-from modelcheck.model.settings import Settings
-from modelcheck.parse import tree
-from modelcheck.results.outcome import VIOLATED, Outcome
-from modelcheck.source import Span, one_line
-from modelcheck.text import plural
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import VIOLATED, Outcome
+from modelcheck.language.loading.file import File
+from modelcheck.language.parse import tree
+from modelcheck.pipelines.incidents.findings import PREVENTABLE
+from modelcheck.report.lint.accepted import Acceptance, acceptance_of, acceptances
+from modelcheck.report.lint.hollow import hollow_warnings, idle_rule
+from modelcheck.report.lint.vacuity import file_warnings
+from modelcheck.support.diagnostics import Diagnostic, Label, Severity, listing
+from modelcheck.support.source import Span, one_line
+from modelcheck.support.text import plural
 
 _BY_SERIOUSNESS = (
     # The checks do not say what they seem to say.

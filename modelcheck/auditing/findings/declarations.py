@@ -9,12 +9,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from modelcheck.auditing.result import Audit
-from modelcheck.diagnostics import Diagnostic, Label
-from modelcheck.model.model import Model
-from modelcheck.model.statements import Lose
-from modelcheck.model.visit import walk
-from modelcheck.parse import tree
-from modelcheck.source import Span, one_line
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.statements import Lose
+from modelcheck.core.model.visit import walk
+from modelcheck.language.parse import tree
+from modelcheck.support.diagnostics import Diagnostic, Label
+from modelcheck.support.source import Span, one_line
 
 
 def finding(id: str, headline: str, at: Span, notes: Iterable[str], help: str) -> Diagnostic:

@@ -15,20 +15,20 @@ from modelcheck.auditing.findings.declarations import finding
 from modelcheck.auditing.mutation.separation import separated
 from modelcheck.auditing.result import Audit
 from modelcheck.auditing.searcher import Searcher
-from modelcheck.diagnostics import Diagnostic, Label, SpecError
-from modelcheck.lint.tautology import is_tautology
-from modelcheck.loading import loader
-from modelcheck.model.model import AlwaysPossible, ExpectHolds, Liveness, Model, Refinement
-from modelcheck.model.settings import Settings
-from modelcheck.model.stopping import OutOfTime, polling, stopping_when
-from modelcheck.model.stuttering import is_stuttering
-from modelcheck.native.options import SearchOptions
-from modelcheck.parse import tree
-from modelcheck.reference.semantics import Semantics
-from modelcheck.results.outcome import Outcome, PropertyResult, declared
-from modelcheck.results.reasons import Stopped
-from modelcheck.source import one_line
-from modelcheck.text import clipped
+from modelcheck.core.model.model import AlwaysPossible, ExpectHolds, Liveness, Model, Refinement
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.stuttering import is_stuttering
+from modelcheck.core.results.outcome import Outcome, PropertyResult, declared
+from modelcheck.core.results.reasons import Stopped
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.language.loading import loader
+from modelcheck.language.parse import tree
+from modelcheck.report.lint.tautology import is_tautology
+from modelcheck.support.diagnostics import Diagnostic, Label, SpecError
+from modelcheck.support.source import one_line
+from modelcheck.support.stopping import OutOfTime, polling, stopping_when
+from modelcheck.support.text import clipped
 
 _MOST_STATES = 1_000
 """A return to the initial state is looked for in this many of the nearest states."""

@@ -18,23 +18,23 @@ from itertools import chain, count
 
 from attrs import evolve
 
-from modelcheck.analysis.dependencies import read_by
 from modelcheck.auditing import guarantees
 from modelcheck.auditing.mutation.controls import controls_of
 from modelcheck.auditing.mutation.mutants import Mutant, Mutation, code_of
 from modelcheck.auditing.mutation.searcher import MutantSearcher
 from modelcheck.auditing.mutation.trials import MutantEffort, MutationTarget
 from modelcheck.auditing.result import Audit
-from modelcheck.diagnostics import SpecError
-from modelcheck.lazy_attrs import frozen
-from modelcheck.loading import loader
-from modelcheck.model.model import ExpectHolds, Property
-from modelcheck.model.stopping import OutOfTime
-from modelcheck.parse import tree
-from modelcheck.parse.parser import parse
-from modelcheck.results.expectations import wanted
-from modelcheck.results.outcome import Verdict, declared
-from modelcheck.source import Source
+from modelcheck.core.analysis.dependencies import read_by
+from modelcheck.core.model.model import ExpectHolds, Property
+from modelcheck.core.results.expectations import wanted
+from modelcheck.core.results.outcome import Verdict, declared
+from modelcheck.language.loading import loader
+from modelcheck.language.parse import tree
+from modelcheck.language.parse.parser import parse
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Source
+from modelcheck.support.stopping import OutOfTime
 
 
 @frozen

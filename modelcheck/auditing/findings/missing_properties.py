@@ -20,30 +20,25 @@ from collections.abc import Collection, Iterator, Sequence
 from functools import partial
 from textwrap import indent
 
-from modelcheck.analysis.dependencies import Influence, read_by, read_in
 from modelcheck.auditing import guarantees
 from modelcheck.auditing.findings import declarations
 from modelcheck.auditing.findings.main_effect import LostEffect
 from modelcheck.auditing.mutation.mutants import Mutant, Mutation
 from modelcheck.auditing.mutation.result import MutantResult, MutantVerdict
 from modelcheck.auditing.result import Audit
-from modelcheck.diagnostics import Diagnostic
-from modelcheck.lazy_attrs import frozen
-from modelcheck.lint.accepted import acceptance_of
-from modelcheck.model.model import (
-    Action,
-    Model,
-    Property,
-    StepProperty,
-)
-from modelcheck.model.statements import Change
-from modelcheck.model.types import Set
-from modelcheck.model.variables import Variable
-from modelcheck.model.visit import walk
-from modelcheck.parse import tree
-from modelcheck.results.expectations import matters
-from modelcheck.results.outcome import Outcome, declared
-from modelcheck.source import Source, Span
+from modelcheck.core.analysis.dependencies import Influence, read_by, read_in
+from modelcheck.core.model.model import Action, Model, Property, StepProperty
+from modelcheck.core.model.statements import Change
+from modelcheck.core.model.types import Set
+from modelcheck.core.model.variables import Variable
+from modelcheck.core.model.visit import walk
+from modelcheck.core.results.expectations import matters
+from modelcheck.core.results.outcome import Outcome, declared
+from modelcheck.language.parse import tree
+from modelcheck.report.lint.accepted import acceptance_of
+from modelcheck.support.diagnostics import Diagnostic
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Source, Span
 
 _MAX_EXAMPLES = 3
 _NO_TESTS = (Mutation.UPDATE, Mutation.CONSTANT, Mutation.FAIRNESS)

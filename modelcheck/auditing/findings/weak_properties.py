@@ -25,19 +25,19 @@ from modelcheck.auditing.bounds import with_fixed_bounds
 from modelcheck.auditing.findings.declarations import finding
 from modelcheck.auditing.mutation.trials import MutationTarget
 from modelcheck.auditing.searcher import Searcher
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.lazy_attrs import frozen
-from modelcheck.lint.accepted import acceptance_of
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
-from modelcheck.model.capacities import AMPLE
-from modelcheck.model.model import Check, Invariant
-from modelcheck.model.stopping import OutOfTime, stopping_when
-from modelcheck.parse import tree
-from modelcheck.parse.rewrite import rewritten
-from modelcheck.results.outcome import Verdict
-from modelcheck.results.reasons import NeedsAllInMemory, Stopped
-from modelcheck.source import Span, one_line
+from modelcheck.core.model.capacities import AMPLE
+from modelcheck.core.model.model import Check, Invariant
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.core.results.reasons import NeedsAllInMemory, Stopped
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import File
+from modelcheck.language.parse import tree
+from modelcheck.language.parse.rewrite import rewritten
+from modelcheck.report.lint.accepted import acceptance_of
+from modelcheck.support.diagnostics import Diagnostic, SpecError
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Span, one_line
+from modelcheck.support.stopping import OutOfTime, stopping_when
 
 _Property: TypeAlias = tree.Invariant | tree.Step | tree.AlwaysPossible | tree.Liveness
 _UNFINISHED = (Stopped, NeedsAllInMemory)
@@ -238,7 +238,9 @@ def _follows_from_others(
     # A finding that a comment accepts is not worth a query.
     if goal is None or acceptance_of("weak-property", one_line(copy.change.span)):
         return False
-    from modelcheck.solver.implication import follows  # most audits need not load the solver
+    from modelcheck.engines.solver.implication import (
+        follows,  # most audits need not load the solver
+    )
 
     def follows_in(target: MutationTarget, check: Check) -> bool:
         # The solver assumes the inferred bounds, and their first guesses are tiny.

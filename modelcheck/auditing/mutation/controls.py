@@ -12,10 +12,10 @@ from collections.abc import Sequence
 from modelcheck.auditing.mutation.result import CheckViolation
 from modelcheck.auditing.mutation.trials import MutationTarget, Trial
 from modelcheck.checking.allowance import stored_states
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import Model
-from modelcheck.results.expectations import is_listed
-from modelcheck.results.outcome import VIOLATED, Outcome
+from modelcheck.core.model.model import Model
+from modelcheck.core.results.expectations import is_listed
+from modelcheck.core.results.outcome import VIOLATED, Outcome
+from modelcheck.support.lazy_attrs import frozen
 
 
 @frozen

@@ -13,19 +13,19 @@ from functools import lru_cache, partial
 
 from attrs import evolve
 
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Action, Check, Model
-from modelcheck.model.statements import Guard, Lose, Place
-from modelcheck.model.stopping import OutOfTime, polling
-from modelcheck.model.terms import Read, Truth
-from modelcheck.model.values import State
-from modelcheck.model.visit import walk
-from modelcheck.native.engine import NativeRun, NotCompiled, OrderMatters
-from modelcheck.native.layout import StateLayout, Unsupported, layout_of
-from modelcheck.native.options import SearchOptions
-from modelcheck.native.search.stepper import Stepper
-from modelcheck.reference.semantics import Semantics
+from modelcheck.core.model.model import Action, Check, Model
+from modelcheck.core.model.statements import Guard, Lose, Place
+from modelcheck.core.model.terms import Read, Truth
+from modelcheck.core.model.values import State
+from modelcheck.core.model.visit import walk
+from modelcheck.engines.native.engine import NativeRun, NotCompiled, OrderMatters
+from modelcheck.engines.native.layout import StateLayout, Unsupported, layout_of
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.native.search.stepper import Stepper
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.limits import Limits
+from modelcheck.support.stopping import OutOfTime, polling
 
 MOST_INTERPRETED = 1_000
 """To compare an action in more states than this, compiling it takes less time than interpreting."""

@@ -20,7 +20,7 @@ from modelcheck.auditing.mutation.result import (
     MutantVerdict,
 )
 from modelcheck.auditing.mutation.trials import MutationTarget, Trial
-from modelcheck.lazy_attrs import define
+from modelcheck.support.lazy_attrs import define
 
 
 @define

@@ -22,16 +22,16 @@ from modelcheck.auditing.mutation.searcher import MutantSearcher
 from modelcheck.auditing.mutation.trials import MutationTarget
 from modelcheck.auditing.settings import AuditSettings
 from modelcheck.checking.allowance import COMPILING, stored_states, work_of
-from modelcheck.checking.simulate import simulate
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.deadline import Deadline
-from modelcheck.model.model import ERROR_KINDS, Check
-from modelcheck.model.settings import Settings
-from modelcheck.model.stopping import OutOfTime
-from modelcheck.native.budget import OutOfMemory
-from modelcheck.native.layout import Unsupported
-from modelcheck.native.simulation.simulate import SimulationOptions
-from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
+from modelcheck.core.model.model import ERROR_KINDS, Check
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import VIOLATED, Outcome, Verdict
+from modelcheck.engines.native.budget import OutOfMemory
+from modelcheck.engines.native.layout import Unsupported
+from modelcheck.engines.native.simulation.simulate import SimulationOptions
+from modelcheck.engines.search.simulate import simulate
+from modelcheck.support.deadline import Deadline
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.stopping import OutOfTime
 
 _SHORTEST_RUN_LIMIT = 100
 """A random run may have this many steps, or four times the depth of its check if that is more."""

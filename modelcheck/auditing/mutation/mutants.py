@@ -15,17 +15,17 @@ from attrs import evolve, field
 
 from modelcheck.auditing.mutation.observers import Observers
 from modelcheck.auditing.mutation.separation import Separated, is_limit
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model import terms
-from modelcheck.model.model import Model
-from modelcheck.model.statements import Lose
-from modelcheck.model.types import Option
-from modelcheck.model.visit import walk
-from modelcheck.parse import tree
-from modelcheck.parse.rewrite import rewritten
-from modelcheck.resolve.expressions.operators import numbers_of
-from modelcheck.source import Span
-from modelcheck.text import clipped
+from modelcheck.core.model import terms
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.statements import Lose
+from modelcheck.core.model.types import Option
+from modelcheck.core.model.visit import walk
+from modelcheck.language.parse import tree
+from modelcheck.language.parse.rewrite import rewritten
+from modelcheck.language.resolve.expressions.operators import numbers_of
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Span
+from modelcheck.support.text import clipped
 
 _LONGEST_QUOTE = 56
 

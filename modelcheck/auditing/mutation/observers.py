@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import TypeGuard
 
-from modelcheck.analysis.reachable import reachable
 from modelcheck.auditing.mutation.separation import Separated, is_limit, names_in
-from modelcheck.model.model import Model
-from modelcheck.model.statements import Assign, Change
-from modelcheck.model.visit import walk
-from modelcheck.parse import tree
+from modelcheck.core.analysis.reachable import reachable
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.statements import Assign, Change
+from modelcheck.core.model.visit import walk
+from modelcheck.language.parse import tree
 
 
 class Observers:

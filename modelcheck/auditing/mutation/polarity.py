@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from enum import Enum
 
-from modelcheck.parse import tree
+from modelcheck.language.parse import tree
 
 
 class Polarity(Enum):

@@ -5,9 +5,9 @@ from __future__ import annotations
 from enum import Enum
 
 from modelcheck.auditing.mutation.mutants import Mutant
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.settings import Settings
-from modelcheck.results.outcome import PropertyKind, PropertyResult, Verdict
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import PropertyKind, PropertyResult, Verdict
+from modelcheck.support.lazy_attrs import frozen
 
 
 class MutantVerdict(Enum):

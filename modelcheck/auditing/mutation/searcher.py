@@ -29,24 +29,19 @@ from modelcheck.auditing.searcher import (
     without_traces,
 )
 from modelcheck.checking.allowance import COMPILING, work_of
-from modelcheck.diagnose.empty_check import nothing_to_check
-from modelcheck.diagnose.scenarios import run_scenarios
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
-from modelcheck.model.model import (
-    ERROR_KINDS,
-    Check,
-    ExpectHolds,
-    Model,
-)
-from modelcheck.model.settings import Settings
-from modelcheck.model.stopping import OutOfTime, stopping_when
-from modelcheck.native.shared_code import SharedCode
-from modelcheck.parse import tree
-from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.results.progress import ANY_VIOLATION
-from modelcheck.source import Span
+from modelcheck.checking.scenarios import run_scenarios
+from modelcheck.core.model.model import ERROR_KINDS, Check, ExpectHolds, Model
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
+from modelcheck.core.results.progress import ANY_VIOLATION
+from modelcheck.engines.native.shared_code import SharedCode
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import File
+from modelcheck.language.parse import tree
+from modelcheck.report.diagnose.empty_check import nothing_to_check
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.source import Span
+from modelcheck.support.stopping import OutOfTime, stopping_when
 
 _SHORT_SEARCH = 30_000
 """The number of states in which a mutant is searched for all its violations, not just the first."""

@@ -7,11 +7,11 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.analysis.reachable import reachable
-from modelcheck.lazy_attrs import frozen
-from modelcheck.parse import tree
-from modelcheck.parse.rewrite import rewritten
-from modelcheck.resolve.declarations.rules import rules_in
+from modelcheck.core.analysis.reachable import reachable
+from modelcheck.language.parse import tree
+from modelcheck.language.parse.rewrite import rewritten
+from modelcheck.language.resolve.declarations.rules import rules_in
+from modelcheck.support.lazy_attrs import frozen
 
 _COPY = "{}$protocol"
 """The name of the protocol's copy of a `let`. No name in a file can collide with it."""

@@ -13,12 +13,12 @@ from typing import Any
 from attrs import evolve
 
 from modelcheck.auditing.mutation.mutants import Mutant, Mutation
-from modelcheck.model.capacities import Inferred
-from modelcheck.model.model import Check, Model
-from modelcheck.native.shared_code import SharedCode
-from modelcheck.parse import tree
-from modelcheck.parse.rewrite import rewritten
-from modelcheck.source import Span
+from modelcheck.core.model.capacities import Inferred
+from modelcheck.core.model.model import Check, Model
+from modelcheck.engines.native.shared_code import SharedCode
+from modelcheck.language.parse import tree
+from modelcheck.language.parse.rewrite import rewritten
+from modelcheck.support.source import Span
 
 _GROUP = "audit$"
 _VARIABLE = "mutant$"

@@ -10,8 +10,8 @@ from collections.abc import Sequence
 
 from modelcheck.auditing.mutation.controls import Control, controls_of
 from modelcheck.auditing.mutation.trials import MutationTarget
-from modelcheck.lazy_attrs import frozen
-from modelcheck.results.outcome import Outcome
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.support.lazy_attrs import frozen
 
 MOST_COMPARED = 200_000
 """Mutants are compared with the protocol in checks with at most this many stored states."""

@@ -7,20 +7,17 @@ from enum import Enum, auto
 
 from attrs import evolve
 
-from modelcheck.analysis.unread_ghosts import unread_ghosts
 from modelcheck.auditing.bounds import Bounds
 from modelcheck.auditing.mutation.result import CheckViolation
 from modelcheck.checking.allowance import stored_states
-from modelcheck.checking.stages.search import is_reducible, may_have_stages
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.capacities import Inferred
-from modelcheck.model.model import (
-    ERROR_KINDS,
-    is_lemma,
-)
-from modelcheck.model.settings import Settings
-from modelcheck.results.expectations import matters
-from modelcheck.results.outcome import Outcome, Verdict
+from modelcheck.core.analysis.unread_ghosts import unread_ghosts
+from modelcheck.core.model.capacities import Inferred
+from modelcheck.core.model.model import ERROR_KINDS, is_lemma
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.expectations import matters
+from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.engines.search.stages.search import is_reducible, may_have_stages
+from modelcheck.support.lazy_attrs import frozen
 
 OVERFLOWS = frozenset({"range", "capacity", "keeps-growing"})
 """The errors that show only that a bound was exceeded, and not that anything is wrong."""

@@ -11,10 +11,10 @@ from modelcheck.auditing.mutation.mutants import Mutant, Mutation
 from modelcheck.auditing.mutation.observers import Observers
 from modelcheck.auditing.mutation.polarity import Polarity, joins_tests, polarity_of
 from modelcheck.auditing.mutation.separation import Separated, is_limit, names_in
-from modelcheck.lazy_attrs import frozen
-from modelcheck.parse import tree
-from modelcheck.resolve.symbols.names import Module, TemplateEntity
-from modelcheck.source import Span
+from modelcheck.language.parse import tree
+from modelcheck.language.resolve.symbols.names import Module, TemplateEntity
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Span
 
 _TESTS = tree.Compare | tree.Is | tree.At | tree.In | tree.Subset
 _CONNECTIVES = tree.Not | tree.And | tree.Or | tree.Implies

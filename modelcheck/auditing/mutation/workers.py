@@ -13,9 +13,9 @@ from contextlib import suppress
 from typing import Any, TypeVar
 
 from modelcheck.auditing.mutation.searcher import MutantSearcher
-from modelcheck.auditing.progress import AuditProgress, Monitor
-from modelcheck.native.memory import address_space_is_limited
-from modelcheck.worker_pool import WorkerPool, can_fork
+from modelcheck.checking.audit_progress import AuditProgress, Monitor
+from modelcheck.engines.native.memory import address_space_is_limited
+from modelcheck.support.worker_pool import WorkerPool, can_fork
 
 T = TypeVar("T")
 

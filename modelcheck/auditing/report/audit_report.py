@@ -7,17 +7,16 @@ from functools import partial
 
 from attrs import evolve
 
-from modelcheck.auditing.incidents.findings import PREVENTABLE
-from modelcheck.auditing.incidents.selection import has_only_stages, untried_checks
 from modelcheck.auditing.report.faults import fairness_sections, tolerance_sections
 from modelcheck.auditing.report.json_output import record
 from modelcheck.auditing.report.mutants import mutant_sections
-from modelcheck.auditing.report.pipeline import pipeline_text
 from modelcheck.auditing.report.pipeline_runs import pipeline_problems
 from modelcheck.auditing.report.verdict import lines_below_verdict, verdict_text
 from modelcheck.auditing.result import Audit, Section
-from modelcheck.diagnostics import Diagnostic
-from modelcheck.loading import shipped
+from modelcheck.language.loading import shipped
+from modelcheck.pipelines.incidents.findings import PREVENTABLE
+from modelcheck.pipelines.incidents.report import pipeline_text
+from modelcheck.pipelines.incidents.selection import has_only_stages, untried_checks
 from modelcheck.report import snippet
 from modelcheck.report.checks import summary
 from modelcheck.report.checks.json_output import check as check_as_json
@@ -26,6 +25,7 @@ from modelcheck.report.checks.report import failure_paragraphs
 from modelcheck.report.checks.words import unexpected_violations
 from modelcheck.report.reports import Problem, Report, ReportOptions, assemble
 from modelcheck.report.status import result_line
+from modelcheck.support.diagnostics import Diagnostic
 
 
 def audit_report(

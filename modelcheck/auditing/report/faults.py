@@ -14,11 +14,11 @@ from modelcheck.auditing.phrases import trace_command
 from modelcheck.auditing.result import Audit
 from modelcheck.auditing.tolerance.result import BudgetViolation, Frontier, Tolerance
 from modelcheck.checking.faults.frontiers import Budgets, budget_settings
-from modelcheck.model.model import ERROR_KINDS
+from modelcheck.core.model.model import ERROR_KINDS
 from modelcheck.report.checks import fairness
 from modelcheck.report.checks.words import finding
 from modelcheck.report.status import INDENT
-from modelcheck.text import clipped, wrap, wrap_values
+from modelcheck.support.text import clipped, wrap, wrap_values
 
 _MAX_UNKNOWN = 2
 

@@ -11,8 +11,8 @@ from modelcheck.auditing.report.pipeline_json import pipeline_record
 from modelcheck.auditing.result import Audit
 from modelcheck.auditing.tolerance.result import BudgetViolation, Tolerance
 from modelcheck.checking.faults.frontiers import Budgets
-from modelcheck.diagnose.proof_variables import with_proof_variables
 from modelcheck.report import json_output
+from modelcheck.report.diagnose.proof_variables import with_proof_variables
 
 
 def record(audit: Audit) -> dict[str, Any]:

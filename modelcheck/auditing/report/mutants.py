@@ -13,8 +13,8 @@ from modelcheck.auditing.mutation.mutants import Mutant, Mutation, code_of, quot
 from modelcheck.auditing.mutation.result import MutantResult, MutantVerdict
 from modelcheck.auditing.phrases import line_numbers_text, lines_text, sizes_text, violated_text
 from modelcheck.auditing.result import Audit
-from modelcheck.diagnostics import Diagnostic
-from modelcheck.text import clipped, visible, wrap
+from modelcheck.support.diagnostics import Diagnostic
+from modelcheck.support.text import clipped, visible, wrap
 
 _MAX_REMARKS = 10
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from modelcheck.auditing.incidents.result import HarmfulRun, IncidentResult, PipelineAudit
 from modelcheck.auditing.report.pipeline_runs import trace_command
 from modelcheck.auditing.result import Audit
-from modelcheck.diagnose.incidents import clause
-from modelcheck.report.checks.instructions import instruction_record
+from modelcheck.pipelines.incidents.result import HarmfulRun, IncidentResult, PipelineAudit
+from modelcheck.pipelines.repairs.instructions import instruction_record
+from modelcheck.report.diagnose.incidents import clause
 
 
 def pipeline_record(audit: Audit, pipeline: PipelineAudit) -> dict[str, Any]:

@@ -6,18 +6,18 @@ from collections.abc import Iterator
 
 from attrs import evolve
 
-from modelcheck.auditing.incidents.findings import finding_of
-from modelcheck.auditing.incidents.phrases import harm_sentences
-from modelcheck.auditing.incidents.result import HarmfulRun
 from modelcheck.auditing.result import Audit
 from modelcheck.auditing.settings import AuditSettings
-from modelcheck.checking.repairs.variants import merged
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.loading import shipped
+from modelcheck.checking.variants.variants import merged
+from modelcheck.core.results.result import Status
+from modelcheck.language.loading import shipped
+from modelcheck.pipelines.incidents.findings import finding_of
+from modelcheck.pipelines.incidents.phrases import harm_sentences
+from modelcheck.pipelines.incidents.result import HarmfulRun
 from modelcheck.report.checks.report import traces
 from modelcheck.report.reports import Problem, diagnostic_report
-from modelcheck.results.result import Status
-from modelcheck.text import command_line, plural, visible, wrap
+from modelcheck.support.diagnostics import Diagnostic, SpecError
+from modelcheck.support.text import command_line, plural, visible, wrap
 
 
 def trace_command(audit: Audit, run: HarmfulRun) -> str:

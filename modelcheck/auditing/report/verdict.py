@@ -21,13 +21,13 @@ from collections import Counter
 from collections.abc import Iterator
 
 from modelcheck.auditing.findings.hidden_deadlock import ignores_deadlock
-from modelcheck.auditing.incidents.findings import PREVENTABLE
 from modelcheck.auditing.mutation.result import MutantVerdict
 from modelcheck.auditing.phrases import instances_text, runtime_errors_text
 from modelcheck.auditing.result import Audit
+from modelcheck.core.results.result import Status
+from modelcheck.pipelines.incidents.findings import PREVENTABLE
 from modelcheck.report.status import INDENT
-from modelcheck.results.result import Status
-from modelcheck.text import plural, wrap
+from modelcheck.support.text import plural, wrap
 
 _TOLERATED = "tolerated"
 _VERDICTS = {

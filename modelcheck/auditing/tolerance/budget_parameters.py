@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from modelcheck.analysis.reachable import reachable
 from modelcheck.auditing.mutation.separation import Separated
-from modelcheck.parse import tree
+from modelcheck.core.analysis.reachable import reachable
+from modelcheck.language.parse import tree
 
 
 def parameters_read(parts: Separated, fault: str) -> set[str]:

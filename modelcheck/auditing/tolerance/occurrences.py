@@ -9,12 +9,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import Model
-from modelcheck.model.stopping import poll
-from modelcheck.model.stuttering import is_stuttering
-from modelcheck.reference.fairness import strong_components
-from modelcheck.reference.semantics import Semantics
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.stuttering import is_stuttering
+from modelcheck.engines.reference.fairness import strong_components
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.stopping import poll
 
 _STAGES = (250, 1_000, 4_000)
 """After interpreting this many states, look for cycles. Most faults have one close to the start."""

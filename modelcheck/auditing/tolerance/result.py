@@ -9,8 +9,8 @@ from __future__ import annotations
 from attrs import field
 
 from modelcheck.checking.faults.frontiers import Budgets
-from modelcheck.lazy_attrs import frozen
-from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult
+from modelcheck.support.lazy_attrs import frozen
 
 
 @frozen

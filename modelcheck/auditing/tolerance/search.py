@@ -40,11 +40,11 @@ from modelcheck.checking.faults.frontiers import (
     verdicts_of,
 )
 from modelcheck.checking.faults.lattice import Point
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import ERROR_KINDS, Action, Check, ExpectHolds
-from modelcheck.model.stopping import OutOfTime, stopping_when
-from modelcheck.native.options import SearchOptions
-from modelcheck.results.outcome import Outcome, Verdict
+from modelcheck.core.model.model import ERROR_KINDS, Action, Check, ExpectHolds
+from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.support.limits import Limits
+from modelcheck.support.stopping import OutOfTime, stopping_when
 
 _MOST_COMBINATIONS = 20_000
 _MOST_FAULTS = 7

@@ -18,17 +18,24 @@ from typing import TypeAlias
 
 from attrs import evolve
 
-from modelcheck.callbacks import never
 from modelcheck.checking.allowance import Allowance
 from modelcheck.checking.faults.frontiers import Budgets, FrontierSearch, verdicts_of
 from modelcheck.checking.faults.lattice import Point
-from modelcheck.model.settings import Settings
-from modelcheck.model.view import outermost
-from modelcheck.native.options import SearchOptions
-from modelcheck.results.expectations import should_hold
-from modelcheck.results.outcome import VIOLATED, Cause, Causes, Outcome, PropertyResult, Verdict
-from modelcheck.results.progress import Progress
-from modelcheck.results.reasons import Evaluated, Where
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.view import outermost
+from modelcheck.core.results.expectations import should_hold
+from modelcheck.core.results.outcome import (
+    VIOLATED,
+    Cause,
+    Causes,
+    Outcome,
+    PropertyResult,
+    Verdict,
+)
+from modelcheck.core.results.progress import Progress
+from modelcheck.core.results.reasons import Evaluated, Where
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.support.callbacks import never
 
 Search: TypeAlias = Callable[[Settings, SearchOptions, Progress], Outcome]
 """Searches the check with other fault budgets. Raises SpecError."""

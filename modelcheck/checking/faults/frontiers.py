@@ -17,11 +17,11 @@ from typing import TypeAlias
 
 from modelcheck.checking.allowance import COMPILING, Allowance, work_of
 from modelcheck.checking.faults.lattice import Lattice, Point
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.model import ERROR_KINDS
-from modelcheck.model.settings import Settings
-from modelcheck.model.stopping import OutOfTime
-from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
+from modelcheck.core.model.model import ERROR_KINDS
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import VIOLATED, Outcome, Verdict
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.stopping import OutOfTime
 
 Budgets: TypeAlias = tuple[int | None, ...]
 """How often each of the varied faults may happen, in their order; None is any number."""

@@ -13,7 +13,7 @@ from itertools import product
 from operator import le
 from typing import TypeAlias
 
-from modelcheck.results.outcome import VIOLATED, Verdict
+from modelcheck.core.results.outcome import VIOLATED, Verdict
 
 Point: TypeAlias = tuple[int, ...]
 """A combination of budgets, as an index into the levels of each fault."""

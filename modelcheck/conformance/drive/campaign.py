@@ -37,8 +37,8 @@ from modelcheck.conformance.drive.playback import Ending, initial_nodes, play
 from modelcheck.conformance.drive.races.tester import OverlapTester
 from modelcheck.conformance.drive.run import RunFailed, Session, SystemRun
 from modelcheck.conformance.drive.schedule import Input
-from modelcheck.model.deadline import Deadline
-from modelcheck.model.values import State
+from modelcheck.core.model.values import State
+from modelcheck.support.deadline import Deadline
 
 _LONGEST_RUN = 80
 """After this many steps a run takes on no more goals. Long runs are slow to shrink."""

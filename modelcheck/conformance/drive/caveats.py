@@ -14,6 +14,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
+from modelcheck.checking.search import search
 from modelcheck.conformance.drive.campaign import Campaign
 from modelcheck.conformance.drive.following.observed_parts import ObservedParts
 from modelcheck.conformance.drive.planning.own_decisions import untestable_conditions
@@ -22,15 +23,14 @@ from modelcheck.conformance.drive.planning.scripts import SEARCH_STATES
 from modelcheck.conformance.drive.playback import Ending
 from modelcheck.conformance.drive.result import DriveResult
 from modelcheck.conformance.tracking.properties import expected_to_hold, unlisted
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check, Invariant, Model, Reachable, StepProperty
-from modelcheck.native.options import SearchOptions
-from modelcheck.results.caveats import Gap
-from modelcheck.results.expectations import is_listed
-from modelcheck.results.outcome import Verdict
-from modelcheck.running.search import search
-from modelcheck.text import plural
+from modelcheck.core.model.model import Check, Invariant, Model, Reachable, StepProperty
+from modelcheck.core.results.caveats import Gap
+from modelcheck.core.results.expectations import is_listed
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
+from modelcheck.support.text import plural
 
 NOTHING_OBSERVED = "nothing was tested: `observe` reported no variable"
 

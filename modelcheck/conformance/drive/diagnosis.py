@@ -15,12 +15,7 @@ from itertools import pairwise
 
 from attrs import evolve
 
-from modelcheck.conformance.drive.following.follower import (
-    Candidates,
-    Deviation,
-    Follower,
-    History,
-)
+from modelcheck.conformance.drive.following.follower import Candidates, Deviation, Follower, History
 from modelcheck.conformance.drive.following.requests import RequestFollower
 from modelcheck.conformance.drive.planning.parameters import with_parameter_guards
 from modelcheck.conformance.drive.races.timeline import doubts, rejected_orders, timeline
@@ -34,15 +29,15 @@ from modelcheck.conformance.records.errors import BadValue
 from modelcheck.conformance.tracking.broken_checks import checks_allowing
 from modelcheck.conformance.tracking.patterns import differing, show_pattern
 from modelcheck.conformance.tracking.steps import Move, Stepper, false_conditions
-from modelcheck.diagnose.disabled import attempts
-from modelcheck.diagnostics import SpecError, listing
-from modelcheck.model.model import Action, Model
-from modelcheck.model.statements import Guard
-from modelcheck.model.values import State, show, values_of
-from modelcheck.reference.replay import selector
-from modelcheck.reference.semantics import Semantics
+from modelcheck.core.model.model import Action, Model
+from modelcheck.core.model.statements import Guard
+from modelcheck.core.model.values import State, show, values_of
+from modelcheck.core.results.trace import Process, Step, Trace
+from modelcheck.engines.reference.replay import selector
+from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.report.checks.why_not import reasons
-from modelcheck.results.trace import Process, Step, Trace
+from modelcheck.report.diagnose.disabled import attempts
+from modelcheck.support.diagnostics import SpecError, listing
 
 
 def diagnose(found: SystemRun, subject: Subject | None, width: int, *, shrink: bool) -> FailedRun:

@@ -28,6 +28,7 @@ from contextlib import contextmanager, nullcontext, suppress
 
 from attrs import evolve
 
+from modelcheck.checking.search import search
 from modelcheck.conformance.drive.adapters.adapter import Adapter, AdapterFailure
 from modelcheck.conformance.drive.adapters.python_adapter import PythonAdapter
 from modelcheck.conformance.drive.campaign import Campaign
@@ -58,13 +59,12 @@ from modelcheck.conformance.drive.subject import Subject
 from modelcheck.conformance.tracking.properties import expected_to_hold
 from modelcheck.conformance.tracking.replies import returns_a_value
 from modelcheck.conformance.tracking.steps import false_conditions
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check
-from modelcheck.native.options import SearchOptions
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.caveats import Caveats, Gap
+from modelcheck.engines.native.options import SearchOptions
 from modelcheck.report.reports import ReportOptions
-from modelcheck.results.caveats import Caveats, Gap
-from modelcheck.running.search import search
+from modelcheck.support.diagnostics import Diagnostic, SpecError
+from modelcheck.support.limits import Limits
 
 MOST_EDGES = 60_000
 """The inputs that planning explores: about five seconds of work, or minutes with large modules."""

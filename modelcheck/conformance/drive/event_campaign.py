@@ -41,11 +41,11 @@ from modelcheck.conformance.tracking.assumptions import (
 )
 from modelcheck.conformance.tracking.bounds import RequestedCheck, WidenedCheck
 from modelcheck.conformance.tracking.obstacles import bounds_behind
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.model.deadline import Deadline
-from modelcheck.model.model import Check, ExpectScenario
-from modelcheck.model.settings import Settings
-from modelcheck.results.caveats import Gap
+from modelcheck.core.model.model import Check, ExpectScenario
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.caveats import Gap
+from modelcheck.support.deadline import Deadline
+from modelcheck.support.diagnostics import Diagnostic, SpecError
 
 _MOST_FUTILE_LIFTS = 3
 """Bounds stop growing once they have grown this often in a row without letting a run go on."""

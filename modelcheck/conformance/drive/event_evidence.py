@@ -24,11 +24,11 @@ from modelcheck.conformance.tracking.obstacles import (
     bounds_behind,
 )
 from modelcheck.conformance.tracking.triggers import property_lines
-from modelcheck.model.statements import Guard
-from modelcheck.model.stuttering import is_stuttering
-from modelcheck.model.values import State
-from modelcheck.results.caveats import Gap
-from modelcheck.text import plural
+from modelcheck.core.model.statements import Guard
+from modelcheck.core.model.stuttering import is_stuttering
+from modelcheck.core.model.values import State
+from modelcheck.core.results.caveats import Gap
+from modelcheck.support.text import plural
 
 
 class Evidence:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Literal, TypeAlias, get_args
 
-from modelcheck.callbacks import never
-from modelcheck.lazy_attrs import frozen
+from modelcheck.support.callbacks import never
+from modelcheck.support.lazy_attrs import frozen
 
 Cover: TypeAlias = Literal["guards", "transitions", "random"]
 

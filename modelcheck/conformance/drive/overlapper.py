@@ -44,7 +44,7 @@ from modelcheck.conformance.drive.schedule import (
     StopRecord,
 )
 from modelcheck.conformance.tracking.patterns import Entries, Fact
-from modelcheck.results.caveats import Caveats, Gap
+from modelcheck.core.results.caveats import Caveats, Gap
 
 Read: TypeAlias = Callable[[object], Sequence[Fact]]
 """Reads what `observe` has returned during a pause; the result is empty if that is invalid."""

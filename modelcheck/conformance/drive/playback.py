@@ -12,11 +12,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from enum import Enum, auto
 
-from modelcheck.analysis.reachable import reachable
 from modelcheck.conformance.drive.planning.graph import InputGraph, Node
 from modelcheck.conformance.drive.planning.scripts import Script, ScriptStep
 from modelcheck.conformance.drive.run import SystemRun
 from modelcheck.conformance.drive.schedule import Input
+from modelcheck.core.analysis.reachable import reachable
 
 
 class Ending(Enum):

@@ -38,7 +38,7 @@ from modelcheck.report.trace.picture.build import drawn_picture_of
 from modelcheck.report.trace.picture.data import Finding
 from modelcheck.report.trace.picture.svg import svg
 from modelcheck.report.trace.table import table
-from modelcheck.text import plural, visible, wrap
+from modelcheck.support.text import plural, visible, wrap
 
 _MOST_MISSED = 10
 _MOST_UNCONFIRMED = 3

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 
 from attrs import evolve
 
+from modelcheck.checking.search import search
 from modelcheck.conformance.drive.diagnosis import diagnose
 from modelcheck.conformance.drive.following.requests import RequestFollower
 from modelcheck.conformance.drive.options import DriveOptions
@@ -19,17 +20,16 @@ from modelcheck.conformance.drive.playback import offered_inputs
 from modelcheck.conformance.drive.result import DriveResult, Replay, ReplayOutcome
 from modelcheck.conformance.drive.run import Session, System, SystemRun
 from modelcheck.conformance.drive.subject import Subject
-from modelcheck.diagnostics import Diagnostic, SpecError, hint, listing
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check, Invariant, Property, StepProperty
-from modelcheck.model.terms import Read
-from modelcheck.model.variables import Variable
-from modelcheck.model.visit import walk
-from modelcheck.native.options import SearchOptions
-from modelcheck.results.caveats import Gap
-from modelcheck.results.outcome import Verdict
-from modelcheck.results.trace import Trace
-from modelcheck.running.search import search
+from modelcheck.core.model.model import Check, Invariant, Property, StepProperty
+from modelcheck.core.model.terms import Read
+from modelcheck.core.model.variables import Variable
+from modelcheck.core.model.visit import walk
+from modelcheck.core.results.caveats import Gap
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.core.results.trace import Trace
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.support.diagnostics import Diagnostic, SpecError, hint, listing
+from modelcheck.support.limits import Limits
 
 
 def reproduce(subject: Subject, system: System, options: DriveOptions, width: int) -> DriveResult:

@@ -16,8 +16,8 @@ from modelcheck.conformance.drive.races.racer import Avoided, Plan
 from modelcheck.conformance.drive.races.tester import OverlapTester
 from modelcheck.conformance.drive.run import RunFailed, Session, SystemRun
 from modelcheck.conformance.drive.schedule import Input, Overlap, invalid_entry, read_entry
-from modelcheck.diagnostics import hint
-from modelcheck.results.caveats import Caveats, Gap
+from modelcheck.core.results.caveats import Caveats, Gap
+from modelcheck.support.diagnostics import hint
 
 _START = re.compile(r"\[initial state ([1-9][0-9]{0,8})\]")
 

@@ -8,14 +8,14 @@ from attrs import field
 
 from modelcheck.conformance.drive.pausing.pauses import CodeLine
 from modelcheck.conformance.drive.tried import Tried
-from modelcheck.diagnose.message import message_along
-from modelcheck.diagnostics import Diagnostic
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import Check, Model
-from modelcheck.results.caveats import Caveats, Gap
-from modelcheck.results.public_result import PublicResult
-from modelcheck.results.result import Status
-from modelcheck.results.trace import Trace
+from modelcheck.core.model.model import Check, Model
+from modelcheck.core.results.caveats import Caveats, Gap
+from modelcheck.core.results.public_result import PublicResult
+from modelcheck.core.results.result import Status
+from modelcheck.core.results.trace import Trace
+from modelcheck.report.diagnose.message import message_along
+from modelcheck.support.diagnostics import Diagnostic
+from modelcheck.support.lazy_attrs import frozen
 
 OUT_OF_TIME = Gap(None, "time ran out before all runs were made", "raise `seconds`")
 

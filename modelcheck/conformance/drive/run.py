@@ -23,7 +23,6 @@ from functools import cached_property, partial
 
 from attrs import Factory, evolve
 
-from modelcheck.callbacks import never
 from modelcheck.conformance.drive.adapters.adapter import (
     Adapter,
     AdapterFailure,
@@ -50,9 +49,10 @@ from modelcheck.conformance.drive.planning.routes import Routes
 from modelcheck.conformance.drive.schedule import CallRecord, Entry, Input, Overlap, SystemEvent
 from modelcheck.conformance.records.errors import BadValue
 from modelcheck.conformance.tracking.patterns import Fact
-from modelcheck.lazy_attrs import define
-from modelcheck.model.values import State
+from modelcheck.core.model.values import State
 from modelcheck.report.trace.cells import Slot, lanes
+from modelcheck.support.callbacks import never
+from modelcheck.support.lazy_attrs import define
 
 _FIRST_PAUSE_SECONDS = 0.001
 _LONGEST_PAUSE_SECONDS = 0.05

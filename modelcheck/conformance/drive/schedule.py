@@ -22,10 +22,10 @@ from modelcheck.conformance.drive.pausing.pauses import (
     Interruption,
 )
 from modelcheck.conformance.tracking.patterns import Fact
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.lazy_attrs import define, frozen
-from modelcheck.model.values import Value
-from modelcheck.text import clipped
+from modelcheck.core.model.values import Value
+from modelcheck.support.diagnostics import Diagnostic, SpecError
+from modelcheck.support.lazy_attrs import define, frozen
+from modelcheck.support.text import clipped
 
 
 class Input(NamedTuple):

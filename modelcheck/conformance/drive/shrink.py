@@ -15,7 +15,7 @@ from modelcheck.conformance.drive.planning.graph import InputGraph, Node
 from modelcheck.conformance.drive.run import SystemRun
 from modelcheck.conformance.drive.schedule import Entry, Input, Overlap, SystemEvent
 from modelcheck.conformance.tracking.patterns import differing
-from modelcheck.model.deadline import Deadline
+from modelcheck.support.deadline import Deadline
 
 _MOST_ENTRIES = 20_000
 _MOST_SECONDS = 30.0

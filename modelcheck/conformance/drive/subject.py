@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.lazy_attrs import frozen
-from modelcheck.loading.file import File
-from modelcheck.model.model import Check
-from modelcheck.model.settings import Settings, SettingsLike
+from modelcheck.core.model.model import Check
+from modelcheck.core.model.settings import Settings, SettingsLike
+from modelcheck.language.loading.file import File
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.lazy_attrs import frozen
 
 
 @frozen

@@ -15,8 +15,8 @@ from collections.abc import Iterator
 from modelcheck.conformance.drive.pausing.pauses import ContactPoint
 from modelcheck.conformance.drive.pausing.wire import hidden
 from modelcheck.conformance.drive.schedule import CallRecord, Ending, Raised
-from modelcheck.lazy_attrs import frozen
-from modelcheck.text import clipped, plural
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.text import clipped, plural
 
 NEVER_TRIED = ("separate processes", "anything between two contacts, such as a race in memory")
 

@@ -20,15 +20,15 @@ from modelcheck.conformance.records.times import as_skew, skew_assumptions
 from modelcheck.conformance.records.translation import Translate, by_function, by_renaming
 from modelcheck.conformance.records.unread_fields import unread_assumptions
 from modelcheck.conformance.tracking.patterns import UNKNOWN, StoredNames, ValuePatterns, is_value
-from modelcheck.diagnostics import Diagnostic, SpecError, listing
-from modelcheck.linearizability.sequential import Sequential
-from modelcheck.model.deadline import Deadline
-from modelcheck.model.limits import Limits
-from modelcheck.model.memory_watch import MemoryWatch
-from modelcheck.model.model import Linearizable
-from modelcheck.model.stopping import OutOfTime, stopping_when
-from modelcheck.results.caveats import Caveats, Gap
-from modelcheck.text import plural
+from modelcheck.core.linearizability.sequential import Sequential
+from modelcheck.core.model.model import Linearizable
+from modelcheck.core.results.caveats import Caveats, Gap
+from modelcheck.support.deadline import Deadline
+from modelcheck.support.diagnostics import Diagnostic, SpecError, listing
+from modelcheck.support.limits import Limits
+from modelcheck.support.memory_watch import MemoryWatch
+from modelcheck.support.stopping import OutOfTime, stopping_when
+from modelcheck.support.text import plural
 
 MAX_STATES = 2_000_000
 """The default limit on the nodes of the search for one key. They take about 600 MB."""

@@ -17,9 +17,9 @@ import edn_format
 from modelcheck.conformance.histories.jepsen import is_jepsen
 from modelcheck.conformance.histories.reading import is_event
 from modelcheck.conformance.records.json_lines import JsonLine, RepeatedKey, unique_keys
-from modelcheck.diagnostics import Diagnostic, Label, SpecError
-from modelcheck.model.stopping import poll
-from modelcheck.source import Source, Span
+from modelcheck.support.diagnostics import Diagnostic, Label, SpecError
+from modelcheck.support.source import Source, Span
+from modelcheck.support.stopping import poll
 
 _TAG = r"#[A-Za-z][^\s,\[\]{}()\"]*"
 _TEXT = r'"[^"\\]*(?:\\.[^"\\]*)*"|\\.|;[^\n]*'

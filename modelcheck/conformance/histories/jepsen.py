@@ -15,12 +15,12 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from modelcheck.conformance.records.errors import BadValue, unknown_name
-from modelcheck.linearizability.sequential import writes
-from modelcheck.model import terms, types
-from modelcheck.model.model import ObjectOperation, SequentialObject
-from modelcheck.model.statements import Choice, Guard, ReturnOperation
-from modelcheck.model.visit import walk
-from modelcheck.results.caveats import Gap
+from modelcheck.core.linearizability.sequential import writes
+from modelcheck.core.model import terms, types
+from modelcheck.core.model.model import ObjectOperation, SequentialObject
+from modelcheck.core.model.statements import Choice, Guard, ReturnOperation
+from modelcheck.core.model.visit import walk
+from modelcheck.core.results.caveats import Gap
 
 _TYPES = ("invoke", "ok", "fail", "info")
 _FIELDS = frozenset({"process", "type", "f", "value", "key"})

@@ -30,13 +30,13 @@ from modelcheck.conformance.histories.queues import QueueHistory, has_distinct_v
 from modelcheck.conformance.histories.result import HistoryViolation
 from modelcheck.conformance.histories.search import LinearizationSearch
 from modelcheck.conformance.records.times import Time
-from modelcheck.interpreter.frame import Failed
-from modelcheck.linearizability.sequential import Sequential
-from modelcheck.model.events import Answer
-from modelcheck.model.failure import Failure
-from modelcheck.model.limits import Stop, StopReason
-from modelcheck.model.stopping import polling
-from modelcheck.model.values import State
+from modelcheck.core.interpreter.frame import Failed
+from modelcheck.core.linearizability.sequential import Sequential
+from modelcheck.core.model.events import Answer
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.values import State
+from modelcheck.support.limits import Stop, StopReason
+from modelcheck.support.stopping import polling
 
 Problem: TypeAlias = HistoryViolation | Stop | Failure
 """Why no linearization was found."""

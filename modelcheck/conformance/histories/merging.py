@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from modelcheck.conformance.histories.operations import HistoryEvent, HistoryOperation
-from modelcheck.model.stopping import polling
+from modelcheck.support.stopping import polling
 
 
 def conflict(

@@ -13,21 +13,28 @@ from pathlib import Path
 
 from attrs import evolve
 
-from modelcheck.diagnostics import Collector, Diagnostic, Label, SpecError, did_you_mean, listing
-from modelcheck.loading import loader, shipped
-from modelcheck.loading.file import File
-from modelcheck.model.model import Linearizable, SequentialObject
-from modelcheck.model.terms import MapOf, Universe
-from modelcheck.model.types import Map, Type
-from modelcheck.model.values import is_finite
-from modelcheck.model.visit import dependence, parameter_in, walk
-from modelcheck.parse import tree
-from modelcheck.parse.fragments import parse_object
-from modelcheck.parse.stored import parse
-from modelcheck.resolve.file import elaborate_open
-from modelcheck.resolve.symbols.copies import unelaborated
-from modelcheck.resolve.symbols.uses import UNWANTED
-from modelcheck.source import Source
+from modelcheck.core.model.model import Linearizable, SequentialObject
+from modelcheck.core.model.terms import MapOf, Universe
+from modelcheck.core.model.types import Map, Type
+from modelcheck.core.model.values import is_finite
+from modelcheck.core.model.visit import dependence, parameter_in, walk
+from modelcheck.language.loading import loader, shipped
+from modelcheck.language.loading.file import File
+from modelcheck.language.parse import tree
+from modelcheck.language.parse.fragments import parse_object
+from modelcheck.language.parse.stored import parse
+from modelcheck.language.resolve.file import elaborate_open
+from modelcheck.language.resolve.symbols.copies import unelaborated
+from modelcheck.language.resolve.symbols.uses import UNWANTED
+from modelcheck.support.diagnostics import (
+    Collector,
+    Diagnostic,
+    Label,
+    SpecError,
+    did_you_mean,
+    listing,
+)
+from modelcheck.support.source import Source
 
 OPTION = "--object"
 

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from modelcheck.conformance.records.times import Time
 from modelcheck.conformance.tracking.patterns import Pattern
-from modelcheck.model.values import Value
+from modelcheck.core.model.values import Value
 
 
 class HistoryEvent(NamedTuple):

@@ -14,7 +14,7 @@ from typing import Any
 from modelcheck.conformance.histories.operations import HistoryOperation
 from modelcheck.conformance.histories.search import Summary
 from modelcheck.conformance.tracking.patterns import UNKNOWN, is_value
-from modelcheck.model.values import State
+from modelcheck.core.model.values import State
 
 
 def by_prefixes(history: Sequence[HistoryOperation]) -> Summary | None:

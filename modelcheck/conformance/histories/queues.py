@@ -30,7 +30,7 @@ from modelcheck.conformance.histories.operations import HistoryEvent, HistoryOpe
 from modelcheck.conformance.histories.result import QueueFault, QueuePattern
 from modelcheck.conformance.records.times import Time
 from modelcheck.conformance.tracking.patterns import is_value
-from modelcheck.model.values import Value
+from modelcheck.core.model.values import Value
 
 Clock: TypeAlias = Callable[[HistoryEvent], Time]
 

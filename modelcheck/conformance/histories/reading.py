@@ -31,13 +31,13 @@ from modelcheck.conformance.records.stray_fields import (
 from modelcheck.conformance.records.times import Time, read_time
 from modelcheck.conformance.records.unread_fields import UnreadFields
 from modelcheck.conformance.tracking.patterns import Pattern, ValuePatterns, with_plain_maps
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.lazy_attrs import define
-from modelcheck.model.model import ObjectOperation, SequentialObject
-from modelcheck.model.types import Int, Range, Sort
-from modelcheck.model.values import Value
-from modelcheck.results.caveats import Gap
-from modelcheck.text import plural
+from modelcheck.core.model.model import ObjectOperation, SequentialObject
+from modelcheck.core.model.types import Int, Range, Sort
+from modelcheck.core.model.values import Value
+from modelcheck.core.results.caveats import Gap
+from modelcheck.support.diagnostics import Diagnostic, SpecError
+from modelcheck.support.lazy_attrs import define
+from modelcheck.support.text import plural
 
 KINDS = ("call", "return", "abandon", "fail")
 """A line needs one of these fields to be an event."""

@@ -17,10 +17,10 @@ from modelcheck.conformance.tracking.patterns import (
     is_value,
     show_pattern,
 )
-from modelcheck.model import types
-from modelcheck.model.model import SequentialObject
-from modelcheck.model.values import show, values_of
-from modelcheck.text import clipped
+from modelcheck.core.model import types
+from modelcheck.core.model.model import SequentialObject
+from modelcheck.core.model.values import show, values_of
+from modelcheck.support.text import clipped
 
 _MOST_LISTED = 3
 _LONGEST_PART = 60

@@ -13,9 +13,9 @@ from modelcheck.conformance.records.json_lines import (
     decode_unique,
 )
 from modelcheck.conformance.records.translation import Translate
-from modelcheck.diagnostics import Diagnostic, Label, SpecError
-from modelcheck.model.stopping import poll
-from modelcheck.source import Source, Span
+from modelcheck.support.diagnostics import Diagnostic, Label, SpecError
+from modelcheck.support.source import Source, Span
+from modelcheck.support.stopping import poll
 
 _EDN = re.compile(r"(?:[\s,\[(]|;[^\n]*)*+(?:#[\w./-]+\s*)?\{[\s,]*:")
 _JSON_ARRAY = re.compile(r'\s*\[\s*(?=\{\s*")')

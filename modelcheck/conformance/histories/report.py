@@ -14,18 +14,18 @@ from modelcheck.conformance.histories.reasons import queue_reason, result_notes
 from modelcheck.conformance.histories.result import HistoryResult, HistoryViolation
 from modelcheck.conformance.histories.window import around, timeline
 from modelcheck.conformance.tracking.patterns import show_pattern
-from modelcheck.diagnose.timeline import Timeline
-from modelcheck.model.failure import Failure
-from modelcheck.model.limits import Stop, StopReason
-from modelcheck.model.values import naming_members, show
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.values import naming_members, show
 from modelcheck.report.checks.finding_picture import picture_of_history
+from modelcheck.report.diagnose.timeline import Timeline
 from modelcheck.report.reasons import stopped_by
 from modelcheck.report.reports import Report, ReportOptions, assemble
 from modelcheck.report.status import result_line
 from modelcheck.report.trace import timeline as timelines
 from modelcheck.report.trace.picture.data import Finding
 from modelcheck.report.trace.picture.svg import svg
-from modelcheck.text import WIDTH, clipped, plural, visible, wrap_notes
+from modelcheck.support.limits import Stop, StopReason
+from modelcheck.support.text import WIDTH, clipped, plural, visible, wrap_notes
 
 _CONTEXT = 8
 """The largest number of earlier operations that a timeline shows."""

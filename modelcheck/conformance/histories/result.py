@@ -9,15 +9,15 @@ from attrs import field
 
 from modelcheck.conformance.histories.operations import HistoryOperation
 from modelcheck.conformance.records.ordering import Ordering
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.events import Answer
-from modelcheck.model.failure import Failure
-from modelcheck.model.limits import Stop
-from modelcheck.model.model import Linearizable
-from modelcheck.model.values import State
-from modelcheck.results.caveats import Caveats
-from modelcheck.results.public_result import PublicResult
-from modelcheck.results.result import Status
+from modelcheck.core.model.events import Answer
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.model import Linearizable
+from modelcheck.core.model.values import State
+from modelcheck.core.results.caveats import Caveats
+from modelcheck.core.results.public_result import PublicResult
+from modelcheck.core.results.result import Status
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.limits import Stop
 
 HistoryVerdict: TypeAlias = Literal["linearizable", "not linearizable", "undecided"]
 

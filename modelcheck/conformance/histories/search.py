@@ -17,7 +17,7 @@ Three reductions keep the search small, and none loses a linearization:
 
 A caller that knows more about the object can add a fourth: a `Summary` merges equivalent states.
 
-The model checker follows all orders at once (`linearizability/linearizable.py`), which is much
+The model checker follows all orders at once (`core/linearizability/linearizable.py`), which is much
 slower on long histories.
 """
 
@@ -29,11 +29,11 @@ from itertools import islice, product
 from typing import Any, NamedTuple, TypeAlias
 
 from modelcheck.conformance.histories.operations import HistoryEvent, HistoryOperation
-from modelcheck.interpreter.frame import Failed
-from modelcheck.linearizability.sequential import Effect, Sequential
-from modelcheck.model.failure import Failure
-from modelcheck.model.stopping import poll
-from modelcheck.model.values import State
+from modelcheck.core.interpreter.frame import Failed
+from modelcheck.core.linearizability.sequential import Effect, Sequential
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.values import State
+from modelcheck.support.stopping import poll
 
 Summary: TypeAlias = Callable[[State], Hashable]
 """Gives equal values for states from which the same orders of operations explain the history."""

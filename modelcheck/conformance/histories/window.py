@@ -20,10 +20,10 @@ from modelcheck.conformance.histories.operations import HistoryEvent, HistoryOpe
 from modelcheck.conformance.histories.result import HistoryResult, HistoryViolation
 from modelcheck.conformance.records.times import Time
 from modelcheck.conformance.tracking.patterns import is_value
-from modelcheck.diagnose.timeline import Interval, Timeline, Unplaced
-from modelcheck.model.events import Caller
-from modelcheck.model.types import Sort
-from modelcheck.model.values import naming_members
+from modelcheck.core.model.events import Caller
+from modelcheck.core.model.types import Sort
+from modelcheck.core.model.values import naming_members
+from modelcheck.report.diagnose.timeline import Interval, Timeline, Unplaced
 
 _CALLER = Sort("recorded caller")
 """The type of the callers in a timeline. No file can declare a sort of this name."""

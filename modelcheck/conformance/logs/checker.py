@@ -24,7 +24,6 @@ from typing import Literal, NamedTuple
 
 from attrs import evolve
 
-from modelcheck.analysis.members import types_in
 from modelcheck.conformance.logs.closest import dead_end, early_end
 from modelcheck.conformance.logs.events import EventBeyondBounds, EventParser
 from modelcheck.conformance.logs.formats import LogFormat
@@ -63,21 +62,20 @@ from modelcheck.conformance.tracking.patterns import Patterns, numbers_in
 from modelcheck.conformance.tracking.properties import PropertyViolation
 from modelcheck.conformance.tracking.transitions import Transitions, beyond_types
 from modelcheck.conformance.tracking.triggers import Triggers, property_lines
-from modelcheck.diagnose.disabled import GuardFalse, NothingToChoose
-from modelcheck.diagnostics import Diagnostic, SpecError, hint
-from modelcheck.loading.file import File
-from modelcheck.model.deadline import Deadline
-from modelcheck.model.limits import Limits, Stop, StopReason
-from modelcheck.model.memory_watch import MemoryWatch
-from modelcheck.model.settings import Settings
-from modelcheck.model.stopping import OutOfTime, stopping_when
-from modelcheck.model.terms import Truth, Universe
-from modelcheck.model.types import Range
-from modelcheck.model.visit import conjuncts, walk
-from modelcheck.recursion import (
-    deep_recursion,
-)
-from modelcheck.results.caveats import Caveats, Gap
+from modelcheck.core.analysis.members import types_in
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.terms import Truth, Universe
+from modelcheck.core.model.types import Range
+from modelcheck.core.model.visit import conjuncts, walk
+from modelcheck.core.results.caveats import Caveats, Gap
+from modelcheck.language.loading.file import File
+from modelcheck.report.diagnose.disabled import GuardFalse, NothingToChoose
+from modelcheck.support.deadline import Deadline
+from modelcheck.support.diagnostics import Diagnostic, SpecError, hint
+from modelcheck.support.limits import Limits, Stop, StopReason
+from modelcheck.support.memory_watch import MemoryWatch
+from modelcheck.support.recursion import deep_recursion
+from modelcheck.support.stopping import OutOfTime, stopping_when
 
 MOST_STATES = 100_000
 """The default for the number of states that a search may hold in memory."""
@@ -127,7 +125,9 @@ def check_logs(
     progress: Callable[[LogProgress], object],
     on_verdict: Callable[[LogResult], object],
 ) -> LogResult:
-    """Check whether a run of a model explains some logs. `api/logs.py` describes the options.
+    """Check whether a run of a model explains some logs.
+
+    `frontends/api/logs.py` describes the options.
 
     progress    is called many times a second; if it returns true, the verdict is "undecided"
     on_verdict  is called with the result as soon as its status is known, before it gets its hints

@@ -34,8 +34,8 @@ from modelcheck.conformance.records.times import Time
 from modelcheck.conformance.tracking.events import LogEvent, RunStep
 from modelcheck.conformance.tracking.patterns import differing
 from modelcheck.conformance.tracking.properties import PropertyViolation
-from modelcheck.diagnose.disabled import attempts
-from modelcheck.interpreter.frame import Failed
+from modelcheck.core.interpreter.frame import Failed
+from modelcheck.report.diagnose.disabled import attempts
 
 _MOST_NODES = 200
 _MOST_ATTEMPTS = 1000

@@ -23,7 +23,7 @@ from modelcheck.conformance.records.times import Stamp, Time, read_time
 from modelcheck.conformance.tracking.events import LogEvent, Mode
 from modelcheck.conformance.tracking.patterns import KeyOutOfRange, Pattern, Patterns
 from modelcheck.conformance.tracking.replies import LoggedReply
-from modelcheck.model.model import Model
+from modelcheck.core.model.model import Model
 
 GAP = "?"
 """The `step` of a line that stands for one lost line."""

@@ -18,8 +18,8 @@ from modelcheck.conformance.records.translation import (
     by_renaming,
 )
 from modelcheck.conformance.records.unread_fields import unread_assumptions
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.model.model import Model
+from modelcheck.core.model.model import Model
+from modelcheck.support.diagnostics import Diagnostic, SpecError
 
 
 class LogFormat:

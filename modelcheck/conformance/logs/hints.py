@@ -17,9 +17,9 @@ from modelcheck.conformance.logs.events import EventBeyondBounds
 from modelcheck.conformance.logs.search import MatchAttempt
 from modelcheck.conformance.tracking.bounds import LARGEST_GROWTH, Bound, Kind, WidenedCheck
 from modelcheck.conformance.tracking.broken_checks import BrokenCheck, checks_allowing
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading.file import sort_sizes
-from modelcheck.model.settings import Settings
+from modelcheck.core.model.settings import Settings
+from modelcheck.language.loading.file import sort_sizes
+from modelcheck.support.diagnostics import SpecError
 
 LEAST_BUDGET = 20_000
 """The searches may visit this many states, and twice as many as those for the verdict did."""

@@ -23,8 +23,8 @@ from modelcheck.conformance.logs.events import EventParser
 from modelcheck.conformance.records.json_lines import JsonLine, JsonLines
 from modelcheck.conformance.records.times import Time, iso_time
 from modelcheck.conformance.tracking.events import LogEvent
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.model.stopping import poll
+from modelcheck.support.diagnostics import Diagnostic, SpecError
+from modelcheck.support.stopping import poll
 
 
 class FileIndex:

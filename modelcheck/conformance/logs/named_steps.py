@@ -13,8 +13,8 @@ from modelcheck.conformance.records.json_lines import JsonLine, invalid_event
 from modelcheck.conformance.records.stray_fields import LOGGER_LABELS
 from modelcheck.conformance.records.translation import named_values
 from modelcheck.conformance.records.unread_fields import some_names, unread_assumptions
-from modelcheck.model.model import Action, Model
-from modelcheck.model.types import Sort
+from modelcheck.core.model.model import Action, Model
+from modelcheck.core.model.types import Sort
 
 _MOST_KEPT = 1000
 """If the named field holds free text, each record may have another value."""

@@ -21,10 +21,10 @@ from modelcheck.conformance.tracking.patterns import (
     ValuePatterns,
 )
 from modelcheck.conformance.tracking.replies import LoggedReply, returned_values
-from modelcheck.model import terms, types
-from modelcheck.model.model import Action, Model
-from modelcheck.model.statements import Bind
-from modelcheck.model.visit import walk
+from modelcheck.core.model import terms, types
+from modelcheck.core.model.model import Action, Model
+from modelcheck.core.model.statements import Bind
+from modelcheck.core.model.visit import walk
 
 
 class _KnownNames(KeyedNames):

@@ -53,13 +53,12 @@ from modelcheck.conformance.tracking.obstacles import (
 from modelcheck.conformance.tracking.patterns import show_pattern
 from modelcheck.conformance.tracking.properties import PropertyViolation
 from modelcheck.conformance.tracking.replies import show_replies, show_reported
-from modelcheck.diagnose.blame import blame
-from modelcheck.diagnose.disabled import NothingToChoose, furthest
-from modelcheck.model.limits import Stop, StopReason
-from modelcheck.model.model import Model
-from modelcheck.model.types import Bag, Range, Seq, Set
-from modelcheck.model.values import State, naming_members, show
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.types import Bag, Range, Seq, Set
+from modelcheck.core.model.values import State, naming_members, show
 from modelcheck.report.checks.why_not import place_of_obstacle, reasons
+from modelcheck.report.diagnose.blame import blame
+from modelcheck.report.diagnose.disabled import NothingToChoose, furthest
 from modelcheck.report.json_output import place
 from modelcheck.report.reasons import stopped_by
 from modelcheck.report.reports import Report, ReportOptions, assemble
@@ -67,8 +66,9 @@ from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.status import result_line
 from modelcheck.report.trace.cells import named_slots
 from modelcheck.report.trace.violation import excerpt_of, explanation_of
-from modelcheck.source import one_line
-from modelcheck.text import WIDTH, clipped, plural, visible, wrap_notes, wrap_values
+from modelcheck.support.limits import Stop, StopReason
+from modelcheck.support.source import one_line
+from modelcheck.support.text import WIDTH, clipped, plural, visible, wrap_notes, wrap_values
 
 _LONGEST_VALUE = 400
 _MOST_VARIABLES = 60

@@ -12,14 +12,14 @@ from modelcheck.conformance.tracking.events import LogEvent, RunStep
 from modelcheck.conformance.tracking.obstacles import Obstacle
 from modelcheck.conformance.tracking.patterns import Fact
 from modelcheck.conformance.tracking.properties import PropertyViolation
-from modelcheck.diagnose.disabled import ChoiceAttempt
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.events import Reply
-from modelcheck.model.model import Action, Check, Model
-from modelcheck.model.values import State
-from modelcheck.results.caveats import Caveats
-from modelcheck.results.public_result import PublicResult
-from modelcheck.results.result import Status
+from modelcheck.core.model.events import Reply
+from modelcheck.core.model.model import Action, Check, Model
+from modelcheck.core.model.values import State
+from modelcheck.core.results.caveats import Caveats
+from modelcheck.core.results.public_result import PublicResult
+from modelcheck.core.results.result import Status
+from modelcheck.report.diagnose.disabled import ChoiceAttempt
+from modelcheck.support.lazy_attrs import frozen
 
 # --- why a run cannot take an event ----------------------------------------------------
 

@@ -31,10 +31,10 @@ from modelcheck.conformance.tracking.patterns import Opaque, differing, opaque_p
 from modelcheck.conformance.tracking.properties import PropertyViolation
 from modelcheck.conformance.tracking.transitions import Transitions
 from modelcheck.conformance.tracking.triggers import PropertyLine, Triggers
-from modelcheck.interpreter.frame import Failed
-from modelcheck.model.stopping import poll
-from modelcheck.model.values import State
-from modelcheck.reference.semantics import ActionInstance
+from modelcheck.core.interpreter.frame import Failed
+from modelcheck.core.model.values import State
+from modelcheck.engines.reference.semantics import ActionInstance
+from modelcheck.support.stopping import poll
 
 LEVELS_KEPT = 1000
 """The deepest-first search can go back at least this many events, if its states fit in memory."""

@@ -19,7 +19,7 @@ from modelcheck.conformance.records.stray_fields import (
 )
 from modelcheck.conformance.tracking.events import Mode
 from modelcheck.conformance.tracking.replies import returns_a_value
-from modelcheck.model.model import Model
+from modelcheck.core.model.model import Model
 
 EVENT_FIELDS = frozenset({"step", "steps", "args", "after", "return", "time", "key", "maybe"})
 """The fields of an event in a log."""

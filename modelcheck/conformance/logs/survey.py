@@ -27,9 +27,9 @@ from modelcheck.conformance.tracking.obstacles import LargestNumbers
 from modelcheck.conformance.tracking.patterns import KeyedNames, Opaque, Patterns, is_known, leaves
 from modelcheck.conformance.tracking.replies import returns_a_value
 from modelcheck.conformance.tracking.transitions import beyond_types
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.model.model import Model
-from modelcheck.text import listed, plural
+from modelcheck.core.model.model import Model
+from modelcheck.support.diagnostics import Diagnostic, SpecError
+from modelcheck.support.text import listed, plural
 
 _LINES_BETWEEN_REPORTS = 1024
 

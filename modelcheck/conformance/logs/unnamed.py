@@ -10,11 +10,11 @@ import math
 from collections import defaultdict
 from collections.abc import Collection, Iterator
 
-from modelcheck.analysis.members import sorts_in
 from modelcheck.conformance.tracking.events import LogEvent
 from modelcheck.conformance.tracking.patterns import UNKNOWN, Entries, Pattern
-from modelcheck.model.model import Model
-from modelcheck.model.types import Bag, Map, Option, Seq, Set, Sort, Type, Union
+from modelcheck.core.analysis.members import sorts_in
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.types import Bag, Map, Option, Seq, Set, Sort, Type, Union
 
 
 class UnnamedMembers:

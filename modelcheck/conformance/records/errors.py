@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from modelcheck.diagnostics import did_you_mean, listing
+from modelcheck.support.diagnostics import did_you_mean, listing
 
 
 class BadValue(ValueError):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, TypeAlias
 
-from modelcheck.diagnostics import Diagnostic, SpecError, hint
+from modelcheck.support.diagnostics import Diagnostic, SpecError, hint
 
 Path: TypeAlias = tuple[str, ...]
 """The keys that lead to a field, the outermost first."""

@@ -14,10 +14,10 @@ from contextlib import nullcontext, suppress
 from typing import IO, Any, NamedTuple
 
 from modelcheck.conformance.records.errors import BadValue
-from modelcheck.diagnostics import Diagnostic, Label, SpecError
-from modelcheck.model.stopping import poll
-from modelcheck.source import Source, Span
-from modelcheck.text import clipped
+from modelcheck.support.diagnostics import Diagnostic, Label, SpecError
+from modelcheck.support.source import Source, Span
+from modelcheck.support.stopping import poll
+from modelcheck.support.text import clipped
 
 LONGEST_LINE = 1 << 24
 """The maximum length of a line, in bytes."""

@@ -15,11 +15,9 @@ from decimal import Decimal
 from typing import Any, TypeAlias
 
 from modelcheck.conformance.records.json_lines import JsonLine
-from modelcheck.diagnostics import Diagnostic, Label, SpecError, hint
-from modelcheck.model.stopping import OutOfTime, polling
-from modelcheck.recursion import (
-    users_recursion_limit,
-)
+from modelcheck.support.diagnostics import Diagnostic, Label, SpecError, hint
+from modelcheck.support.recursion import users_recursion_limit
+from modelcheck.support.stopping import OutOfTime, polling
 
 MappingFunction: TypeAlias = Callable[..., Any]
 """Takes a record, and returns None, an event, or several events. It may also be a generator."""

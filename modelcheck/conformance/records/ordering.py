@@ -25,9 +25,9 @@ from modelcheck.conformance.records.errors import BadValue
 from modelcheck.conformance.records.json_lines import JsonLine
 from modelcheck.conformance.records.times import Stamp, Time, TimeFormat, is_date
 from modelcheck.conformance.records.vector_clocks import VectorClock
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.results.caveats import Gap
-from modelcheck.text import plural
+from modelcheck.core.results.caveats import Gap
+from modelcheck.support.diagnostics import Diagnostic, SpecError
+from modelcheck.support.text import plural
 
 _FAR_APART = 100
 """A pause that is this many times as long as its surroundings lies between two clocks."""

@@ -14,7 +14,7 @@ from modelcheck.conformance.records.errors import BadValue
 from modelcheck.conformance.records.fields import Path, value_at
 from modelcheck.conformance.records.json_lines import JsonLine
 from modelcheck.conformance.records.vector_clocks import VectorClock, vector_clock
-from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.support.diagnostics import Diagnostic, SpecError
 
 Time: TypeAlias = int | Decimal | float
 """A timestamp with all its digits. It is a float only if it is infinite."""

@@ -17,7 +17,7 @@ from modelcheck.conformance.records.fields import Path, find, value_at
 from modelcheck.conformance.records.json_lines import JsonLine, JsonLines, invalid_event
 from modelcheck.conformance.records.mapping import MappingFunction, mapped, wants_path
 from modelcheck.conformance.records.times import exact_time
-from modelcheck.model.stopping import poll
+from modelcheck.support.stopping import poll
 
 Translate: TypeAlias = Callable[[JsonLine], list[dict[str, Any]]]
 """Returns the events of a record, in the format of `docs/reference/logs.md`. Raises SpecError."""

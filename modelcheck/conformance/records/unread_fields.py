@@ -17,8 +17,8 @@ from typing import Any, NamedTuple
 from modelcheck.conformance.records.json_lines import READ_FIELDS, JsonLine
 from modelcheck.conformance.records.stray_fields import LOGGER_LABELS, nested_fields
 from modelcheck.conformance.records.times import Time, is_date, read_moment
-from modelcheck.results.caveats import Gap
-from modelcheck.text import clipped, listed
+from modelcheck.core.results.caveats import Gap
+from modelcheck.support.text import clipped, listed
 
 _MOST_NAMED = 4
 _LONGEST_NAME = 30

@@ -9,8 +9,8 @@ from typing import NamedTuple, TypeAlias
 
 from modelcheck.conformance.records.errors import BadValue
 from modelcheck.conformance.records.json_lines import JsonLine
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.model.stopping import polling
+from modelcheck.support.diagnostics import Diagnostic, SpecError
+from modelcheck.support.stopping import polling
 
 VectorClock: TypeAlias = Mapping[str, int]
 """For each process, how many of its events are known. Entries of 0 are left out."""

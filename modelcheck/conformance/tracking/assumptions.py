@@ -17,10 +17,10 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from modelcheck.conformance.tracking.bounds import Bound, WidenedCheck
 from modelcheck.conformance.tracking.enumeration import depending_on_size
 from modelcheck.conformance.tracking.triggers import PropertyLine, property_lines
-from modelcheck.model.settings import Settings
-from modelcheck.results.caveats import Gap
-from modelcheck.results.expectations import should_hold
-from modelcheck.text import listed, plural
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.caveats import Gap
+from modelcheck.core.results.expectations import should_hold
+from modelcheck.support.text import listed, plural
 
 _MOST_UNCHECKED_NAMED = 3
 """More properties that are never checked along a log are only counted."""

@@ -25,15 +25,15 @@ from attrs import evolve
 
 from modelcheck.conformance.tracking.influence import Constants, Influence, Role
 from modelcheck.conformance.tracking.properties import expected_to_hold
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading.file import File, interpreted_instance
-from modelcheck.model import terms, types
-from modelcheck.model.capacities import AMPLE, Inferred
-from modelcheck.model.model import Action, Check, Invariant, Model, StepProperty
-from modelcheck.model.settings import Settings
-from modelcheck.model.statements import Bind, Guard
-from modelcheck.model.stopping import poll
-from modelcheck.reference.semantics import without_budgets
+from modelcheck.core.model import terms, types
+from modelcheck.core.model.capacities import AMPLE, Inferred
+from modelcheck.core.model.model import Action, Check, Invariant, Model, StepProperty
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.statements import Bind, Guard
+from modelcheck.engines.reference.semantics import without_budgets
+from modelcheck.language.loading.file import File, interpreted_instance
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.stopping import poll
 
 UNBOUNDED = 1 << 62
 """The value of a bound that has been removed. A literal of the language has at most 64 bits."""

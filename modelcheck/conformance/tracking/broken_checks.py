@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import NamedTuple
 
-from modelcheck.loading.file import File
-from modelcheck.model.model import ExpectProperty
+from modelcheck.core.model.model import ExpectProperty
+from modelcheck.language.loading.file import File
 
 
 class BrokenCheck(NamedTuple):

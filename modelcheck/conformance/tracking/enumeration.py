@@ -13,12 +13,12 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.analysis.members import types_in
-from modelcheck.model import statements, terms, types
-from modelcheck.model.model import Invariant, Model, StepProperty
-from modelcheck.model.terms import Binder, Term
-from modelcheck.model.types import Type
-from modelcheck.model.visit import children, walk
+from modelcheck.core.analysis.members import types_in
+from modelcheck.core.model import statements, terms, types
+from modelcheck.core.model.model import Invariant, Model, StepProperty
+from modelcheck.core.model.terms import Binder, Term
+from modelcheck.core.model.types import Type
+from modelcheck.core.model.visit import children, walk
 
 
 def depending_on_size(model: Model, grown: Collection[Type]) -> Iterator[str]:

@@ -11,9 +11,9 @@ from modelcheck.conformance.records.times import Time
 from modelcheck.conformance.records.vector_clocks import VectorClock
 from modelcheck.conformance.tracking.patterns import Fact, Pattern
 from modelcheck.conformance.tracking.replies import LoggedReply
-from modelcheck.model.model import Action
-from modelcheck.model.types import Type
-from modelcheck.model.values import Value
+from modelcheck.core.model.model import Action
+from modelcheck.core.model.types import Type
+from modelcheck.core.model.values import Value
 
 
 class Mode(Enum):

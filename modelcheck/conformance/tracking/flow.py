@@ -17,11 +17,11 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator
 from typing import Any, NamedTuple, TypeAlias
 
-from modelcheck.analysis.reachable import reachable
-from modelcheck.model import statements, terms, types
-from modelcheck.model.model import Model
-from modelcheck.model.types import Type
-from modelcheck.model.visit import walk
+from modelcheck.core.analysis.reachable import reachable
+from modelcheck.core.model import statements, terms, types
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.types import Type
+from modelcheck.core.model.visit import walk
 
 
 class Holder(NamedTuple):

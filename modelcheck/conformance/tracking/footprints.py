@@ -10,11 +10,11 @@ from collections.abc import Callable, Hashable, Iterable
 from operator import itemgetter
 
 from modelcheck.conformance.tracking.steps import Move
-from modelcheck.model.model import Action, Model
-from modelcheck.model.statements import Lose, Place
-from modelcheck.model.terms import Read
-from modelcheck.model.values import State
-from modelcheck.model.visit import walk
+from modelcheck.core.model.model import Action, Model
+from modelcheck.core.model.statements import Lose, Place
+from modelcheck.core.model.terms import Read
+from modelcheck.core.model.values import State
+from modelcheck.core.model.visit import walk
 
 
 class Footprint:

@@ -16,13 +16,13 @@ from typing import Any, NamedTuple
 
 from attrs import evolve
 
-from modelcheck.interpreter.frame import Evaluator, Failed, Frame
-from modelcheck.interpreter.terms import Evaluators
-from modelcheck.model import terms
-from modelcheck.model.terms import Term
-from modelcheck.model.types import Bag, Seq, Set, Sort
-from modelcheck.model.values import State, Value
-from modelcheck.model.visit import bound_names, walk
+from modelcheck.core.interpreter.frame import Evaluator, Failed, Frame
+from modelcheck.core.interpreter.terms import Evaluators
+from modelcheck.core.model import terms
+from modelcheck.core.model.terms import Term
+from modelcheck.core.model.types import Bag, Seq, Set, Sort
+from modelcheck.core.model.values import State, Value
+from modelcheck.core.model.visit import bound_names, walk
 
 _FEW_ELEMENTS = 8
 

@@ -21,14 +21,14 @@ from typing import Any, NamedTuple
 
 from attrs import field
 
-from modelcheck.analysis.members import types_in
 from modelcheck.conformance.tracking.flow import Flow, Holder, holder_types
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model import terms, types
-from modelcheck.model.model import Model
-from modelcheck.model.statements import Effect, Guard
-from modelcheck.model.types import Type
-from modelcheck.model.visit import children, conjuncts, walk
+from modelcheck.core.analysis.members import types_in
+from modelcheck.core.model import terms, types
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.statements import Effect, Guard
+from modelcheck.core.model.types import Type
+from modelcheck.core.model.visit import children, conjuncts, walk
+from modelcheck.support.lazy_attrs import frozen
 
 _Collection = types.Set | types.Bag | types.Seq
 _Bounded = types.Range | _Collection

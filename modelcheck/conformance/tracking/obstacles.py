@@ -22,10 +22,10 @@ from collections.abc import Iterable
 from typing import TypeAlias
 
 from modelcheck.conformance.tracking.bounds import Bound, Kind, WidenedCheck
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.failure import Failure
-from modelcheck.model.limits import Stop
-from modelcheck.model.types import Bag, Range, Seq, Set, Type
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.types import Bag, Range, Seq, Set, Type
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.limits import Stop
 
 
 @frozen

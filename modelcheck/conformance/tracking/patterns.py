@@ -10,10 +10,10 @@
     {"key": value}          a map; keys that are left out are unknown
     "?"                     unknown
 
-A pattern has the layout of a value (see `model/values.py`), and an unknown part equals everything.
-So `pattern == value` tests whether a value matches. In that layout, a member of a sort is its
-number, an option is `()` or `(value,)`, a variant is `(its index, *fields)`, a set or a bag is an
-ascending tuple, and a map is the tuple of its values in the order of the keys.
+A pattern has the layout of a value (see `core/model/values.py`), and an unknown part equals
+everything. So `pattern == value` tests whether a value matches. In that layout, a member of a sort
+is its number, an option is `()` or `(value,)`, a variant is `(its index, *fields)`, a set or a bag
+is an ascending tuple, and a map is the tuple of its values in the order of the keys.
 """
 
 from __future__ import annotations
@@ -26,13 +26,12 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache, partial
 from typing import Any, NamedTuple, TypeAlias
 
-from modelcheck.analysis.members import sorts_in
 from modelcheck.conformance.records.errors import BadValue, unknown_name
-from modelcheck.diagnostics import listing
-from modelcheck.model import types
-from modelcheck.model.model import Action, Model
-from modelcheck.model.types import Type
-from modelcheck.model.values import (
+from modelcheck.core.analysis.members import sorts_in
+from modelcheck.core.model import types
+from modelcheck.core.model.model import Action, Model
+from modelcheck.core.model.types import Type
+from modelcheck.core.model.values import (
     State,
     Value,
     cardinality,
@@ -41,7 +40,8 @@ from modelcheck.model.values import (
     show,
     values_of,
 )
-from modelcheck.model.variables import Variable
+from modelcheck.core.model.variables import Variable
+from modelcheck.support.diagnostics import listing
 
 Pattern: TypeAlias = Any
 """A value in which any part may be `UNKNOWN`, `Entries` or `Opaque`."""

@@ -8,23 +8,17 @@ from attrs import field
 
 from modelcheck.conformance.tracking.events import RunStep
 from modelcheck.conformance.tracking.steps import Move, Stepper
-from modelcheck.diagnose.message import message_in
-from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.message import ViolationMessage
-from modelcheck.model.model import (
-    Check,
-    Invariant,
-    Property,
-    Reachable,
-    StepProperty,
-)
-from modelcheck.model.terms import Term
-from modelcheck.model.values import State
-from modelcheck.reference.replay import selector
-from modelcheck.reference.semantics import ActionInstance
-from modelcheck.results.expectations import matters, should_hold
-from modelcheck.source import Span
+from modelcheck.core.interpreter.frame import Failed, Frame
+from modelcheck.core.model.message import ViolationMessage
+from modelcheck.core.model.model import Check, Invariant, Property, Reachable, StepProperty
+from modelcheck.core.model.terms import Term
+from modelcheck.core.model.values import State
+from modelcheck.core.results.expectations import matters, should_hold
+from modelcheck.engines.reference.replay import selector
+from modelcheck.engines.reference.semantics import ActionInstance
+from modelcheck.report.diagnose.message import message_in
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Span
 
 
 @frozen

@@ -19,13 +19,13 @@ from modelcheck.conformance.tracking.patterns import (
     is_value,
     with_plain_maps,
 )
-from modelcheck.model import types
-from modelcheck.model.events import Reply
-from modelcheck.model.model import Action
-from modelcheck.model.statements import ReturnOperation
-from modelcheck.model.terms import Term
-from modelcheck.model.values import show
-from modelcheck.model.visit import walk
+from modelcheck.core.model import types
+from modelcheck.core.model.events import Reply
+from modelcheck.core.model.model import Action
+from modelcheck.core.model.statements import ReturnOperation
+from modelcheck.core.model.terms import Term
+from modelcheck.core.model.values import show
+from modelcheck.core.model.visit import walk
 
 
 def returned_values(action: Action) -> list[Term]:

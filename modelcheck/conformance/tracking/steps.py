@@ -14,17 +14,17 @@ from contextlib import suppress
 from functools import cached_property
 from typing import NamedTuple
 
-from modelcheck.diagnose.blame import quoted
-from modelcheck.interpreter.choices import Selector
-from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.model.events import Reply
-from modelcheck.model.model import Action, Model
-from modelcheck.model.statements import Bind, Choice, Guard, Invoke, Statement
-from modelcheck.model.terms import Term
-from modelcheck.model.values import State, Value
-from modelcheck.model.visit import conjuncts
-from modelcheck.reference.replay import selector
-from modelcheck.reference.semantics import Semantics
+from modelcheck.core.interpreter.choices import Selector
+from modelcheck.core.interpreter.frame import Failed, Frame
+from modelcheck.core.model.events import Reply
+from modelcheck.core.model.model import Action, Model
+from modelcheck.core.model.statements import Bind, Choice, Guard, Invoke, Statement
+from modelcheck.core.model.terms import Term
+from modelcheck.core.model.values import State, Value
+from modelcheck.core.model.visit import conjuncts
+from modelcheck.engines.reference.replay import selector
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.report.diagnose.blame import quoted
 
 
 class Move(NamedTuple):

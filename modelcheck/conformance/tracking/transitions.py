@@ -14,7 +14,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
-from modelcheck.analysis.members import types_in
 from modelcheck.conformance.tracking.bounds import Kind, WidenedCheck
 from modelcheck.conformance.tracking.enumeration import depending_on_size
 from modelcheck.conformance.tracking.events import LogEvent, Mode
@@ -37,16 +36,17 @@ from modelcheck.conformance.tracking.patterns import (
     numbers_in,
 )
 from modelcheck.conformance.tracking.properties import PropertyViolation, step_frames
-from modelcheck.interpreter.choices import Selector
-from modelcheck.interpreter.frame import Frame
-from modelcheck.model.failure import Failure
-from modelcheck.model.model import Action, Invariant, StepProperty
-from modelcheck.model.statements import Guard
-from modelcheck.model.terms import Binder, Interval, Name, Read, Term, Values
-from modelcheck.model.types import Bag, Map, Option, Range, Seq, Set, Type, Union
-from modelcheck.model.values import State, Value
-from modelcheck.model.visit import walk
-from modelcheck.reference import semantics
+from modelcheck.core.analysis.members import types_in
+from modelcheck.core.interpreter.choices import Selector
+from modelcheck.core.interpreter.frame import Frame
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.model import Action, Invariant, StepProperty
+from modelcheck.core.model.statements import Guard
+from modelcheck.core.model.terms import Binder, Interval, Name, Read, Term, Values
+from modelcheck.core.model.types import Bag, Map, Option, Range, Seq, Set, Type, Union
+from modelcheck.core.model.values import State, Value
+from modelcheck.core.model.visit import walk
+from modelcheck.engines.reference import semantics
 
 MOST_CHOICES = 1 << 16
 """An unknown argument with more possible values than this is guessed, not enumerated."""

@@ -14,16 +14,16 @@ from typing import NamedTuple
 
 from attrs import evolve
 
-from modelcheck.analysis.antecedent import lines_of
 from modelcheck.conformance.tracking.incremental import Persistence
 from modelcheck.conformance.tracking.properties import step_frames
 from modelcheck.conformance.tracking.transitions import Transitions
-from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.model import terms
-from modelcheck.model.model import Invariant, Model, StepProperty
-from modelcheck.model.terms import Term
-from modelcheck.model.values import State
-from modelcheck.reference.semantics import ActionInstance
+from modelcheck.core.analysis.antecedent import lines_of
+from modelcheck.core.interpreter.frame import Failed, Frame
+from modelcheck.core.model import terms
+from modelcheck.core.model.model import Invariant, Model, StepProperty
+from modelcheck.core.model.terms import Term
+from modelcheck.core.model.values import State
+from modelcheck.engines.reference.semantics import ActionInstance
 
 _ALWAYS = terms.Truth(True)
 

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from typing import Any
 
+from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.core.results.reasons import NotWithinSteps, Reason, UndecidedReason
 from modelcheck.report.checks import json_output
 from modelcheck.report.checks.simulation import partial_verdict
 from modelcheck.report.reasons import reason_text
-from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.results.reasons import NotWithinSteps, Reason, UndecidedReason
-from modelcheck.text import plural
+from modelcheck.support.text import plural
 
 
 def verdict(outcome: Outcome, bound: int) -> str:

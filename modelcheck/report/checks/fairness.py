@@ -7,10 +7,10 @@ is its result with weak in place of strong fairness, and `Mark.dropped` that wit
 
 from __future__ import annotations
 
+from modelcheck.core.results.outcome import FairnessNeeded, Mark, Outcome, PropertyResult, Verdict
 from modelcheck.report.reasons import reason_text
 from modelcheck.report.status import INDENT
-from modelcheck.results.outcome import FairnessNeeded, Mark, Outcome, PropertyResult, Verdict
-from modelcheck.text import plural, visible
+from modelcheck.support.text import plural, visible
 
 
 def needs(outcome: Outcome) -> list[str]:

@@ -7,9 +7,7 @@ from collections.abc import Collection, Iterator, Sequence
 
 from attrs import evolve
 
-from modelcheck.diagnose.blame import quoted
-from modelcheck.diagnose.timeline import Timeline
-from modelcheck.model.model import (
+from modelcheck.core.model.model import (
     AlwaysPossible,
     Check,
     Invariant,
@@ -18,10 +16,13 @@ from modelcheck.model.model import (
     Reachable,
     StepProperty,
 )
-from modelcheck.model.terms import Read
-from modelcheck.model.view import outermost
-from modelcheck.model.visit import walk
+from modelcheck.core.model.terms import Read
+from modelcheck.core.model.view import outermost
+from modelcheck.core.model.visit import walk
+from modelcheck.core.results.outcome import VIOLATED, PropertyResult
 from modelcheck.report.checks import words
+from modelcheck.report.diagnose.blame import quoted
+from modelcheck.report.diagnose.timeline import Timeline
 from modelcheck.report.reasons import reason_text
 from modelcheck.report.snippet import Mark
 from modelcheck.report.trace import timeline
@@ -37,9 +38,8 @@ from modelcheck.report.trace.picture.data import (
     SourceLine,
 )
 from modelcheck.report.trace.violation import abstract_of, explained, timeline_of
-from modelcheck.results.outcome import VIOLATED, PropertyResult
-from modelcheck.source import Source
-from modelcheck.text import prose, visible
+from modelcheck.support.source import Source
+from modelcheck.support.text import prose, visible
 
 _AFTER_THE_TERM = re.compile(r"(\) as \w+)?\s*(#.*)?$")
 """Matches what may follow an expression on its line: the end of a `use`, and a comment."""

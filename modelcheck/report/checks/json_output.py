@@ -9,25 +9,13 @@ from typing import Any
 
 from attrs import asdict
 
-from modelcheck.analysis.antecedent import lines_of
-from modelcheck.analysis.fairness_instances import checks_liveness, promises
-from modelcheck.diagnose.message import message_of
-from modelcheck.diagnose.proof_variables import with_proof_variables
-from modelcheck.model.model import Check, Model
-from modelcheck.model.stopping import if_time_allows
-from modelcheck.model.values import show
-from modelcheck.report.checks import modules, summary
-from modelcheck.report.checks.finding_picture import picture_of_finding
-from modelcheck.report.checks.unfinished import estimate_of
-from modelcheck.report.checks.words import expectation, unexpected_violations, unmet
-from modelcheck.report.json_output import place, run_of
-from modelcheck.report.reasons import reason_text, stop_texts
-from modelcheck.report.trace import timeline
-from modelcheck.report.trace.deciding import blamed_stage
-from modelcheck.report.trace.violation import abstract_of, explained, timeline_of, violation_id
-from modelcheck.results.expectations import matters
-from modelcheck.results.itf import encode
-from modelcheck.results.outcome import (
+from modelcheck.core.analysis.antecedent import lines_of
+from modelcheck.core.analysis.fairness_instances import checks_liveness, promises
+from modelcheck.core.model.model import Check, Model
+from modelcheck.core.model.values import show
+from modelcheck.core.results.expectations import matters
+from modelcheck.core.results.itf import encode
+from modelcheck.core.results.outcome import (
     Causes,
     FairnessNeeded,
     LargerInstances,
@@ -37,7 +25,19 @@ from modelcheck.results.outcome import (
     Proposal,
     SmallerInstances,
 )
-from modelcheck.results.trace import LoopFairness
+from modelcheck.core.results.trace import LoopFairness
+from modelcheck.report.checks import modules, summary
+from modelcheck.report.checks.finding_picture import picture_of_finding
+from modelcheck.report.checks.unfinished import estimate_of
+from modelcheck.report.checks.words import expectation, unexpected_violations, unmet
+from modelcheck.report.diagnose.message import message_of
+from modelcheck.report.diagnose.proof_variables import with_proof_variables
+from modelcheck.report.json_output import place, run_of
+from modelcheck.report.reasons import reason_text, stop_texts
+from modelcheck.report.trace import timeline
+from modelcheck.report.trace.deciding import blamed_stage
+from modelcheck.report.trace.violation import abstract_of, explained, timeline_of, violation_id
+from modelcheck.support.stopping import if_time_allows
 
 
 def check(outcome: Outcome) -> dict[str, Any]:

@@ -6,11 +6,11 @@ it comes with the message of the error that rejected it, or with its undecided o
 
 from __future__ import annotations
 
+from modelcheck.core.results.outcome import LargerInstances, Outcome, Sizes, Verdict
+from modelcheck.core.results.reasons import Stopped
 from modelcheck.report.checks.words import few, finding, unexpected_violations
 from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.report.status import INDENT
-from modelcheck.results.outcome import LargerInstances, Outcome, Sizes, Verdict
-from modelcheck.results.reasons import Stopped
 
 _MOST_SHOWN = 3
 

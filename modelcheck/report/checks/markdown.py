@@ -7,7 +7,9 @@ from urllib.parse import quote
 
 from attrs import evolve
 
-from modelcheck.model.model import Check
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.outcome import VIOLATED, PropertyResult
+from modelcheck.core.results.recorded import Recorded, RecordedRun
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.words import finding
 from modelcheck.report.markup import code_block, code_span, paragraph, plain
@@ -17,9 +19,7 @@ from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.svg import svg
 from modelcheck.report.trace.table import busy_lanes, footnotes, heading, left_out
 from modelcheck.report.trace.violation import by_trace, violation
-from modelcheck.results.outcome import VIOLATED, PropertyResult
-from modelcheck.results.recorded import Recorded, RecordedRun
-from modelcheck.text import command_line, plural
+from modelcheck.support.text import command_line, plural
 
 
 def pages(

@@ -22,15 +22,15 @@ from itertools import product
 from math import inf, prod
 from typing import Any
 
-from modelcheck.model.settings import Settings
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.expectations import fails_as_expected
+from modelcheck.core.results.matrix import Axis, Cell, Matrix
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
+from modelcheck.core.results.result import Status
 from modelcheck.report.checks import json_output, summary
 from modelcheck.report.checks.words import irrelevant_violations, relevant_results
 from modelcheck.report.status import Columns, result_line
-from modelcheck.results.expectations import fails_as_expected
-from modelcheck.results.matrix import Axis, Cell, Matrix
-from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.results.result import Status
-from modelcheck.text import plural, visible, wrap_values
+from modelcheck.support.text import plural, visible, wrap_values
 
 _GAP = "  "
 

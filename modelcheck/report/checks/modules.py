@@ -11,15 +11,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from modelcheck.diagnose.message import message_of
-from modelcheck.diagnostics import listing
-from modelcheck.model.view import outermost
+from modelcheck.core.model.view import outermost
+from modelcheck.core.results.expectations import matters
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.report.checks.symptom_causes import cause_text
 from modelcheck.report.checks.words import finding
+from modelcheck.report.diagnose.message import message_of
 from modelcheck.report.status import INDENT
-from modelcheck.results.expectations import matters
-from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.text import visible, wrap
+from modelcheck.support.diagnostics import listing
+from modelcheck.support.text import visible, wrap
 
 
 def statements(outcome: Outcome, module: str) -> list[str]:

@@ -11,11 +11,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import TypeAlias
 
-from modelcheck.diagnostics import listing
+from modelcheck.core.results.leading_run import FoundRun, preferred_run
+from modelcheck.core.results.outcome import Outcome
 from modelcheck.report.checks import modules, words
-from modelcheck.results.leading_run import FoundRun, preferred_run
-from modelcheck.results.outcome import Outcome
-from modelcheck.text import wrap
+from modelcheck.support.diagnostics import listing
+from modelcheck.support.text import wrap
 
 Reproduce: TypeAlias = Callable[[str], str]
 """Maps a property's name to the command line that shows its trace again; "" if there is none."""

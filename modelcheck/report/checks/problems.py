@@ -10,23 +10,23 @@ from collections.abc import Callable, Iterator
 
 from attrs import evolve
 
-from modelcheck.diagnose.blame import quoted
-from modelcheck.diagnostics import Label
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import Action, Check
+from modelcheck.core.model.model import Action, Check
+from modelcheck.core.results.leading_run import preferred_run
+from modelcheck.core.results.outcome import Outcome, PropertyResult
 from modelcheck.report.checks import words
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.other_runs import command_of
+from modelcheck.report.diagnose.blame import quoted
 from modelcheck.report.reasons import reason_text
 from modelcheck.report.reports import Problem
 from modelcheck.report.trace import violation
 from modelcheck.report.trace.deciding import blamed_stage
 from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.mermaid import mermaid
-from modelcheck.results.leading_run import preferred_run
-from modelcheck.results.outcome import Outcome, PropertyResult
-from modelcheck.source import Span
-from modelcheck.text import plural
+from modelcheck.support.diagnostics import Label
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Span
+from modelcheck.support.text import plural
 
 MAX_IN_A_FLOW = 1000
 """GitHub shows no more places of a trace."""

@@ -16,11 +16,11 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
+from modelcheck.core.results.outcome import Outcome, PropertyResult
+from modelcheck.core.results.recorded import Entry, Recorded, RecordedRun, shown
 from modelcheck.report.checks.words import expectation
 from modelcheck.report.json_output import run_of
 from modelcheck.report.trace.cells import step_name
-from modelcheck.results.outcome import Outcome, PropertyResult
-from modelcheck.results.recorded import Entry, Recorded, RecordedRun, shown
 
 SCHEMA = 1
 _WIDTH = 100

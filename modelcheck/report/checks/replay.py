@@ -6,16 +6,16 @@ from collections.abc import Collection, Iterator
 
 from attrs import evolve
 
-from modelcheck.diagnose.disabled import furthest
-from modelcheck.diagnose.replay import Departure, ReplayResult
-from modelcheck.model.model import Model
+from modelcheck.core.model.model import Model
 from modelcheck.report.checks.why_not import reasons
+from modelcheck.report.diagnose.disabled import furthest
+from modelcheck.report.diagnose.replay import Departure, ReplayResult
 from modelcheck.report.reports import Report, ReportOptions, assemble
 from modelcheck.report.status import result_line
 from modelcheck.report.trace.disabled import obstacle
 from modelcheck.report.trace.picture.build import drawn_picture_of
 from modelcheck.report.trace.picture.data import Finding, Picture
-from modelcheck.text import visible
+from modelcheck.support.text import visible
 
 NOT_SEARCHED = "This verdict is the record's. `modelcheck replay` confirms it with a search."
 

@@ -7,7 +7,10 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.diagnostics import Diagnostic
+from modelcheck.core.results.expectations import fails_as_expected
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult
+from modelcheck.core.results.result import Result, Status
+from modelcheck.core.results.sample import SimulationResult
 from modelcheck.report.checks import bounded, json_output, modules, simulation, summary, words
 from modelcheck.report.checks.other_runs import (
     Reproduce,
@@ -20,10 +23,7 @@ from modelcheck.report.checks.unfinished import estimate_lines
 from modelcheck.report.reports import Report, ReportOptions, assemble
 from modelcheck.report.status import INDENT, UNALIGNED, Columns
 from modelcheck.report.trace import violation
-from modelcheck.results.expectations import fails_as_expected
-from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult
-from modelcheck.results.result import Result, Status
-from modelcheck.results.sample import SimulationResult
+from modelcheck.support.diagnostics import Diagnostic
 
 
 def check_report(

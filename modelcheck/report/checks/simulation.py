@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from modelcheck.model.model import (
+from modelcheck.core.model.model import (
     ERROR_KINDS,
     ExpectCount,
     ExpectError,
@@ -16,6 +16,10 @@ from modelcheck.model.model import (
     ExpectProperty,
     ExpectScenario,
 )
+from modelcheck.core.results.expectations import is_listed, wanted
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
+from modelcheck.core.results.reasons import NoFormula, SolverGaveUp, UndecidedReason
+from modelcheck.core.results.sample import SimulationResult
 from modelcheck.report.checks import json_output
 from modelcheck.report.checks.summary import also
 from modelcheck.report.checks.words import (
@@ -28,11 +32,7 @@ from modelcheck.report.checks.words import (
 )
 from modelcheck.report.reasons import stopped_by
 from modelcheck.report.status import INDENT
-from modelcheck.results.expectations import is_listed, wanted
-from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.results.reasons import NoFormula, SolverGaveUp, UndecidedReason
-from modelcheck.results.sample import SimulationResult
-from modelcheck.text import plural, visible, wrap_values
+from modelcheck.support.text import plural, visible, wrap_values
 
 _NOT_CHECKED = ("always possible", "refines")
 _COLUMNS = 80

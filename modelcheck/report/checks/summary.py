@@ -14,11 +14,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
 
-from modelcheck.analysis.fairness_instances import checks_liveness, promises, shown
-from modelcheck.diagnostics import Diagnostic
-from modelcheck.model.effort import Effort
-from modelcheck.model.limits import StopReason
-from modelcheck.model.model import (
+from modelcheck.core.analysis.fairness_instances import checks_liveness, promises, shown
+from modelcheck.core.model.model import (
     ERROR_KINDS,
     Expectation,
     ExpectError,
@@ -26,7 +23,17 @@ from modelcheck.model.model import (
     ExpectScenario,
     has_only_scenarios,
 )
-from modelcheck.model.settings import Settings
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.expectations import (
+    expected_failures,
+    fails_as_expected,
+    is_listed,
+    unchecked_lengths,
+    wanted,
+)
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
+from modelcheck.core.results.reasons import UndecidedReason
+from modelcheck.core.results.result import Status
 from modelcheck.report.caveats import claims_all_runs, file_notes
 from modelcheck.report.checks.words import (
     few,
@@ -38,17 +45,10 @@ from modelcheck.report.checks.words import (
 )
 from modelcheck.report.reasons import stopped_by
 from modelcheck.report.status import INDENT, UNALIGNED, XFAIL, Columns, result_line
-from modelcheck.results.expectations import (
-    expected_failures,
-    fails_as_expected,
-    is_listed,
-    unchecked_lengths,
-    wanted,
-)
-from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.results.reasons import UndecidedReason
-from modelcheck.results.result import Status
-from modelcheck.text import plural, visible
+from modelcheck.support.diagnostics import Diagnostic
+from modelcheck.support.effort import Effort
+from modelcheck.support.limits import StopReason
+from modelcheck.support.text import plural, visible
 
 _WIDEST_VERDICT = 100
 

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from modelcheck.diagnose.incidents import clause, clause_of_faults
-from modelcheck.model.incident import IncidentKind
-from modelcheck.model.view import outermost
-from modelcheck.results.outcome import Outcome, PropertyResult
-from modelcheck.results.symptom_causes import SymptomCause
-from modelcheck.text import listed
+from modelcheck.core.model.incident import IncidentKind
+from modelcheck.core.model.view import outermost
+from modelcheck.core.results.outcome import Outcome, PropertyResult
+from modelcheck.core.results.symptom_causes import SymptomCause
+from modelcheck.report.diagnose.incidents import clause, clause_of_faults
+from modelcheck.support.text import listed
 
 
 def cause_text(outcome: Outcome, result: PropertyResult) -> str:

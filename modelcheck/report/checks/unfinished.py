@@ -9,15 +9,15 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from modelcheck.model.limits import StopReason
-from modelcheck.model.model import ExpectScenario
+from modelcheck.core.model.model import ExpectScenario
+from modelcheck.core.results.estimate import Estimate
+from modelcheck.core.results.expectations import check_expectations
+from modelcheck.core.results.outcome import Outcome, Proposal, SmallerInstances
 from modelcheck.report.checks import summary
 from modelcheck.report.checks.words import few, finding, unexpected_violations
 from modelcheck.report.status import INDENT
-from modelcheck.results.estimate import Estimate
-from modelcheck.results.expectations import check_expectations
-from modelcheck.results.outcome import Outcome, Proposal, SmallerInstances
-from modelcheck.text import visible
+from modelcheck.support.limits import StopReason
+from modelcheck.support.text import visible
 
 _LEAST_STATES = 10_000
 """The estimate was not scored on smaller searches."""

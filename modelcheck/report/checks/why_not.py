@@ -16,19 +16,24 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterator, Sequence
 from typing import Any
 
-from modelcheck.diagnose.disabled import ChoiceAttempt, Elsewhere, GuardFalse, NothingToChoose
-from modelcheck.model.failure import Failure
-from modelcheck.model.model import Action
-from modelcheck.model.terms import Function
-from modelcheck.model.values import State
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.model import Action
+from modelcheck.core.model.terms import Function
+from modelcheck.core.model.values import State
+from modelcheck.core.results.itf import encode
+from modelcheck.report.diagnose.disabled import (
+    ChoiceAttempt,
+    Elsewhere,
+    GuardFalse,
+    NothingToChoose,
+)
 from modelcheck.report.json_output import place
 from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.trace.cells import call
 from modelcheck.report.trace.disabled import obstacle
 from modelcheck.report.trace.violation import excerpt_of, explanation_of
-from modelcheck.results.itf import encode
-from modelcheck.source import Span, one_line
-from modelcheck.text import first_of, plural, prose
+from modelcheck.support.source import Span, one_line
+from modelcheck.support.text import first_of, plural, prose
 
 _MOST_REASONS = 5
 _MOST_CHOICES = 3  # that are named in a headline

@@ -10,8 +10,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import assert_never
 
-from modelcheck.diagnostics import listing
-from modelcheck.model.model import (
+from modelcheck.core.model.model import (
     ERROR_KINDS,
     Expectation,
     ExpectCount,
@@ -20,12 +19,13 @@ from modelcheck.model.model import (
     ExpectProperty,
     ExpectScenario,
 )
-from modelcheck.model.view import outermost
+from modelcheck.core.model.view import outermost
+from modelcheck.core.results.expectations import is_listed, matters, subject
+from modelcheck.core.results.leading_run import FoundRun, leading_first, preferred_run
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict, by_cause
 from modelcheck.report.reasons import reason_text
-from modelcheck.results.expectations import is_listed, matters, subject
-from modelcheck.results.leading_run import FoundRun, leading_first, preferred_run
-from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict, by_cause
-from modelcheck.text import plural
+from modelcheck.support.diagnostics import listing
+from modelcheck.support.text import plural
 
 _MOST_LISTED = 4  # violated or undecided properties that a line names
 
@@ -144,7 +144,7 @@ def _no_fault(run: FoundRun) -> str:
 
 def _message(run: FoundRun) -> str:
     """Return the message of a violated property in parentheses, after a blank; "" without one."""
-    from modelcheck.diagnose.message import message_of  # imports the interpreter
+    from modelcheck.report.diagnose.message import message_of  # imports the interpreter
 
     message = message_of(run.outcome.check.model, run.result)
     return f" ({message})" if message else ""

@@ -10,7 +10,7 @@ from pathlib import Path
 from modelcheck.report import markup
 from modelcheck.report.ci.paths import path_from
 from modelcheck.report.reports import CiLabel, Problem, Report
-from modelcheck.text import clipped, plural, visible, visible_lines
+from modelcheck.support.text import clipped, plural, visible, visible_lines
 
 MOST_ANNOTATIONS = 10
 """GitHub's limit on the annotations of each kind in one step of a job."""

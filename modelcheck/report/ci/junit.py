@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from xml.etree.ElementTree import Element, SubElement, indent, tostring
 
 from modelcheck.report.reports import Report
-from modelcheck.text import visible, visible_lines
+from modelcheck.support.text import visible, visible_lines
 
 _TAGS = {"failed": "failure", "not decided": "error", "error": "error"}
 """The XML element for each status. `skipped` is never used: CI services count it as success."""

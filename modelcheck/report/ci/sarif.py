@@ -12,12 +12,12 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from modelcheck.diagnostics import Label
 from modelcheck.report.ci.paths import path_from
 from modelcheck.report.help import explanations
 from modelcheck.report.reports import Problem, Report
-from modelcheck.source import Span
-from modelcheck.text import plural, visible_lines
+from modelcheck.support.diagnostics import Label
+from modelcheck.support.source import Span
+from modelcheck.support.text import plural, visible_lines
 
 MOST_RESULTS = 5000
 MOST_RELATED = 100

@@ -7,8 +7,8 @@ import textwrap
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
-from modelcheck.lazy_attrs import frozen
 from modelcheck.report.help.markdown_source import FENCED, LINK, anchor
+from modelcheck.support.lazy_attrs import frozen
 
 MOST_LISTED: Final = 5
 

@@ -8,8 +8,8 @@ import textwrap
 from functools import partial
 from typing import Final
 
-from modelcheck.lazy_attrs import frozen
 from modelcheck.report.help.markdown_source import FENCED, LINK, anchor
+from modelcheck.support.lazy_attrs import frozen
 
 
 @frozen

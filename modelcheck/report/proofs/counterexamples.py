@@ -14,16 +14,16 @@ from collections.abc import Container, Iterable, Iterator, Sequence
 
 from attrs import evolve
 
-from modelcheck.model.model import Invariant
-from modelcheck.model.proof import NO_RUNTIME_ERRORS
+from modelcheck.core.model.model import Invariant
+from modelcheck.core.model.proof import NO_RUNTIME_ERRORS
+from modelcheck.core.results.outcome import PropertyKind, PropertyResult, Verdict
+from modelcheck.core.results.proof import Counterexample, ProofResult, Reach
+from modelcheck.core.results.trace import Trace
 from modelcheck.report.proofs import rank
 from modelcheck.report.trace.cells import step_name
 from modelcheck.report.trace.table import table
 from modelcheck.report.trace.violation import explained, violation
-from modelcheck.results.outcome import PropertyKind, PropertyResult, Verdict
-from modelcheck.results.proof import Counterexample, ProofResult, Reach
-from modelcheck.results.trace import Trace
-from modelcheck.text import visible, wrap
+from modelcheck.support.text import visible, wrap
 
 _REACH = {
     Reach.REACHABLE: "the assumed state is reachable, so no lemma can rule it out",

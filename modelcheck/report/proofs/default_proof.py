@@ -10,11 +10,11 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 
-from modelcheck.diagnostics import listing
-from modelcheck.model.proof import Proof
-from modelcheck.model.settings import Settings
-from modelcheck.results.proof import GoalResult, ProofResult, ProofVerdict
-from modelcheck.text import wrap
+from modelcheck.core.model.proof import Proof
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.proof import GoalResult, ProofResult, ProofVerdict
+from modelcheck.support.diagnostics import listing
+from modelcheck.support.text import wrap
 
 _WIDTH = 96
 

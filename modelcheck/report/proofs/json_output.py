@@ -6,12 +6,8 @@ from typing import Any
 
 from attrs import asdict
 
-from modelcheck.model.model import Invariant, Liveness, StepProperty
-from modelcheck.report.json_output import place
-from modelcheck.report.json_output import run_of as entries_of
-from modelcheck.report.proofs import default_proof, partial_proof, rank
-from modelcheck.report.proofs.counterexamples import action_of, run_of
-from modelcheck.results.proof import (
+from modelcheck.core.model.model import Invariant, Liveness, StepProperty
+from modelcheck.core.results.proof import (
     Counterexample,
     GoalResult,
     ProofResult,
@@ -20,7 +16,11 @@ from modelcheck.results.proof import (
     RejectedInstance,
     Searched,
 )
-from modelcheck.source import Span
+from modelcheck.report.json_output import place
+from modelcheck.report.json_output import run_of as entries_of
+from modelcheck.report.proofs import default_proof, partial_proof, rank
+from modelcheck.report.proofs.counterexamples import action_of, run_of
+from modelcheck.support.source import Span
 
 
 def record(proof_result: ProofResult) -> dict[str, Any]:

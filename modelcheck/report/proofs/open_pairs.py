@@ -16,11 +16,11 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
-from modelcheck.model.proof import Goal, NoRuntimeErrors, line_count
+from modelcheck.core.model.proof import Goal, NoRuntimeErrors, line_count
+from modelcheck.core.results.proof import GoalResult, ProofResult, QueryResult
+from modelcheck.core.results.query_subject import InitialValue, RankCondition
 from modelcheck.report.proofs.counterexamples import of_proof
-from modelcheck.results.proof import GoalResult, ProofResult, QueryResult
-from modelcheck.results.query_subject import InitialValue, RankCondition
-from modelcheck.text import plural, visible, wrap
+from modelcheck.support.text import plural, visible, wrap
 
 _LABEL = len("      not preserved by  ")
 

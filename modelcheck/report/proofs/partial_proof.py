@@ -10,10 +10,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from modelcheck.core.results.proof import OpenLemma, PartialProof
 from modelcheck.report.json_output import run_of
 from modelcheck.report.proofs.counterexamples import instance, trace_table
-from modelcheck.results.proof import OpenLemma, PartialProof
-from modelcheck.text import visible, wrap
+from modelcheck.support.text import visible, wrap
 
 
 def paragraphs(partial: PartialProof, width: int, *, with_lemma: bool = True) -> Iterator[str]:

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from modelcheck.model.model import Check
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.proof import ProofResult
 from modelcheck.report.checks.problems import Subject, in_file, violation_problem
 from modelcheck.report.proofs import counterexamples, rank
 from modelcheck.report.proofs import text as proof_text
 from modelcheck.report.reports import Problem
 from modelcheck.report.trace import violation
-from modelcheck.results.proof import ProofResult
-from modelcheck.source import Span
+from modelcheck.support.source import Span
 
 
 def proof_problems(

@@ -19,19 +19,19 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.model.rank import Ranking
-from modelcheck.model.values import Value, show
-from modelcheck.reference.fair_loop import loop_fairness
-from modelcheck.reference.semantics import Semantics
+from modelcheck.core.model.rank import Ranking
+from modelcheck.core.model.values import Value, show
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.core.results.proof import Counterexample, Reach
+from modelcheck.core.results.rank import FailedCondition
+from modelcheck.engines.reference.fair_loop import loop_fairness
+from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.trace.cells import call, step_name
 from modelcheck.report.trace.disabled import why_disabled
 from modelcheck.report.trace.fair_loop import fair_loop
-from modelcheck.results.outcome import Verdict
-from modelcheck.results.proof import Counterexample, Reach
-from modelcheck.results.rank import FailedCondition
-from modelcheck.source import Span
-from modelcheck.text import visible
+from modelcheck.support.source import Span
+from modelcheck.support.text import visible
 
 _MOST_ACTIONS = 6
 

@@ -14,15 +14,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from modelcheck.diagnostics import listing
-from modelcheck.model.proof import NO_RUNTIME_ERRORS, Argument, Proof
-from modelcheck.model.settings import Settings
-from modelcheck.report.caveats import caveat_lines
-from modelcheck.report.proofs import counterexamples, default_proof, open_pairs, partial_proof, rank
-from modelcheck.report.proofs.counterexamples import instance
-from modelcheck.report.snippet import Mark, excerpt
-from modelcheck.report.status import INDENT, result_line
-from modelcheck.results.proof import (
+from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Argument, Proof
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.proof import (
     Counterexample,
     GoalResult,
     ProofResult,
@@ -30,7 +24,13 @@ from modelcheck.results.proof import (
     RejectedInstance,
     Searched,
 )
-from modelcheck.text import WIDTH, visible, wrap, wrap_values
+from modelcheck.report.caveats import caveat_lines
+from modelcheck.report.proofs import counterexamples, default_proof, open_pairs, partial_proof, rank
+from modelcheck.report.proofs.counterexamples import instance
+from modelcheck.report.snippet import Mark, excerpt
+from modelcheck.report.status import INDENT, result_line
+from modelcheck.support.diagnostics import listing
+from modelcheck.support.text import WIDTH, visible, wrap, wrap_values
 
 _NO_ERRORS = "the absence of runtime errors"
 _CONDITIONAL = "a `conditional` line holds if the lines above it do and no runtime error occurs"

@@ -29,10 +29,9 @@ from typing import TypeAlias
 
 from attrs import evolve
 
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import Action, Model
-from modelcheck.model.terms import Binder
-from modelcheck.model.types import (
+from modelcheck.core.model.model import Action, Model
+from modelcheck.core.model.terms import Binder
+from modelcheck.core.model.types import (
     Bag,
     Bool,
     DeclaredRange,
@@ -47,10 +46,11 @@ from modelcheck.model.types import (
     Union,
     identity,
 )
-from modelcheck.model.values import State, Value, key_positions, show, values_of
-from modelcheck.model.variables import Variable, is_named_after
-from modelcheck.results.trace import Step
-from modelcheck.text import visible
+from modelcheck.core.model.values import State, Value, key_positions, show, values_of
+from modelcheck.core.model.variables import Variable, is_named_after
+from modelcheck.core.results.trace import Step
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.text import visible
 
 Cell: TypeAlias = "tuple[str, ...]"
 """Lines of a cell; each may be wrapped further."""

@@ -4,15 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from modelcheck.diagnose.blame import blame, blame_message
-from modelcheck.diagnose.blocked import is_stuck
-from modelcheck.diagnose.disabled import ChoiceAttempt, attempts, furthest, furthest_by_process
-from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.model.model import Action, Model
-from modelcheck.model.values import State
-from modelcheck.reference.semantics import Semantics
+from modelcheck.core.interpreter.frame import Failed, Frame
+from modelcheck.core.model.model import Action, Model
+from modelcheck.core.model.values import State
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.report.diagnose.blame import blame, blame_message
+from modelcheck.report.diagnose.blocked import is_stuck
+from modelcheck.report.diagnose.disabled import (
+    ChoiceAttempt,
+    attempts,
+    furthest,
+    furthest_by_process,
+)
 from modelcheck.report.trace.disabled import described, only_faults, waiting_processes
-from modelcheck.text import plural
+from modelcheck.support.text import plural
 
 _MOST_DISABLED = 6
 

@@ -20,30 +20,25 @@ from typing import assert_never
 
 from attrs import evolve
 
-from modelcheck.diagnose.blame import blame_message, quoted
-from modelcheck.diagnose.deciding_step import deciding_step
-from modelcheck.diagnose.differences import Difference
-from modelcheck.diagnose.disabled import BudgetSpent
-from modelcheck.diagnose.first_difference import (
-    DecidingStep,
-    Exit,
-    Impossible,
-    OtherResult,
-)
-from modelcheck.diagnose.watched_step import DecidingCondition, NotOffered
-from modelcheck.model.failure import Failure
-from modelcheck.model.model import Check, Model
-from modelcheck.model.settings import value_text
-from modelcheck.model.types import Bag, Set
-from modelcheck.model.values import show
-from modelcheck.model.view import outermost
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.model import Check, Model
+from modelcheck.core.model.settings import value_text
+from modelcheck.core.model.types import Bag, Set
+from modelcheck.core.model.values import show
+from modelcheck.core.model.view import outermost
+from modelcheck.core.results.outcome import PropertyResult
+from modelcheck.core.results.trace import Trace
+from modelcheck.report.diagnose.blame import blame_message, quoted
+from modelcheck.report.diagnose.deciding_step import deciding_step
+from modelcheck.report.diagnose.differences import Difference
+from modelcheck.report.diagnose.disabled import BudgetSpent
+from modelcheck.report.diagnose.first_difference import DecidingStep, Exit, Impossible, OtherResult
+from modelcheck.report.diagnose.watched_step import DecidingCondition, NotOffered
 from modelcheck.report.trace.cells import step_name
 from modelcheck.report.trace.picture.collapsed import short_name
 from modelcheck.report.trace.picture.data import Deciding
-from modelcheck.results.outcome import PropertyResult
-from modelcheck.results.trace import Trace
-from modelcheck.source import Span, one_line
-from modelcheck.text import listed, plural, prose, visible
+from modelcheck.support.source import Span, one_line
+from modelcheck.support.text import listed, plural, prose, visible
 
 _MOST_DIFFERENCES = 2
 _LONGEST_RULE = 70  # characters of a rule's source text that are still quoted

@@ -8,10 +8,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import assert_never
 
-from modelcheck.analysis.equations import variables_read
-from modelcheck.diagnose.blame import blame_message, quoted
-from modelcheck.diagnose.blocked import Goal, blocked_goal, helpful_faults, is_stuck
-from modelcheck.diagnose.disabled import (
+from modelcheck.core.analysis.equations import variables_read
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.model import Action, Model
+from modelcheck.core.model.values import State, Value, key_positions, show
+from modelcheck.core.model.variables import Variable
+from modelcheck.core.results.outcome import PropertyResult
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.report.diagnose.blame import blame_message, quoted
+from modelcheck.report.diagnose.blocked import Goal, blocked_goal, helpful_faults, is_stuck
+from modelcheck.report.diagnose.disabled import (
     BudgetSpent,
     Changes,
     ChoiceAttempt,
@@ -22,16 +28,10 @@ from modelcheck.diagnose.disabled import (
     furthest,
     furthest_by_process,
 )
-from modelcheck.diagnostics import listing
-from modelcheck.model.failure import Failure
-from modelcheck.model.model import Action, Model
-from modelcheck.model.stopping import if_time_allows
-from modelcheck.model.values import State, Value, key_positions, show
-from modelcheck.model.variables import Variable
-from modelcheck.reference.semantics import Semantics
 from modelcheck.report.trace.cells import Slot, call, owner_name
-from modelcheck.results.outcome import PropertyResult
-from modelcheck.text import plural
+from modelcheck.support.diagnostics import listing
+from modelcheck.support.stopping import if_time_allows
+from modelcheck.support.text import plural
 
 OUTSIDE_CONSTRAINT = "the state violates the constraint, so the run ends here"
 _MOST_WAITING = 8

@@ -8,11 +8,11 @@ Instances of one action that have the same explanation share a line.
 
 from __future__ import annotations
 
-from modelcheck.model.values import show
+from modelcheck.core.model.values import show
+from modelcheck.core.results.outcome import PropertyResult
+from modelcheck.core.results.trace import LoopFairness
 from modelcheck.report.trace.cells import call
-from modelcheck.results.outcome import PropertyResult
-from modelcheck.results.trace import LoopFairness
-from modelcheck.text import first_of, visible
+from modelcheck.support.text import first_of, visible
 
 _MOST_INSTANCES = 3  # of an action that are named in a line
 _MOST_LINES = 8

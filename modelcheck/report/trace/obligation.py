@@ -9,18 +9,18 @@ from __future__ import annotations
 
 from itertools import pairwise
 
-from modelcheck.diagnose.blocked import predicate
-from modelcheck.diagnose.fair_loop import left_out
-from modelcheck.diagnose.message import bound_names, violated_obligation
-from modelcheck.diagnostics import listing
-from modelcheck.model.model import Liveness, Model, Obligation
-from modelcheck.model.values import show
-from modelcheck.reference.semantics import Semantics
+from modelcheck.core.model.model import Liveness, Model, Obligation
+from modelcheck.core.model.values import show
+from modelcheck.core.results.outcome import PropertyResult, Verdict
+from modelcheck.core.results.trace import Trace
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.report.diagnose.blocked import predicate
+from modelcheck.report.diagnose.fair_loop import left_out
+from modelcheck.report.diagnose.message import bound_names, violated_obligation
 from modelcheck.report.snippet import Mark
 from modelcheck.report.trace.disabled import blocked_notes
-from modelcheck.results.outcome import PropertyResult, Verdict
-from modelcheck.results.trace import Trace
-from modelcheck.text import visible
+from modelcheck.support.diagnostics import listing
+from modelcheck.support.text import visible
 
 _NEVER = {
     "leads to": "never true after that",

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from modelcheck.diagnose.evidence import StateRead
+from modelcheck.report.diagnose.evidence import StateRead
 from modelcheck.report.trace.cells import owner_name
-from modelcheck.text import clipped, plural, visible
+from modelcheck.support.text import clipped, plural, visible
 
 _MOST_READS = 4
 _LONGEST_VALUE = 60

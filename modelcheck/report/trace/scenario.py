@@ -8,23 +8,23 @@ from __future__ import annotations
 
 from typing import assert_never
 
-from modelcheck.diagnose.blame import Blame, blame, blame_message, quoted
-from modelcheck.diagnose.disabled import (
+from modelcheck.core.interpreter.frame import Frame
+from modelcheck.core.model.model import Action
+from modelcheck.core.model.scenario import Cannot, NoSuchMember, Take, Then
+from modelcheck.core.model.values import Value
+from modelcheck.core.results.outcome import PropertyResult
+from modelcheck.core.results.scenario import Cause, ScenarioEnd
+from modelcheck.engines.reference.semantics import Semantics, without_budgets
+from modelcheck.report.diagnose.blame import Blame, blame, blame_message, quoted
+from modelcheck.report.diagnose.disabled import (
     ChoiceAttempt,
     GuardFalse,
     furthest,
     matching_attempts,
 )
-from modelcheck.interpreter.frame import Frame
-from modelcheck.model.model import Action
-from modelcheck.model.scenario import Cannot, NoSuchMember, Take, Then
-from modelcheck.model.stopping import if_time_allows
-from modelcheck.model.values import Value
-from modelcheck.reference.semantics import Semantics, without_budgets
 from modelcheck.report.trace.disabled import OUTSIDE_CONSTRAINT, obstacle
-from modelcheck.results.outcome import PropertyResult
-from modelcheck.results.scenario import Cause, ScenarioEnd
-from modelcheck.text import plural
+from modelcheck.support.stopping import if_time_allows
+from modelcheck.support.text import plural
 
 
 def why_it_fails(result: PropertyResult) -> str:

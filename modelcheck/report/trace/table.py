@@ -23,13 +23,13 @@ from itertools import accumulate, groupby, zip_longest
 
 from attrs import evolve
 
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import Model
+from modelcheck.core.model.model import Model
+from modelcheck.core.results.trace import Trace
 from modelcheck.report.trace.cells import Cell
 from modelcheck.report.trace.picture.build import picture_of
 from modelcheck.report.trace.picture.data import Column, Deciding, Message, Picture, Row
-from modelcheck.results.trace import Trace
-from modelcheck.text import WIDTH, plural, wrap, wrap_call, wrap_values
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.text import WIDTH, plural, wrap, wrap_call, wrap_values
 
 LONGEST_TRACE = 200
 _NARROWEST = 14  # columns to which a lane may be squeezed

@@ -17,11 +17,11 @@ from __future__ import annotations
 
 from typing import Any, Literal
 
-from modelcheck.diagnose.timeline import Interval, Timeline
-from modelcheck.linearizability.numbering import show_caller
-from modelcheck.model.events import Caller
-from modelcheck.model.values import State, show
-from modelcheck.text import listed, visible
+from modelcheck.core.linearizability.numbering import show_caller
+from modelcheck.core.model.events import Caller
+from modelcheck.core.model.values import State, show
+from modelcheck.report.diagnose.timeline import Interval, Timeline
+from modelcheck.support.text import listed, visible
 
 _MOST_SHOWN = 4
 NO_VALID_ORDER = "no valid order"

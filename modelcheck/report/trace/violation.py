@@ -18,14 +18,9 @@ from functools import partial
 
 from attrs import evolve
 
-from modelcheck.diagnose.after_error import possible_cause
-from modelcheck.diagnose.blame import Blame, blame, quoted
-from modelcheck.diagnose.message import last_step_frame, message_of
-from modelcheck.diagnose.timeline import Timeline, timeline
-from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.interpreter.terms import Evaluators
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import (
+from modelcheck.core.interpreter.frame import Failed, Frame
+from modelcheck.core.interpreter.terms import Evaluators
+from modelcheck.core.model.model import (
     AlwaysPossible,
     Invariant,
     Linearizable,
@@ -38,10 +33,16 @@ from modelcheck.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
-from modelcheck.model.scenario import Then
-from modelcheck.model.stopping import if_time_allows
-from modelcheck.model.terms import Term
-from modelcheck.model.view import outermost
+from modelcheck.core.model.scenario import Then
+from modelcheck.core.model.terms import Term
+from modelcheck.core.model.view import outermost
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
+from modelcheck.core.results.reasons import Where
+from modelcheck.core.results.trace import Step
+from modelcheck.report.diagnose.after_error import possible_cause
+from modelcheck.report.diagnose.blame import Blame, blame, quoted
+from modelcheck.report.diagnose.message import last_step_frame, message_of
+from modelcheck.report.diagnose.timeline import Timeline, timeline
 from modelcheck.report.reasons import reason_text
 from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.trace.cells import step_name
@@ -54,11 +55,10 @@ from modelcheck.report.trace.premise import premise_notes
 from modelcheck.report.trace.scenario import false_condition, why_it_fails
 from modelcheck.report.trace.table import table
 from modelcheck.report.trace.timeline import timeline_text, why_unplaced
-from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.results.reasons import Where
-from modelcheck.results.trace import Step
-from modelcheck.source import Span
-from modelcheck.text import WIDTH, plural, wrap
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Span
+from modelcheck.support.stopping import if_time_allows
+from modelcheck.support.text import WIDTH, plural, wrap
 
 _LONGEST_VALUE = 40  # a longer value goes into a note
 

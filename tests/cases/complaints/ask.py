@@ -6,9 +6,9 @@ import json
 from pathlib import Path
 from typing import Any
 
-from modelcheck.loading import loader
-from modelcheck.results.outcome import Outcome
-from modelcheck.source import Source
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.language.loading import loader
+from modelcheck.support.source import Source
 from tests.command import run
 from tests.searching import plain_search
 

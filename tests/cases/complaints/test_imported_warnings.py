@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.analysis.antecedent import lines_of
-from modelcheck.loading.loader import load_file
+from modelcheck.core.analysis.antecedent import lines_of
+from modelcheck.language.loading.loader import load_file
 from tests.command import run
 
 LIBRARY = """\

@@ -10,14 +10,14 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
-from modelcheck.reference.fair_loop import loop_fairness
-from modelcheck.reference.replay import replay
-from modelcheck.reference.semantics import Semantics
+from modelcheck.checking.search import ENGINES
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.engines.reference.fair_loop import loop_fairness
+from modelcheck.engines.reference.replay import replay
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.language.loading import loader
 from modelcheck.report.reasons import reason_text
-from modelcheck.results.outcome import Verdict
-from modelcheck.running.search import ENGINES
+from modelcheck.support.limits import Limits
 from tests import corpus
 from tests.searching import plain_search
 
@@ -143,7 +143,7 @@ def test_c06_even_of_a_search_that_never_ends(
     def endless(*_: object, **__: object) -> None:
         raise MemoryError
 
-    monkeypatch.setattr("modelcheck.running.search.search", endless)
+    monkeypatch.setattr("modelcheck.checking.search.search", endless)
     code, out = told(tmp_path, UNFAIR)
     assert code == 3 and "warning[no-fairness]" in out
 

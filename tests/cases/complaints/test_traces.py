@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.model.values import State
-from modelcheck.reference.semantics import Semantics
+from modelcheck.core.model.values import State
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.language.loading import loader
 from modelcheck.report.trace.cells import lanes
 from modelcheck.report.trace.table import LONGEST_TRACE, table
 from modelcheck.report.trace.violation import report

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading.file import File
-from modelcheck.results.outcome import Outcome
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.language.loading.file import File
+from modelcheck.support.diagnostics import SpecError
 from tests.loading import load
 from tests.searching import plain_search
 

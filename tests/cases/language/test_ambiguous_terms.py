@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import SpecError
-from modelcheck.loading import loader
+from modelcheck.language.loading import loader
 
 TYPES = "type R(a: 0..3, c: 0..3)\ntype U = A(x: bool) | B(x: bool?)\n"
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from attrs import evolve
 
-from modelcheck.running.simulation import run_simulation
+from modelcheck.checking.simulation import run_simulation
 from tests.searching import plain_search
 
 from .written import comes_out, formatted_protocol

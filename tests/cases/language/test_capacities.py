@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.checking.remembered_capacities import RememberedCapacities
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
-from modelcheck.native import engine
-from modelcheck.running.proofs import run_bounded, run_proofs
-from modelcheck.running.simulation import run_simulation
+from modelcheck.checking.simulation import run_simulation
+from modelcheck.engines.native import engine
+from modelcheck.engines.search.remembered_capacities import RememberedCapacities
+from modelcheck.frontends.running.proofs import run_bounded, run_proofs
+from modelcheck.language.loading import loader
+from modelcheck.support.limits import Limits
 from tests.command import run
 from tests.searching import plain_search
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.model.limits import Limits
+from modelcheck.support.limits import Limits
 from tests.searching import plain_search
 
 from .small import ran, refused, small_protocol

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import Settings, Status
-from modelcheck.diagnostics import SpecError
-from modelcheck.running.matrix import cells_at
-from modelcheck.running.proofs import run_proofs
+from modelcheck.checking.matrix import cells_at
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.support.diagnostics import SpecError
 
 from .small import counts, refused, run, small_protocol, verdicts
 

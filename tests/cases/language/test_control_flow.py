@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.results.proof import ProofVerdict
-from modelcheck.running.proofs import run_proofs
-from modelcheck.solver.queries import ProofOptions
+from modelcheck.core.results.proof import ProofVerdict
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.frontends.running.proofs import run_proofs
 
 from .small import refused
 from .written import comes_out, formatted_protocol

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.running.proofs import run_proofs
+from modelcheck.frontends.running.proofs import run_proofs
 from tests.searching import plain_search
 
 from .small import small_protocol

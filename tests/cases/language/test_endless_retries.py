@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 
 from modelcheck import Verdict
-from modelcheck.native.simulation.simulate import SimulationOptions
-from modelcheck.results.proof import ProofVerdict
-from modelcheck.running.proofs import run_proofs
-from modelcheck.running.simulation import run_simulation
+from modelcheck.checking.simulation import run_simulation
+from modelcheck.core.results.proof import ProofVerdict
+from modelcheck.engines.native.simulation.simulate import SimulationOptions
+from modelcheck.frontends.running.proofs import run_proofs
 from tests import command
 from tests.searching import plain_search
 

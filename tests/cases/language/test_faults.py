@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.loading.settings import read_options
-from modelcheck.running.search import ENGINES
+from modelcheck.checking.search import ENGINES
+from modelcheck.language.loading.settings import read_options
 from tests.searching import plain_search
 
 from .small import counts, refused, run, small_protocol, verdicts

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading.file import interpreted_instance
-from modelcheck.model.settings import Settings
-from modelcheck.parse.formatter import format_text
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.proof import ProofVerdict
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.loading.file import interpreted_instance
+from modelcheck.language.parse.formatter import format_text
 from modelcheck.report.trace.violation import report
-from modelcheck.results.proof import ProofVerdict
-from modelcheck.running.proofs import run_proofs
-from modelcheck.solver.queries import ProofOptions
-from modelcheck.source import Source
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.source import Source
 from tests.searching import plain_search
 
 from .small import refused

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import describe
-from modelcheck.results.proof import ProofVerdict
-from modelcheck.running.proofs import run_proofs
+from modelcheck.core.results.proof import ProofVerdict
+from modelcheck.frontends.running.proofs import run_proofs
 from tests.searching import plain_search
 
 from .small import counts, refused, run, small_protocol, verdicts

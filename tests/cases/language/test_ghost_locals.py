@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.model.model import Check
-from modelcheck.source import Source
+from modelcheck.core.model.model import Check
+from modelcheck.language.loading import loader
+from modelcheck.support.source import Source
 from tests.differential.solver.agreement import walked
 from tests.searching import plain_search
 

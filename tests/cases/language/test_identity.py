@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
-from modelcheck.resolve.proof import open_proof
-from modelcheck.results.proof import ProofVerdict
-from modelcheck.running.proofs import run_proofs
+from modelcheck.core.results.proof import ProofVerdict
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import File
+from modelcheck.language.resolve.proof import open_proof
+from modelcheck.support.diagnostics import SpecError
 
 from .written import formatted_protocol, is_as_expected, refusal
 

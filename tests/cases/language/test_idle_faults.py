@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.model.limits import Limits
-from modelcheck.native.options import SearchOptions
-from modelcheck.running.search import search
+from modelcheck.checking.search import search
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.support.limits import Limits
 
 from .small import small_protocol
 

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.loading import import_paths, loader, shipped
-from modelcheck.lsp.workspace import Workspace
+from modelcheck.frontends.lsp.workspace import Workspace
+from modelcheck.language.loading import import_paths, loader, shipped
+from modelcheck.support.diagnostics import Diagnostic, SpecError
 from tests.command import run
 
 SENDER = """\

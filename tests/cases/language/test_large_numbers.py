@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.diagnostics import SpecError
+from modelcheck.support.diagnostics import SpecError
 from tests.searching import plain_search
 
 from .small import small_protocol

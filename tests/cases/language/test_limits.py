@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 
 from modelcheck.checking.grow import grow
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
-from modelcheck.model.settings import Settings
-from modelcheck.results.outcome import Outcome
-from modelcheck.running.simulation import run_simulation
+from modelcheck.checking.simulation import run_simulation
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.language.loading import loader
+from modelcheck.support.limits import Limits
 from tests.command import run
 from tests.searching import plain_search
 

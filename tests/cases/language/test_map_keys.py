@@ -1,7 +1,7 @@
 """Maps agree only if they have the same keys."""
 
-from modelcheck.model.subtypes import agree
-from modelcheck.model.types import BOOL, Map, Option, Range
+from modelcheck.core.model.subtypes import agree
+from modelcheck.core.model.types import BOOL, Map, Option, Range
 
 
 def test_options_of_different_ranges_are_different_keys() -> None:

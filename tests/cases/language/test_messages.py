@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.analysis.fingerprint import Content
-from modelcheck.loading import loader
-from modelcheck.lsp.completion import complete
-from modelcheck.lsp.rename import rename
-from modelcheck.lsp.workspace import Workspace
-from modelcheck.source import Source
+from modelcheck.core.analysis.fingerprint import Content
+from modelcheck.frontends.lsp.completion import complete
+from modelcheck.frontends.lsp.rename import rename
+from modelcheck.frontends.lsp.workspace import Workspace
+from modelcheck.language.loading import loader
+from modelcheck.support.source import Source
 from tests.command import run as command
 from tests.searching import plain_search
 

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.loading import loader
-from modelcheck.results.proof import ProofVerdict
-from modelcheck.running.proofs import run_proofs
+from modelcheck.core.results.proof import ProofVerdict
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.loading import loader
+from modelcheck.support.diagnostics import Diagnostic, SpecError
 
 from .small import small_protocol
 

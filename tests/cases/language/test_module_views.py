@@ -9,14 +9,14 @@ from unittest.mock import patch
 import pytest
 from attrs import evolve
 
-from modelcheck.commands import matrix
-from modelcheck.commands.interruption import interruption
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.core.results.progress import Watch
+from modelcheck.frontends.commands import matrix
+from modelcheck.frontends.commands.interruption import interruption
 from modelcheck.report.checks import modules
 from modelcheck.report.checks.finding_picture import picture_of_finding
-from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.results.progress import Watch
+from modelcheck.support.limits import Limits
 from tests import command
 from tests.command import run
 from tests.forking import run_forking

@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 
 from modelcheck import conform
-from modelcheck.loading import loader
-from modelcheck.model.settings import Settings
-from modelcheck.running.proofs import run_proofs
+from modelcheck.core.model.settings import Settings
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.loading import loader
 from tests.command import run
 from tests.searching import plain_search
 

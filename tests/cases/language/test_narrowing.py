@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.running.search import ENGINES
+from modelcheck.checking.search import ENGINES
 from tests.searching import plain_search
 
 from .small import refused, small_protocol, verdicts

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.model.model import Check
+from modelcheck.core.model.model import Check
+from modelcheck.language.loading import loader
+from modelcheck.support.diagnostics import SpecError
 from tests.searching import plain_search
 
 TWO = {

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.source import Source
+from modelcheck.language.loading import loader
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.source import Source
 
 MODULES = """\
 protocol Calls

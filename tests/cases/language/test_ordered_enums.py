@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import describe
-from modelcheck.running.proofs import run_proofs
-from modelcheck.running.search import ENGINES
+from modelcheck.checking.search import ENGINES
+from modelcheck.frontends.running.proofs import run_proofs
 from tests.searching import plain_search
 
 from .small import refused, run, small_protocol, verdicts

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck.checking.fairness_needed import with_fairness_needed
-from modelcheck.model.settings import Settings
+from modelcheck.core.model.settings import Settings
 from tests.searching import plain_search
 
 from .written import comes_out, formatted_protocol, refusal

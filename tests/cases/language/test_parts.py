@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from modelcheck.checking.matrix import cells_at
+from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.report.checks.finding_picture import picture_of_finding
-from modelcheck.running.matrix import cells_at
-from modelcheck.running.proofs import run_proofs
 from tests.searching import plain_search
 
 from .written import comes_out, formatted_protocol, refusal

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
-from modelcheck.source import Source
+from modelcheck.language.loading import loader
+from modelcheck.support.limits import Limits
+from modelcheck.support.source import Source
 from tests.outcomes import NEVER, compare
 from tests.searching import plain_search
 

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
-from modelcheck.source import Source
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import File
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.source import Source
 from tests.searching import plain_search
 
 from .small import names, refused, run, verdicts

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.browse.documents import matrix_document
-from modelcheck.results.matrix import Matrix
-from modelcheck.running.matrix import cells_at, free_axes
-from modelcheck.running.proofs import run_proofs
+from modelcheck.checking.matrix import cells_at, free_axes
+from modelcheck.core.results.matrix import Matrix
+from modelcheck.frontends.browse.documents import matrix_document
+from modelcheck.frontends.running.proofs import run_proofs
 from tests import command
 from tests.searching import plain_search
 

@@ -7,16 +7,16 @@ from unittest.mock import patch
 import pytest
 from attrs import evolve
 
-from modelcheck.checking.engines import search
-from modelcheck.checking.repairs import variants
-from modelcheck.checking.repairs.alternatives import list_repairs
-from modelcheck.checking.repairs.safest import Situation, as_written, safest_changes
-from modelcheck.checking.repairs.search import find_changes, take_back
-from modelcheck.checking.repairs.variants import Variants
-from modelcheck.model.limits import Limits
-from modelcheck.model.view import Change
-from modelcheck.native.options import SearchOptions
-from modelcheck.report.checks import repairs
+from modelcheck.checking.variants import variants
+from modelcheck.checking.variants.variants import Variants
+from modelcheck.core.model.view import Change
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.search.dispatch import search
+from modelcheck.pipelines.repairs import report as repairs
+from modelcheck.pipelines.repairs.alternatives import list_repairs
+from modelcheck.pipelines.repairs.safest import Situation, as_written, safest_changes
+from modelcheck.pipelines.repairs.search import find_changes, take_back
+from modelcheck.support.limits import Limits
 from tests.searching import plain_search
 
 from .small import refused, small_protocol

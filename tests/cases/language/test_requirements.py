@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.loading import loader
-from modelcheck.running.proofs import run_proofs
-from modelcheck.source import Source
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.loading import loader
+from modelcheck.support.diagnostics import Diagnostic, SpecError
+from modelcheck.support.source import Source
 
 from .small import refused, run, small_protocol, verdicts
 

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.results.outcome import Outcome
-from modelcheck.source import Source
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.language.loading import loader
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.source import Source
 from tests.searching import plain_search
 
 from .small import refused, run, verdicts

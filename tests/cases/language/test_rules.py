@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.model.settings import Settings
-from modelcheck.running.matrix import cells_at
-from modelcheck.running.proofs import run_proofs
+from modelcheck.checking.matrix import cells_at
+from modelcheck.core.model.settings import Settings
+from modelcheck.frontends.running.proofs import run_proofs
 from tests.command import run
 from tests.searching import plain_search
 

@@ -7,11 +7,11 @@ from textwrap import indent
 import pytest
 
 from modelcheck import describe
-from modelcheck.loading import loader
-from modelcheck.results.outcome import Outcome
-from modelcheck.results.scenario import Cause
-from modelcheck.running.search import ENGINES
-from modelcheck.source import Source
+from modelcheck.checking.search import ENGINES
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.core.results.scenario import Cause
+from modelcheck.language.loading import loader
+from modelcheck.support.source import Source
 from tests.searching import plain_search
 
 from .small import refused, small_protocol

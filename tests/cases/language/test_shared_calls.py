@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.analysis.shared_calls import is_shared
-from modelcheck.model.terms import Function
-from modelcheck.model.visit import walk
-from modelcheck.native.lower.program import lower
+from modelcheck.core.analysis.shared_calls import is_shared
+from modelcheck.core.model.terms import Function
+from modelcheck.core.model.visit import walk
+from modelcheck.core.results.proof import ProofVerdict
+from modelcheck.engines.native.lower.program import lower
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.report.trace.violation import report
-from modelcheck.results.proof import ProofVerdict
-from modelcheck.running.proofs import run_proofs
-from modelcheck.solver.queries import ProofOptions
 from tests.searching import plain_search
 
 from .written import comes_out, formatted_protocol

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.running.search import ENGINES
+from modelcheck.checking.search import ENGINES
+from modelcheck.support.diagnostics import SpecError
 from tests.searching import plain_search
 
 from .small import refused, small_protocol, verdicts

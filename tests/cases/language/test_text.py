@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.parse.words import RESERVED, STATEMENTS, words
+from modelcheck.language.parse.words import RESERVED, STATEMENTS, words
 
 from .small import refused, run, verdicts
 

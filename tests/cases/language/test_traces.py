@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.model.values import show
+from modelcheck.core.model.values import show
 
 from .small import run
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.model.values import show
+from modelcheck.core.model.values import show
 
 from .small import counts, refused, run, small_protocol, verdicts
 

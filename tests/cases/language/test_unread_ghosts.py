@@ -6,15 +6,15 @@ from unittest.mock import patch
 
 import pytest
 
-from modelcheck.analysis.unread_ghosts import UnreadGhosts, unread_ghosts
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check
-from modelcheck.reference.replay import replay
-from modelcheck.reference.semantics import Semantics
-from modelcheck.results.outcome import Outcome
-from modelcheck.running.search import ENGINES
+from modelcheck.checking.search import ENGINES
+from modelcheck.core.analysis.unread_ghosts import UnreadGhosts, unread_ghosts
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.engines.reference.replay import replay
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.language.loading import loader
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
 from tests.fuzz.generate.drawn import draft
 from tests.searching import plain_search
 
@@ -50,7 +50,7 @@ def check_of(updates: str, more: str = "") -> Check:
 
 def storing_all(check: Check, limits: Limits | None = None) -> Outcome:
     none = lambda model: UnreadGhosts(frozenset(), model.actions)  # noqa: E731
-    with patch("modelcheck.checking.engines.unread_ghosts", none):
+    with patch("modelcheck.engines.search.dispatch.unread_ghosts", none):
         return plain_search(check, limits, "reference", keep_going=True)
 
 

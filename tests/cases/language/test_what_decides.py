@@ -7,12 +7,12 @@ from collections.abc import Iterable
 
 import pytest
 
-from modelcheck.loading.file import File
-from modelcheck.native.simulation.simulate import SimulationOptions
+from modelcheck.checking.simulation import run_simulation
+from modelcheck.core.results.outcome import VIOLATED, Outcome
+from modelcheck.engines.native.simulation.simulate import SimulationOptions
+from modelcheck.frontends.running.proofs import run_bounded
+from modelcheck.language.loading.file import File
 from modelcheck.report.checks import summary
-from modelcheck.results.outcome import VIOLATED, Outcome
-from modelcheck.running.proofs import run_bounded
-from modelcheck.running.simulation import run_simulation
 from tests.searching import plain_search
 
 from .small import ran, small_protocol

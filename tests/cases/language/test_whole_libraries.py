@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import File
+from modelcheck.support.diagnostics import Diagnostic, SpecError
 from tests.searching import plain_search
 
 from .small import beside, small_protocol, verdicts

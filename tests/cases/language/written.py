@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
-from modelcheck.parse.formatter import format_text
-from modelcheck.source import Source
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import File
+from modelcheck.language.parse.formatter import format_text
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.source import Source
 from tests.differential.solver.cross_check import Agreement, cross_check
 from tests.outcomes import NEVER, compare
 from tests.searching import plain_search

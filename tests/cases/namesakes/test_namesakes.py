@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
+from modelcheck.language.loading import loader
+from modelcheck.support.diagnostics import SpecError
 from tests.cases.language.written import is_as_expected
 
 FILES = sorted(Path(__file__).parent.glob("*.model"))

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import File
+from modelcheck.support.diagnostics import SpecError
 from tests.cases.language.small import beside, refused
 from tests.searching import plain_search
 

@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
-from modelcheck.results.outcome import Verdict
-from modelcheck.running.search import ENGINES
+from modelcheck.checking.search import ENGINES
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import File
+from modelcheck.support.diagnostics import SpecError
 from tests.searching import plain_search
 
 ABSTRACT = """\

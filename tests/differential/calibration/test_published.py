@@ -17,8 +17,8 @@ from typing import TypeAlias
 import pytest
 
 import modelcheck
-from modelcheck.model.model import ExpectCount
-from modelcheck.model.settings import Settings
+from modelcheck.core.model.model import ExpectCount
+from modelcheck.core.model.settings import Settings
 from tests.differential.twins.encode import neutral_graph, whole
 from tests.searching import plain_search
 

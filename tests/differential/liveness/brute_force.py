@@ -1,6 +1,6 @@
 """Liveness by trying every set of states that a run could visit for ever.
 
-Shares nothing with `modelcheck.reference`: no graph, no product, no components. A
+Shares nothing with `modelcheck.engines.reference`: no graph, no product, no components. A
 run that visits exactly the states V again and again exists if V is strongly
 connected; the more of its edges it takes the fairer it is, so it takes them all.
 """

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from modelcheck.model.model import Model, Obligation
-from modelcheck.reference.replay import replay
-from modelcheck.reference.semantics import Semantics
-from modelcheck.results.outcome import PropertyResult, Verdict
+from modelcheck.core.model.model import Model, Obligation
+from modelcheck.core.results.outcome import PropertyResult, Verdict
+from modelcheck.engines.reference.replay import replay
+from modelcheck.engines.reference.semantics import Semantics
 from tests.fuzz.generate.stuttering import stutters
 
 

@@ -6,10 +6,21 @@ import random
 
 from attrs import frozen
 
-from modelcheck.model.model import Liveness, Model, Obligation
-from modelcheck.model.terms import If, Or, Term
-from modelcheck.model.types import INT, Range
-from tests.unit.reference.build import Building, binder, both, eq, lit, name, put, read, to, when
+from modelcheck.core.model.model import Liveness, Model, Obligation
+from modelcheck.core.model.terms import If, Or, Term
+from modelcheck.core.model.types import INT, Range
+from tests.unit.engines.reference.build import (
+    Building,
+    binder,
+    both,
+    eq,
+    lit,
+    name,
+    put,
+    read,
+    to,
+    when,
+)
 
 CHOICES = (0, 1)
 

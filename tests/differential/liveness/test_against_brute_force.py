@@ -7,11 +7,11 @@ from collections import Counter
 
 import pytest
 
-from modelcheck.model.limits import Limits
-from modelcheck.reference.liveness import check_liveness
-from modelcheck.reference.search import explore
-from modelcheck.reference.semantics import Semantics
-from modelcheck.results.outcome import Verdict
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.engines.reference.liveness import check_liveness
+from modelcheck.engines.reference.search import explore
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.support.limits import Limits
 from tests.markers import nightly_after, release_after
 
 from .brute_force import BruteForce

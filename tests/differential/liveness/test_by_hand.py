@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.model.model import Liveness, Obligation
-from modelcheck.model.types import INT, Range
-from modelcheck.reference.replay import replay
-from modelcheck.results.outcome import Verdict
-from tests.unit.reference.build import (
+from modelcheck.core.model.model import Liveness, Obligation
+from modelcheck.core.model.types import INT, Range
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.engines.reference.replay import replay
+from tests.unit.engines.reference.build import (
     NODE,
     Building,
     add,

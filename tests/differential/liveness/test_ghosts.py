@@ -10,27 +10,27 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck.api import readable
-from modelcheck.diagnose.replay import follow
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import AlwaysPossible, Check, ExpectHolds, Initial, Model
-from modelcheck.model.terms import If, Term
-from modelcheck.model.types import Range
-from modelcheck.model.variables import Owner, Variable
-from modelcheck.native.simulation.simulate import SimulationOptions
+from modelcheck.checking.search import ENGINES
+from modelcheck.checking.simulation import run_simulation
+from modelcheck.core.model.model import AlwaysPossible, Check, ExpectHolds, Initial, Model
+from modelcheck.core.model.terms import If, Term
+from modelcheck.core.model.types import Range
+from modelcheck.core.model.variables import Owner, Variable
+from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.engines.native.simulation.simulate import SimulationOptions
+from modelcheck.frontends.api import readable
+from modelcheck.frontends.running.proofs import run_bounded
+from modelcheck.language.loading import loader
 from modelcheck.report.checks import recorded
-from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.running.proofs import run_bounded
-from modelcheck.running.search import ENGINES
-from modelcheck.running.simulation import run_simulation
-from modelcheck.source import Source
+from modelcheck.report.diagnose.replay import follow
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
+from modelcheck.support.source import Source
 from tests.fuzz.generate.loading import fixed, resolve_files
 from tests.fuzz.generate.population import model as generated
 from tests.searching import plain_search
 from tests.seeds import NewSeeds
-from tests.unit.reference.build import eq, lit, put, read
+from tests.unit.engines.reference.build import eq, lit, put, read
 
 from .check_lasso import complaint
 from .random_graph import model_of, random_formula, random_graph

@@ -7,12 +7,12 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check
-from modelcheck.native.lower.claims import field_bytes
-from modelcheck.native.passes import components, edges
-from modelcheck.native.passes.edges import KeptEdges
+from modelcheck.core.model.model import Check
+from modelcheck.engines.native.lower.claims import field_bytes
+from modelcheck.engines.native.passes import components, edges
+from modelcheck.engines.native.passes.edges import KeptEdges
+from modelcheck.language.loading import loader
+from modelcheck.support.limits import Limits
 from tests.differential.symmetry.systems import system
 from tests.outcomes import NEVER, compare, differences
 from tests.searching import plain_search
@@ -126,7 +126,7 @@ def test_instances_that_differ_only_in_high_bits(
 def test_a_key_that_does_not_fit_is_not_truncated(
     kept: list[int], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("modelcheck.native.graph.liveness.field_bytes", lambda _: 1)
+    monkeypatch.setattr("modelcheck.engines.native.graph.liveness.field_bytes", lambda _: 1)
     assert plain_search(check_of(TWO_INSTANCES.format(low=0, high=256))).verdict == "holds"
     assert kept == [0]
 

@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.model.values import values_of
-from modelcheck.native.graph import loop_search
-from modelcheck.native.graph.labels import sort_key
-from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.results.reasons import TraceTooLong
+from modelcheck.core.model.values import values_of
+from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.core.results.reasons import TraceTooLong
+from modelcheck.engines.native.graph import loop_search
+from modelcheck.engines.native.graph.labels import sort_key
+from modelcheck.language.loading import loader
 from tests.searching import plain_search
 from tests.seeds import NewSeeds
 

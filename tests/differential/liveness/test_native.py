@@ -9,16 +9,16 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck.checking.search import native
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check, ExpectHolds
-from modelcheck.native.graph import liveness, loop_search
-from modelcheck.native.options import SearchOptions
-from modelcheck.native.passes import components
-from modelcheck.native.passes.passes import Bitmap
-from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.results.reasons import TraceTooLong
+from modelcheck.core.model.model import Check, ExpectHolds
+from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.core.results.reasons import TraceTooLong
+from modelcheck.engines.native.graph import liveness, loop_search
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.native.passes import components
+from modelcheck.engines.native.passes.passes import Bitmap
+from modelcheck.engines.search.native import native
+from modelcheck.language.loading import loader
+from modelcheck.support.limits import Limits
 from tests.markers import nightly_after
 from tests.searching import plain_search
 from tests.seeds import NewSeeds

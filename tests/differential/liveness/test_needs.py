@@ -7,12 +7,12 @@ import json
 import pytest
 
 from modelcheck.checking.fairness_needed import with_fairness_needed
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
+from modelcheck.checking.search import ENGINES
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.language.loading import loader
 from modelcheck.report.checks.fairness import needs
-from modelcheck.results.outcome import Verdict
-from modelcheck.running.search import ENGINES
-from modelcheck.source import Source
+from modelcheck.support.limits import Limits
+from modelcheck.support.source import Source
 from tests.command import run
 from tests.searching import plain_search
 

@@ -6,10 +6,10 @@ import json
 
 import pytest
 
-from modelcheck.analysis.fairness_instances import promises, too_many
-from modelcheck.loading import loader
-from modelcheck.running.search import ENGINES
-from modelcheck.source import Source
+from modelcheck.checking.search import ENGINES
+from modelcheck.core.analysis.fairness_instances import promises, too_many
+from modelcheck.language.loading import loader
+from modelcheck.support.source import Source
 from tests import corpus
 from tests.command import run
 

@@ -9,17 +9,17 @@ from collections.abc import Iterable
 import pytest
 from attrs import evolve
 
-from modelcheck.model.model import Check
-from modelcheck.model.statements import Guard
-from modelcheck.model.terms import Or
-from modelcheck.native.simulation import verdicts
-from modelcheck.native.simulation.simulate import SimulationOptions
-from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
-from modelcheck.running.simulation import run_simulation
+from modelcheck.checking.simulation import run_simulation
+from modelcheck.core.model.model import Check
+from modelcheck.core.model.statements import Guard
+from modelcheck.core.model.terms import Or
+from modelcheck.core.results.outcome import VIOLATED, Outcome, Verdict
+from modelcheck.engines.native.simulation import verdicts
+from modelcheck.engines.native.simulation.simulate import SimulationOptions
 from tests.samples import Sample
 from tests.searching import plain_search
-from tests.unit.native.simulation import texts
-from tests.unit.reference.build import eq, read
+from tests.unit.engines.native.simulation import texts
+from tests.unit.engines.reference.build import eq, read
 
 from .check_lasso import complaint
 from .test_native import random_case

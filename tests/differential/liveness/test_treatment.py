@@ -7,15 +7,15 @@ import random
 import pytest
 from attrs import evolve
 
-from modelcheck.diagnose.fair_loop import with_loop_fairness
-from modelcheck.loading import loader
-from modelcheck.reference.fair_loop import UnfairLoop, loop_fairness
-from modelcheck.reference.semantics import Semantics
+from modelcheck.checking.search import ENGINES
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.core.results.trace import Step, Trace
+from modelcheck.engines.reference.fair_loop import UnfairLoop, loop_fairness
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.language.loading import loader
+from modelcheck.report.diagnose.fair_loop import with_loop_fairness
 from modelcheck.report.trace.violation import report
-from modelcheck.results.outcome import Verdict
-from modelcheck.results.trace import Step, Trace
-from modelcheck.running.search import ENGINES
-from modelcheck.source import Source
+from modelcheck.support.source import Source
 from tests.command import run
 from tests.searching import plain_search
 
@@ -127,7 +127,7 @@ def test_a_weakly_fair_instance_that_is_always_enabled_must_be_taken():
 def test_an_unfair_loop_is_a_bug_of_ours(tmp_path, monkeypatch):
     path = tmp_path / "ring.model"
     path.write_text(RING, "utf-8")
-    monkeypatch.setattr("modelcheck.reference.fair_loop._taken", lambda model, trace: {})
+    monkeypatch.setattr("modelcheck.engines.reference.fair_loop._taken", lambda model, trace: {})
     result = run("check", str(path))
     assert result.code == 70
     assert "UnfairLoop: the loop is unfair to `forward`" in result.err

@@ -10,15 +10,15 @@ from unittest.mock import Mock
 import pytest
 from attrs import evolve
 
-from modelcheck.loading import loader
-from modelcheck.model.model import Check, ExpectProperty
-from modelcheck.native.budget import OutOfMemory
-from modelcheck.native.graph import liveness, loop_search
-from modelcheck.native.options import SearchOptions
+from modelcheck.checking.search import search
+from modelcheck.core.model.model import Check, ExpectProperty
+from modelcheck.core.results.matrix import Cell
+from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.engines.native.budget import OutOfMemory
+from modelcheck.engines.native.graph import liveness, loop_search
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.language.loading import loader
 from modelcheck.report.checks import matrix, summary, words
-from modelcheck.results.matrix import Cell
-from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.running.search import search
 from tests import command
 from tests.searching import plain_search
 from tests.seeds import NewSeeds

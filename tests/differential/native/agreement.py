@@ -12,10 +12,10 @@ from typing import Any
 
 from attrs import Factory, define, frozen
 
-from modelcheck.analysis.antecedent import lines_of
-from modelcheck.interpreter.frame import Evaluator, Failed, Frame
-from modelcheck.model.failure import Failure
-from modelcheck.model.model import (
+from modelcheck.core.analysis.antecedent import lines_of
+from modelcheck.core.interpreter.frame import Evaluator, Failed, Frame
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.model import (
     ERROR_KINDS,
     EventPattern,
     Invariant,
@@ -27,15 +27,15 @@ from modelcheck.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
-from modelcheck.model.values import State, Value
-from modelcheck.native import record
-from modelcheck.native.layout import unpack
-from modelcheck.native.lower.program import lower
-from modelcheck.native.search.prepare import AT_ONCE
-from modelcheck.native.search.stepper import Stepper, StepRecord
-from modelcheck.native.tier_up import FOR_LONG_SEARCHES
-from modelcheck.reference.safety import all_of
-from modelcheck.reference.semantics import ActionInstance, Semantics
+from modelcheck.core.model.values import State, Value
+from modelcheck.engines.native import record
+from modelcheck.engines.native.layout import unpack
+from modelcheck.engines.native.lower.program import lower
+from modelcheck.engines.native.search.prepare import AT_ONCE
+from modelcheck.engines.native.search.stepper import Stepper, StepRecord
+from modelcheck.engines.native.tier_up import FOR_LONG_SEARCHES
+from modelcheck.engines.reference.safety import all_of
+from modelcheck.engines.reference.semantics import ActionInstance, Semantics
 from tests.fuzz.generate.stuttering import stutters
 
 from .checked import checked

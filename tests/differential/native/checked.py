@@ -16,10 +16,10 @@ from unittest import mock
 
 from attrs import frozen
 
-from modelcheck.native.ir import FunctionBuilder, Operand
-from modelcheck.native.lower import bits, program, shared_calls
-from modelcheck.native.lower.context import Compiled, Context
-from modelcheck.native.lower.program import Program
+from modelcheck.engines.native.ir import FunctionBuilder, Operand
+from modelcheck.engines.native.lower import bits, program, shared_calls
+from modelcheck.engines.native.lower.context import Compiled, Context
+from modelcheck.engines.native.lower.program import Program
 from tests.differential.mutation import Mutant
 
 _SPARE = 7
@@ -198,7 +198,7 @@ def checked() -> Iterator[None]:
     """
     with (
         Mutant(program, "write_program", lambda old: partial(_program, old), "").applied(),
-        mock.patch("modelcheck.native.tier_up._KERNEL_SECONDS", float("inf")),
-        mock.patch("modelcheck.native.tier_up.is_cached", lambda _: False),
+        mock.patch("modelcheck.engines.native.tier_up._KERNEL_SECONDS", float("inf")),
+        mock.patch("modelcheck.engines.native.tier_up.is_cached", lambda _: False),
     ):
         yield

@@ -6,9 +6,9 @@ from collections.abc import Callable, Sequence
 from functools import cache
 from random import Random
 
-from modelcheck.model.model import Model
-from modelcheck.model.values import State
-from modelcheck.native.search.prepare import AT_ONCE
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.values import State
+from modelcheck.engines.native.search.prepare import AT_ONCE
 
 from .agreement import Comparison, Disagreement, Native, Referee
 from .small import model

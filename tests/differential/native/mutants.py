@@ -11,9 +11,9 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.model.types import Option, Range
-from modelcheck.native.ir import FunctionBuilder
-from modelcheck.native.lower import (
+from modelcheck.core.model.types import Option, Range
+from modelcheck.engines.native.ir import FunctionBuilder
+from modelcheck.engines.native.lower import (
     bits,
     collection_terms,
     collections,
@@ -29,10 +29,10 @@ from modelcheck.native.lower import (
     updates,
     values,
 )
-from modelcheck.native.lower.scope import Word
-from modelcheck.native.lower.writes import apply, conflicts, places, plan, tables
-from modelcheck.native.lower.writes.plan import Plan
-from modelcheck.native.lower.writes.tables import Sums
+from modelcheck.engines.native.lower.scope import Word
+from modelcheck.engines.native.lower.writes import apply, conflicts, places, plan, tables
+from modelcheck.engines.native.lower.writes.plan import Plan
+from modelcheck.engines.native.lower.writes.tables import Sums
 from tests.differential.mutation import Make, Mutant, how_noticed
 
 from .corpus import specimen

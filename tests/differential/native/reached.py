@@ -15,13 +15,13 @@ NOT_COUNTED = (r"case .*:\n\s*(raise|assert_never)\b", r"^\s*raise\b")
 
 
 def lower_all() -> None:
-    from modelcheck.model.limits import Limits
-    from modelcheck.native.lower.program import lower
+    from modelcheck.engines.native.lower.program import lower
+    from modelcheck.support.limits import Limits
     from tests.fuzz import nested
     from tests.fuzz.generate.drawn import draft
     from tests.fuzz.second.compare import by_tool, small
     from tests.searching import plain_search
-    from tests.unit.native.search.test_outcomes import drawn
+    from tests.unit.engines.native.search.test_outcomes import drawn
 
     from .agreement import WRITTEN
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from textwrap import dedent
 
-from modelcheck.loading import loader
-from modelcheck.model.model import Model
-from modelcheck.source import Source
+from modelcheck.core.model.model import Model
+from modelcheck.language.loading import loader
+from modelcheck.support.source import Source
 
 
 def model(text: str, settings: str = "") -> Model:

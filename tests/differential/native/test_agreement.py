@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.native.tier_up import FOR_LONG_SEARCHES
+from modelcheck.engines.native.tier_up import FOR_LONG_SEARCHES
+from modelcheck.language.loading import loader
 from tests import corpus
 from tests.differential.sharing import every_let_shared
 from tests.fuzz.generate.drawn import draft
@@ -23,7 +23,7 @@ OTHER_FILES = sorted(
         "specs/*.model",
         "tests/differential/calibration/*.model",
         "benchmarks/search/models/*.model",
-        "tests/unit/linearizability/*.model",
+        "tests/unit/core/linearizability/*.model",
     )
     for path in ROOT.glob(pattern)
 )

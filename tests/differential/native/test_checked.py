@@ -11,8 +11,8 @@ import os
 import pytest
 from attrs import evolve
 
-from modelcheck.loading import loader
-from modelcheck.native.lower.writes import places
+from modelcheck.engines.native.lower.writes import places
+from modelcheck.language.loading import loader
 from tests import corpus
 from tests.differential.mutation import Mutant, how_noticed
 from tests.searching import plain_search

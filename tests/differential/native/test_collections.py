@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.native.lower.program import lower
+from modelcheck.engines.native.lower.program import lower
 
 from .agreement import compare
 from .small import model

@@ -10,9 +10,9 @@ from math import comb
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.model.model import Check
-from modelcheck.native.search import breadth_first
+from modelcheck.core.model.model import Check
+from modelcheck.engines.native.search import breadth_first
+from modelcheck.language.loading import loader
 from tests.searching import plain_search
 
 RING = 60

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.model.terms import Not
-from modelcheck.native.layout import Unsupported, layout_of
-from modelcheck.native.lower.program import lower
-from modelcheck.native.search.stepper import Stepper
+from modelcheck.core.model.terms import Not
+from modelcheck.engines.native.layout import Unsupported, layout_of
+from modelcheck.engines.native.lower.program import lower
+from modelcheck.engines.native.search.stepper import Stepper
 from tests.cases.language.small import run
 
 from .agreement import compare, compare_at
@@ -340,7 +340,7 @@ def test_effects_that_double_twenty_times_are_rejected_and_not_inlined():
 
 @pytest.mark.parametrize("kind", ["invariant", "reachable", "step"])
 def test_a_property_counts_towards_the_size_of_the_code(kind, monkeypatch):
-    monkeypatch.setattr("modelcheck.native.lower.program.MOST_CODE", 30)
+    monkeypatch.setattr("modelcheck.engines.native.lower.program.MOST_CODE", 30)
     counter = "state\n  s\n    x: 0..99 = 0\naction go\n  s.x := 1\n"
     lower(model(counter), 0)
     condition = " and ".join(f"s.x != {n}" for n in range(40))

@@ -11,7 +11,7 @@ from random import Random
 
 import pytest
 
-from modelcheck.model.model import Model
+from modelcheck.core.model.model import Model
 from tests.markers import nightly_after
 
 from .agreement import compare_at

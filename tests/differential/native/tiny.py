@@ -16,11 +16,11 @@ from itertools import product
 
 from attrs import evolve, frozen
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.model.model import Model
-from modelcheck.model.values import State, Value, values_of
-from modelcheck.source import Source
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.values import State, Value, values_of
+from modelcheck.language.loading import loader
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.source import Source
 
 _PLACE = re.compile("<(.)>")
 

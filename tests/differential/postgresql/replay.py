@@ -22,9 +22,9 @@ from itertools import permutations
 from pathlib import Path
 
 import modelcheck
-from modelcheck.model.plain import Plain, plain
-from modelcheck.model.values import State
-from modelcheck.reference.semantics import Semantics
+from modelcheck.core.model.plain import Plain, plain
+from modelcheck.core.model.values import State
+from modelcheck.engines.reference.semantics import Semantics
 from tests.differential.servers.proxy import Loss
 
 from .history import ENDS_SESSION, Error, History, Level, Reply, Statement

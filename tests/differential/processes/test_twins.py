@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.results.outcome import Outcome
-from modelcheck.running.proofs import run_proofs
-from modelcheck.solver.queries import ProofOptions
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.loading import loader
 from tests.markers import nightly_if
 from tests.searching import plain_search
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from modelcheck.loading.shipped import specs_directory
+from modelcheck.language.loading.shipped import specs_directory
 
 
 def beside_mutant(model: Path, module: str, old: str, new: str, folder: Path) -> Path:

@@ -16,14 +16,14 @@ from typing import Any
 import z3
 from attrs import define, frozen
 
-from modelcheck.model.model import ERROR_KINDS, Model
-from modelcheck.model.values import State, Value
-from modelcheck.solver.bounded import Formulas, constants
-from modelcheck.solver.formulas.algebra import every, term_of
-from modelcheck.solver.formulas.decode import Decoder
-from modelcheck.solver.formulas.symbols import Sym, entries_of, lift, same, universe
-from modelcheck.solver.formulas.system import System, Transition
-from modelcheck.solver.instances import leaves
+from modelcheck.core.model.model import ERROR_KINDS, Model
+from modelcheck.core.model.values import State, Value
+from modelcheck.engines.solver.bounded import Formulas, constants
+from modelcheck.engines.solver.formulas.algebra import every, term_of
+from modelcheck.engines.solver.formulas.decode import Decoder
+from modelcheck.engines.solver.formulas.symbols import Sym, entries_of, lift, same, universe
+from modelcheck.engines.solver.formulas.system import System, Transition
+from modelcheck.engines.solver.instances import leaves
 from tests.differential.native.agreement import Referee
 
 

@@ -10,17 +10,17 @@ from collections.abc import Iterator, Sequence
 
 from attrs import frozen
 
-from modelcheck.model.limits import StopReason
-from modelcheck.model.model import ERROR_KINDS, Model
-from modelcheck.model.proof import Proof
-from modelcheck.proving import bounded as bounding
-from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.results.proof import ProofResult, ProofVerdict
-from modelcheck.results.reasons import Evaluated, NoFormula, Stopped, UndecidedReason, Where
-from modelcheck.solver import bounded
-from modelcheck.solver.bounded import Bounded
-from modelcheck.solver.formulas.symbols import Unsupported
-from modelcheck.solver.queries import ProofOptions
+from modelcheck.core.model.model import ERROR_KINDS, Model
+from modelcheck.core.model.proof import Proof
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
+from modelcheck.core.results.proof import ProofResult, ProofVerdict
+from modelcheck.core.results.reasons import Evaluated, NoFormula, Stopped, UndecidedReason, Where
+from modelcheck.engines.proving import bounded as bounding
+from modelcheck.engines.solver import bounded
+from modelcheck.engines.solver.bounded import Bounded
+from modelcheck.engines.solver.formulas.symbols import Unsupported
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.support.limits import StopReason
 
 MOST_STEPS = 6
 """The default depth of the bounded search."""

@@ -11,10 +11,10 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.model import subtypes
-from modelcheck.model.statements import Invoke, Lose
-from modelcheck.model.terms import Binder
-from modelcheck.solver.formulas import (
+from modelcheck.core.model import subtypes
+from modelcheck.core.model.statements import Invoke, Lose
+from modelcheck.core.model.terms import Binder
+from modelcheck.engines.solver.formulas import (
     algebra,
     bounds,
     choices,
@@ -30,8 +30,8 @@ from modelcheck.solver.formulas import (
     unknowns,
     updates,
 )
-from modelcheck.solver.formulas.path_condition import PathCondition
-from modelcheck.solver.formulas.symbols import ABSENT, Slots, Tagged
+from modelcheck.engines.solver.formulas.path_condition import PathCondition
+from modelcheck.engines.solver.formulas.symbols import ABSENT, Slots, Tagged
 from tests.differential.mutation import Make, Mutant, how_noticed
 
 from .corpus import specimen

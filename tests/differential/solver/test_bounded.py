@@ -11,24 +11,24 @@ from typing import Any
 
 import pytest
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check, ExpectHolds
-from modelcheck.proving import bounded as bounding
-from modelcheck.reference.replay import replay
+from modelcheck.core.model.model import Check, ExpectHolds
+from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.engines.proving import bounded as bounding
+from modelcheck.engines.reference.replay import replay
+from modelcheck.engines.solver import bounded
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.language.loading import loader
 from modelcheck.report.reasons import reason_text, stop_texts
-from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.solver import bounded
-from modelcheck.solver.queries import ProofOptions
-from modelcheck.source import Source
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
+from modelcheck.support.source import Source
 from tests import corpus
 from tests.corpus import expensive_sweep
 from tests.fuzz.generate.drawn import draft
 from tests.searching import plain_search
 from tests.seeds import NewSeeds
-from tests.unit.solver.test_deadlines import FILE as SLOW
-from tests.unit.solver.tokens import opened
+from tests.unit.engines.solver.test_deadlines import FILE as SLOW
+from tests.unit.engines.solver.tokens import opened
 
 from .corpus import FILES
 from .cross_check import Agreement, Disagreement, cross_check
@@ -221,7 +221,9 @@ def test_a_history_has_no_formula() -> None:
 
 
 def test_a_run_that_the_referee_does_not_know_is_a_bug(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.solver.formulas.next_state._put", lambda old, *rest: old)
+    monkeypatch.setattr(
+        "modelcheck.engines.solver.formulas.next_state._put", lambda old, *rest: old
+    )
     found = bounded.search(counter("full"), 3, ProofOptions())
     assert found.met["deadlock"].steps == 0
     with pytest.raises(bounding.NotARun):

@@ -8,13 +8,13 @@ from typing import Any
 import pytest
 from attrs import evolve
 
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
-from modelcheck.model.limits import Limits
-from modelcheck.model.proof import Argument
-from modelcheck.model.settings import Settings
-from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.results.proof import GoalResult, ProofResult, ProofVerdict
+from modelcheck.core.model.proof import Argument
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.core.results.proof import GoalResult, ProofResult, ProofVerdict
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import File
+from modelcheck.support.limits import Limits
 from tests.searching import plain_search
 
 from .cross_check import Agreement, Disagreement, cross_check
@@ -87,7 +87,7 @@ def disagreement(outcome: Outcome, proved: tuple[ProofResult, ...] = ()) -> Disa
 
 def proved(file: File, standing: ProofVerdict = ProofVerdict.PROVED, **how: Any) -> ProofResult:
     """What comes of the file's proof, as it is claimed."""
-    from modelcheck.resolve.proof import open_proof
+    from modelcheck.language.resolve.proof import open_proof
 
     proof = open_proof(file.resolved, "AnySize")
     argument: Argument = proof.arguments[0]

@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.model.capacities import SIZES
-from modelcheck.model.model import Check, Model
+from modelcheck.core.model.capacities import SIZES
+from modelcheck.core.model.model import Check, Model
+from modelcheck.language.loading import loader
 from tests.corpus import expensive_sweep
 from tests.differential.native.small import model
 from tests.differential.sharing import every_let_shared
@@ -180,6 +180,8 @@ def test_a_set_stands_for_a_bag() -> None:
 def test_a_missing_write_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
     made = specimen("rest")
     assert isinstance(made, Specimen)
-    monkeypatch.setattr("modelcheck.solver.formulas.next_state._put", lambda old, *rest: old)
+    monkeypatch.setattr(
+        "modelcheck.engines.solver.formulas.next_state._put", lambda old, *rest: old
+    )
     with pytest.raises(Disagreement):
         made.compare()

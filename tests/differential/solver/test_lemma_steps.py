@@ -14,19 +14,19 @@ import pytest
 import z3
 from attrs import evolve
 
-from modelcheck.model.model import Action, Model
-from modelcheck.model.values import State
-from modelcheck.solver.formulas import listing
-from modelcheck.solver.formulas.algebra import Expr, every, negated, some, term_of
-from modelcheck.solver.formulas.decode import Decoder
-from modelcheck.solver.formulas.symbols import Sym, same
-from modelcheck.solver.queries import ProofOptions
-from modelcheck.solver.steps import StepEncoding
+from modelcheck.core.model.model import Action, Model
+from modelcheck.core.model.values import State
+from modelcheck.engines.solver.formulas import listing
+from modelcheck.engines.solver.formulas.algebra import Expr, every, negated, some, term_of
+from modelcheck.engines.solver.formulas.decode import Decoder
+from modelcheck.engines.solver.formulas.symbols import Sym, same
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.steps import StepEncoding
 from tests.differential.native.small import model
 from tests.differential.solver.agreement import known_state
 from tests.fuzz.generate.drawn import draft
 from tests.seeds import NewSeeds
-from tests.unit.proving.lemmas.files import small
+from tests.unit.engines.proving.lemmas.files import small
 
 from .agreement import Right
 

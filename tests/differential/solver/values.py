@@ -7,8 +7,8 @@ from typing import Any
 
 import z3
 
-from modelcheck.model.model import ErrorKind
-from modelcheck.model.types import (
+from modelcheck.core.model.model import ErrorKind
+from modelcheck.core.model.types import (
     BOOL,
     Bag,
     Field,
@@ -22,13 +22,13 @@ from modelcheck.model.types import (
     Union,
     Variant,
 )
-from modelcheck.model.values import misfit, values_of
-from modelcheck.solver.formulas.algebra import term_of
-from modelcheck.solver.formulas.bounds import check_bounds
-from modelcheck.solver.formulas.decode import Decoder
-from modelcheck.solver.formulas.symbols import lift, merge, same
-from modelcheck.solver.formulas.system import System
-from modelcheck.solver.formulas.unknowns import typed, unknown
+from modelcheck.core.model.values import misfit, values_of
+from modelcheck.engines.solver.formulas.algebra import term_of
+from modelcheck.engines.solver.formulas.bounds import check_bounds
+from modelcheck.engines.solver.formulas.decode import Decoder
+from modelcheck.engines.solver.formulas.symbols import lift, merge, same
+from modelcheck.engines.solver.formulas.system import System
+from modelcheck.engines.solver.formulas.unknowns import typed, unknown
 from tests.differential.native.small import model
 
 from .agreement import Disagreement

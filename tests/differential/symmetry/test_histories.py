@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check
-from modelcheck.native.symmetry import symmetry_of
+from modelcheck.core.model.model import Check
+from modelcheck.engines.native.symmetry import symmetry_of
+from modelcheck.language.loading import loader
+from modelcheck.support.limits import Limits
 from tests.outcomes import compare
 from tests.searching import plain_search
 

@@ -8,15 +8,15 @@ from random import Random
 import pytest
 from attrs import evolve
 
-from modelcheck.checking import search
-from modelcheck.model.constant import constant
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check
-from modelcheck.model.terms import Equal, Read
-from modelcheck.native.engine import NativeRun
-from modelcheck.native.lower import pruning
-from modelcheck.native.options import SearchOptions
-from modelcheck.native.search import initial_order
+from modelcheck.core.model.constant import constant
+from modelcheck.core.model.model import Check
+from modelcheck.core.model.terms import Equal, Read
+from modelcheck.engines.native.engine import NativeRun
+from modelcheck.engines.native.lower import pruning
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.native.search import initial_order
+from modelcheck.engines.search import native as search
+from modelcheck.support.limits import Limits
 from tests.markers import nightly_after
 from tests.outcomes import NEVER, compare, differences
 from tests.seeds import NewSeeds

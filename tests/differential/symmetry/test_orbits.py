@@ -8,13 +8,13 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.analysis.members import renamed, sorts_in
-from modelcheck.checking import search
-from modelcheck.loading import loader
-from modelcheck.model.model import Check
-from modelcheck.model.values import cardinality, values_of
-from modelcheck.native.options import SearchOptions
-from modelcheck.native.shape import Tuning
+from modelcheck.core.analysis.members import renamed, sorts_in
+from modelcheck.core.model.model import Check
+from modelcheck.core.model.values import cardinality, values_of
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.native.shape import Tuning
+from modelcheck.engines.search import native as search
+from modelcheck.language.loading import loader
 from tests.searching import plain_search
 from tests.tuning import SANITY
 

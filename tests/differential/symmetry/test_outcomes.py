@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import ErrorKind
-from modelcheck.native.engine import NativeRun
-from modelcheck.native.lower import claims
+from modelcheck.core.model.model import ErrorKind
+from modelcheck.engines.native.engine import NativeRun
+from modelcheck.engines.native.lower import claims
+from modelcheck.language.loading import loader
+from modelcheck.support.limits import Limits
 from tests.markers import nightly_after
 from tests.outcomes import NEVER, compare
 from tests.searching import plain_search
@@ -77,7 +77,7 @@ def test_without_the_renamings_that_livelock_is_missed(monkeypatch: pytest.Monke
 
 
 def test_choices_that_name_too_many_members_for_a_table(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.native.graph.claims._LARGEST_TABLE", 1)
+    monkeypatch.setattr("modelcheck.engines.native.graph.claims._LARGEST_TABLE", 1)
     compare(check_of(TOKEN.format(fair="fair").replace("fair ", "", 1), 3), NEVER, threads=(1,))
 
 
@@ -154,6 +154,6 @@ def test_a_limit_counts_the_full_space(most: int) -> None:
 def test_claims_about_too_many_members_for_a_table_are_checked_singly(
     fair: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("modelcheck.native.graph.claims._LARGEST_TABLE", 1)
+    monkeypatch.setattr("modelcheck.engines.native.graph.claims._LARGEST_TABLE", 1)
     stays = "liveness Returns\n  forall n in Node: s.done ~> s.token == n and not s.done\n"
     compare(check_of(TOKEN.format(fair=fair) + stays, 3), NEVER, threads=(1,))

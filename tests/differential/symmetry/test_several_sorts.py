@@ -6,12 +6,12 @@ import re
 
 import pytest
 
-from modelcheck.checking import search
-from modelcheck.loading import loader
-from modelcheck.model.model import Check
-from modelcheck.native.lower.program import lower
-from modelcheck.native.options import SearchOptions
-from modelcheck.native.symmetry import symmetry_of
+from modelcheck.core.model.model import Check
+from modelcheck.engines.native.lower.program import lower
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.native.symmetry import symmetry_of
+from modelcheck.engines.search import native as search
+from modelcheck.language.loading import loader
 from tests.outcomes import NEVER, compare, differences
 from tests.tuning import SANITY
 

@@ -12,12 +12,12 @@ from pathlib import Path
 
 from attrs import frozen
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import ERROR_KINDS, Check, Model
-from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.tla.export import TlaExport, export_model
-from modelcheck.tla.omissions import OmissionKind
+from modelcheck.core.model.model import ERROR_KINDS, Check, Model
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
+from modelcheck.engines.tla.export import TlaExport, export_model
+from modelcheck.engines.tla.omissions import OmissionKind
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
 from tests.searching import plain_search
 
 from .findings import TlcFindings, differences, search_within, unreduced

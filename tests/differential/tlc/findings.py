@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from attrs import evolve, frozen
 
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check
-from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.support.limits import Limits
 from tests.searching import plain_search
 
 

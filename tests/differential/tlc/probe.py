@@ -12,7 +12,7 @@ from pathlib import Path
 
 from attrs import evolve, frozen
 
-from modelcheck.tla.export import ExportedProperty, TlaExport
+from modelcheck.engines.tla.export import ExportedProperty, TlaExport
 
 from .findings import TlcFindings
 from .process import SUCCESS, run_tlc

@@ -10,10 +10,10 @@ from pathlib import Path
 
 from attrs import frozen
 
-from modelcheck.loading.loader import load_file
-from modelcheck.model.model import Check
-from modelcheck.resolve.file import ResolvedFile
-from modelcheck.resolve.instance import instantiate
+from modelcheck.core.model.model import Check
+from modelcheck.language.loading.loader import load_file
+from modelcheck.language.resolve.file import ResolvedFile
+from modelcheck.language.resolve.instance import instantiate
 from tests import declared
 from tests.fuzz.generate import generate
 from tests.fuzz.generate.loading import fixed, resolve_files
@@ -22,7 +22,7 @@ ROOT = Path(__file__).resolve().parents[3]
 
 FOLDERS = {
     "protocols": ROOT / "protocols",
-    "starters": ROOT / "modelcheck" / "starters",
+    "starters": ROOT / "modelcheck" / "frontends" / "starters",
     "specs": ROOT / "specs",
     "corpus": ROOT / "tests" / "corpus",
 }

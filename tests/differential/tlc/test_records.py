@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 from attrs import evolve
 
-from modelcheck.native.ir import FunctionBuilder
-from modelcheck.reference.semantics import Semantics
-from modelcheck.tla.export import export_model
+from modelcheck.engines.native.ir import FunctionBuilder
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.engines.tla.export import export_model
 from tests.differential.mutation import Mutant
 from tests.markers import nightly_after, release_after
 

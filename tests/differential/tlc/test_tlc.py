@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.tla import build, export, syntax
+from modelcheck.engines.tla import build, export, syntax
 from tests import corpus, declared
 from tests.command import run
 from tests.loading import load_once

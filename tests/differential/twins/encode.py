@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Action, Model
-from modelcheck.model.types import Bag, Map, Option, Seq, Set, Sort, Type, Union
-from modelcheck.model.values import State, Value, show, values_of
-from modelcheck.model.variables import Variable
-from modelcheck.reference.search import Exploration, explore
-from modelcheck.reference.semantics import Semantics
+from modelcheck.core.model.model import Action, Model
+from modelcheck.core.model.types import Bag, Map, Option, Seq, Set, Sort, Type, Union
+from modelcheck.core.model.values import State, Value, show, values_of
+from modelcheck.core.model.variables import Variable
+from modelcheck.engines.reference.search import Exploration, explore
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.support.limits import Limits
 from tests.differential.counts.common import Graph, Label, freeze
 from tests.differential.counts.common import State as NeutralState
 

@@ -17,7 +17,7 @@ from _pytest.mark import ParameterSet
 from attrs import evolve
 
 import modelcheck
-from modelcheck.model.model import Claim, Model
+from modelcheck.core.model.model import Claim, Model
 from tests.differential import counts
 
 from .encode import neutral_graph, whole

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from modelcheck.interpreter.frame import Failed
-from modelcheck.model.model import (
+from modelcheck.core.interpreter.frame import Failed
+from modelcheck.core.model.model import (
     ERROR_KINDS,
     AlwaysPossible,
     Check,
@@ -17,9 +17,9 @@ from modelcheck.model.model import (
     Refinement,
     StepProperty,
 )
-from modelcheck.reference import engine
-from modelcheck.reference.replay import replay
-from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.engines.reference import engine
+from modelcheck.engines.reference.replay import replay
 from tests.differential.liveness.check_lasso import complaint
 
 from .loading import fixed

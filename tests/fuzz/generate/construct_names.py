@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from modelcheck.parse import tree
-from modelcheck.resolve.symbols.builtins import BUILTINS
+from modelcheck.language.parse import tree
+from modelcheck.language.resolve.symbols.builtins import BUILTINS
 
 _WORDS = {
     tree.Import: "import",

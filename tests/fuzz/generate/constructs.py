@@ -8,13 +8,13 @@ from typing import Any
 
 import attrs
 
-from modelcheck.analysis.members import types_in
-from modelcheck.model import model as core_model
-from modelcheck.model import statements as stmt
-from modelcheck.model import terms as core
-from modelcheck.model import variables
-from modelcheck.model.types import Bag, Map, Option, Range, Seq, Set, Sort, Union
-from modelcheck.parse import tree
+from modelcheck.core.analysis.members import types_in
+from modelcheck.core.model import model as core_model
+from modelcheck.core.model import statements as stmt
+from modelcheck.core.model import terms as core
+from modelcheck.core.model import variables
+from modelcheck.core.model.types import Bag, Map, Option, Range, Seq, Set, Sort, Union
+from modelcheck.language.parse import tree
 
 from . import construct_names
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.model import Check, Model
+from modelcheck.core.model.model import Check, Model
+from modelcheck.support.diagnostics import SpecError
 
 from .chance import Stuck
 from .checks import check_lines, expectations, own_lines, settings

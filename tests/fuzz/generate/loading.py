@@ -7,13 +7,13 @@ from collections.abc import Mapping
 
 from attrs import evolve, frozen
 
-from modelcheck.model.capacities import SIZES
-from modelcheck.model.model import Check
-from modelcheck.parse import tree
-from modelcheck.parse.parser import parse
-from modelcheck.resolve.file import ResolvedFile, resolve
-from modelcheck.resolve.instance import instantiate
-from modelcheck.source import Source
+from modelcheck.core.model.capacities import SIZES
+from modelcheck.core.model.model import Check
+from modelcheck.language.parse import tree
+from modelcheck.language.parse.parser import parse
+from modelcheck.language.resolve.file import ResolvedFile, resolve
+from modelcheck.language.resolve.instance import instantiate
+from modelcheck.support.source import Source
 
 from .generated import MAIN
 

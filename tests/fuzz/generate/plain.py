@@ -10,11 +10,11 @@ from collections.abc import Iterator
 
 from attrs import Factory, define
 
-from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.model.model import Check, Invariant, Reachable, StepProperty
-from modelcheck.model.terms import Term
-from modelcheck.model.values import State
-from modelcheck.reference.semantics import ActionInstance, Semantics
+from modelcheck.core.interpreter.frame import Failed, Frame
+from modelcheck.core.model.model import Check, Invariant, Reachable, StepProperty
+from modelcheck.core.model.terms import Term
+from modelcheck.core.model.values import State
+from modelcheck.engines.reference.semantics import ActionInstance, Semantics
 
 from .stuttering import stutters
 

@@ -8,9 +8,9 @@ from functools import lru_cache
 
 from attrs import field, frozen
 
-from modelcheck.model.limits import Limits
-from modelcheck.reference import engine
-from modelcheck.results.outcome import VIOLATED, Outcome
+from modelcheck.core.results.outcome import VIOLATED, Outcome
+from modelcheck.engines.reference import engine
+from modelcheck.support.limits import Limits
 
 from .constructs import of_check, of_file, of_text
 from .drawn import generate

@@ -14,9 +14,9 @@ from typing import Any
 
 import attrs
 
-from modelcheck.parse import tree
-from modelcheck.parse.parser import parse
-from modelcheck.source import Source
+from modelcheck.language.parse import tree
+from modelcheck.language.parse.parser import parse
+from modelcheck.support.source import Source
 
 from .generated import MAIN
 from .loading import Loaded, resolve_files

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from attrs import frozen
 
-from modelcheck.interpreter.frame import Failed
-from modelcheck.model.model import Model
-from modelcheck.model.values import State
-from modelcheck.reference.semantics import Semantics
+from modelcheck.core.interpreter.frame import Failed
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.values import State
+from modelcheck.engines.reference.semantics import Semantics
 
 
 @frozen

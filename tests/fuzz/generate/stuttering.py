@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from modelcheck.model.model import Model
-from modelcheck.model.values import State
-from modelcheck.model.variables import Variable
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.values import State
+from modelcheck.core.model.variables import Variable
 
 
 def stutters(model: Model, before: State, after: State | None) -> bool:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.parse.formatter import format_text
-from modelcheck.parse.parser import parse
-from modelcheck.source import Source
+from modelcheck.language.parse.formatter import format_text
+from modelcheck.language.parse.parser import parse
+from modelcheck.support.source import Source
 from tests.markers import nightly_after
 
 from .chance import Chance

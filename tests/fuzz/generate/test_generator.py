@@ -91,8 +91,8 @@ def test_a_seed_gives_the_same_text_whatever_the_hash_seed(hash_seed):
 
 def test_a_model_is_drawn_without_a_search(monkeypatch):
     """Searching drafts made it take seconds."""
-    monkeypatch.delattr("modelcheck.reference.semantics.Semantics.successors")
-    monkeypatch.delattr("modelcheck.checking.search.native")
+    monkeypatch.delattr("modelcheck.engines.reference.semantics.Semantics.successors")
+    monkeypatch.delattr("modelcheck.engines.search.native.native")
     assert all(generate(seed).text for seed in range(1001, 1004))
 
 

@@ -34,7 +34,7 @@ for seed in map(int, sys.argv[1:]):
 
 def digest(seed: int) -> str:
     """A digest of everything that the referee says of a model's checks, traces included."""
-    from modelcheck.reference import engine
+    from modelcheck.engines.reference import engine
     from modelcheck.report.checks import json_output
 
     said = [

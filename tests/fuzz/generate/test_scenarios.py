@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from random import Random
 
-from modelcheck.diagnose.scenarios import run_scenarios
-from modelcheck.model.model import Model
-from modelcheck.model.types import Bool, Range, Sort
-from modelcheck.model.values import show
-from modelcheck.reference.semantics import ActionInstance, Semantics
-from modelcheck.results.scenario import Cause
+from modelcheck.checking.scenarios import run_scenarios
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.types import Bool, Range, Sort
+from modelcheck.core.model.values import show
+from modelcheck.core.results.scenario import Cause
+from modelcheck.engines.reference.semantics import ActionInstance, Semantics
 
 from .generated import MAIN
 from .loading import fixed, resolve_files

@@ -38,7 +38,7 @@ check small
 
 
 def _leaves_its_range(file: Loaded) -> bool:
-    from modelcheck.reference import engine
+    from modelcheck.engines.reference import engine
 
     (check,) = file.checks()
     return engine.check(check, keep_going=True)["range"].steps is not None

@@ -11,12 +11,12 @@ from typing import TypeAlias
 from attrs import evolve, field, frozen
 
 import modelcheck
-from modelcheck.diagnostics import Severity, SpecError
-from modelcheck.loading import loader, shipped
-from modelcheck.loading.file import File
-from modelcheck.model.limits import Limits
-from modelcheck.parse.parser import keywords
-from modelcheck.resolve.symbols.builtins import BUILTINS
+from modelcheck.language.loading import loader, shipped
+from modelcheck.language.loading.file import File
+from modelcheck.language.parse.parser import keywords
+from modelcheck.language.resolve.symbols.builtins import BUILTINS
+from modelcheck.support.diagnostics import Severity, SpecError
+from modelcheck.support.limits import Limits
 from tests.searching import plain_search
 
 from .project import Project

@@ -9,11 +9,11 @@ from random import Random
 
 import pytest
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.model.values import State, Value
-from modelcheck.reference.semantics import Semantics
-from modelcheck.source import Source
+from modelcheck.core.model.values import State, Value
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.language.loading import loader
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.source import Source
 from tests.seeds import NewSeeds
 
 MOST_STATES = 25

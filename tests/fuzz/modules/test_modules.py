@@ -8,11 +8,11 @@ from collections.abc import Hashable
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.model.model import Check, Model
-from modelcheck.model.values import State
-from modelcheck.reference.semantics import Semantics
-from modelcheck.source import Source
+from modelcheck.core.model.model import Check, Model
+from modelcheck.core.model.values import State
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.language.loading import loader
+from modelcheck.support.source import Source
 from tests.differential.solver.agreement import walked
 from tests.outcomes import NEVER, compare
 from tests.searching import plain_search

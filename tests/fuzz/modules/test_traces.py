@@ -8,13 +8,13 @@ from random import Random
 import pytest
 from attrs import evolve
 
-from modelcheck.browse.stepping import ManualStepper, extended
-from modelcheck.loading import loader
+from modelcheck.core.results.trace import Trace
+from modelcheck.frontends.browse.stepping import ManualStepper, extended
+from modelcheck.language.loading import loader
 from modelcheck.report.trace.picture.build import drawn_picture_of, picture_of
 from modelcheck.report.trace.picture.data import Finding
 from modelcheck.report.trace.picture.svg import svg
-from modelcheck.results.trace import Trace
-from modelcheck.source import Source
+from modelcheck.support.source import Source
 
 from .generator import generate
 from .program import text

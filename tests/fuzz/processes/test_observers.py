@@ -7,8 +7,8 @@ from random import Random
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.source import Source
+from modelcheck.language.loading import loader
+from modelcheck.support.source import Source
 from tests.searching import plain_search
 from tests.seeds import NewSeeds
 

@@ -15,16 +15,16 @@ from typing import Any, TypeVar
 
 import pytest
 
-from modelcheck.api.readable import state_as_dict
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import ERROR_KINDS, Model
-from modelcheck.model.plain import Record
-from modelcheck.reference.semantics import Semantics
-from modelcheck.results.proof import ProofVerdict
-from modelcheck.running.proofs import run_proofs
-from modelcheck.solver.queries import ProofOptions
-from modelcheck.source import Source
+from modelcheck.core.model.model import ERROR_KINDS, Model
+from modelcheck.core.model.plain import Record
+from modelcheck.core.results.proof import ProofVerdict
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.frontends.api.readable import state_as_dict
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.loading import loader
+from modelcheck.support.limits import Limits
+from modelcheck.support.source import Source
 from tests.differential.solver.agreement import walked
 from tests.markers import nightly_after
 from tests.outcomes import NEVER, compare

@@ -8,15 +8,15 @@ from collections.abc import Iterator
 
 from attrs import Factory, define
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
-from modelcheck.model.limits import Limits
-from modelcheck.model.proof import NO_RUNTIME_ERRORS
-from modelcheck.model.size_conditions import SizeCondition
-from modelcheck.parse.parser import parse
-from modelcheck.results.proof import GoalResult, ProofResult, ProofVerdict
-from modelcheck.source import Source
+from modelcheck.core.model.proof import NO_RUNTIME_ERRORS
+from modelcheck.core.model.size_conditions import SizeCondition
+from modelcheck.core.results.proof import GoalResult, ProofResult, ProofVerdict
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import File
+from modelcheck.language.parse.parser import parse
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
+from modelcheck.support.source import Source
 
 from . import oracle, provers
 from .protocols import Drawn, draw

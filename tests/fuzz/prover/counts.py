@@ -13,7 +13,7 @@ from unittest.mock import patch
 
 import z3
 
-from modelcheck.solver.formulas import finite_sets
+from modelcheck.engines.solver.formulas import finite_sets
 
 from . import provers
 from .comparison import Result, claims_of, compare, load_uncached

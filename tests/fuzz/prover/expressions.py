@@ -9,7 +9,7 @@ from typing import NamedTuple, TypeVar
 
 from attrs import evolve, field, frozen
 
-from modelcheck.model.model import ErrorKind
+from modelcheck.core.model.model import ErrorKind
 
 from .types import (
     BOOL,

@@ -10,11 +10,11 @@ from unittest.mock import patch
 
 import z3
 
-from modelcheck.analysis.fingerprint import digest
-from modelcheck.model.visit import walk
-from modelcheck.solver import encoder
-from modelcheck.solver.formulas import choices, finite_sets, symbols, system
-from modelcheck.solver.memory import Memory
+from modelcheck.core.analysis.fingerprint import digest
+from modelcheck.core.model.visit import walk
+from modelcheck.engines.solver import encoder
+from modelcheck.engines.solver.formulas import choices, finite_sets, symbols, system
+from modelcheck.engines.solver.memory import Memory
 
 
 @contextmanager

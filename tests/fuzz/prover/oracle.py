@@ -7,20 +7,20 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading.file import File
-from modelcheck.model.capacities import AMPLE
-from modelcheck.model.failure import Failure
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Liveness, Model
-from modelcheck.model.proof import NO_RUNTIME_ERRORS
-from modelcheck.model.settings import Settings
-from modelcheck.model.size_conditions import SizeCondition
-from modelcheck.model.values import State
-from modelcheck.reference.search import explore
-from modelcheck.reference.semantics import ActionInstance, Semantics
-from modelcheck.reference.verdicts import Case, find_all
-from modelcheck.results.outcome import VIOLATED
+from modelcheck.core.model.capacities import AMPLE
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.model import Liveness, Model
+from modelcheck.core.model.proof import NO_RUNTIME_ERRORS
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.size_conditions import SizeCondition
+from modelcheck.core.model.values import State
+from modelcheck.core.results.outcome import VIOLATED
+from modelcheck.engines.reference.search import explore
+from modelcheck.engines.reference.semantics import ActionInstance, Semantics
+from modelcheck.engines.reference.verdicts import Case, find_all
+from modelcheck.language.loading.file import File
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
 
 from .protocols import CHECK, Drawn
 

@@ -7,7 +7,7 @@ from random import Random
 
 from attrs import Factory, define, evolve, frozen
 
-from modelcheck.model.model import ERROR_KINDS
+from modelcheck.core.model.model import ERROR_KINDS
 
 from .expressions import (
     Impossible,

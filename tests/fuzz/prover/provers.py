@@ -6,17 +6,17 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from unittest.mock import patch
 
-from modelcheck.loading.file import File
-from modelcheck.model.proof import Argument
-from modelcheck.model.settings import Settings
-from modelcheck.proving import non_vacuity, prove, rank, table, violations
-from modelcheck.results.proof import GoalResult, ProofResult, ProofVerdict
-from modelcheck.running.proofs import run_proofs
-from modelcheck.solver import engine, queries, strategies
-from modelcheck.solver.counterexample import Examples
-from modelcheck.solver.queries import ProofOptions
-from modelcheck.solver.rank import prover
-from modelcheck.solver.strategies import GROUPS, SHARED, Strategy
+from modelcheck.core.model.proof import Argument
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.proof import GoalResult, ProofResult, ProofVerdict
+from modelcheck.engines.proving import non_vacuity, prove, rank, table, violations
+from modelcheck.engines.solver import engine, queries, strategies
+from modelcheck.engines.solver.counterexample import Examples
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.rank import prover
+from modelcheck.engines.solver.strategies import GROUPS, SHARED, Strategy
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.loading.file import File
 
 from .protocols import Drawn
 

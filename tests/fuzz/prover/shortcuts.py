@@ -16,21 +16,21 @@ from unittest.mock import patch
 import z3
 from attrs import evolve
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading.file import File
-from modelcheck.model.model import Invariant, Model
-from modelcheck.model.proof import Argument, Proof
-from modelcheck.model.settings import Settings
-from modelcheck.resolve.proof import open_proof
-from modelcheck.resolve.proof_model import elaborate_proof
-from modelcheck.solver import queries
-from modelcheck.solver.counterexample import sizable
-from modelcheck.solver.encoder import Encoder
-from modelcheck.solver.formulas.symbols import Unsupported
-from modelcheck.solver.induction import Induction
-from modelcheck.solver.memory import Memory
-from modelcheck.solver.queries import ProofOptions, Query
-from modelcheck.solver.strategies import labels_of
+from modelcheck.core.model.model import Invariant, Model
+from modelcheck.core.model.proof import Argument, Proof
+from modelcheck.core.model.settings import Settings
+from modelcheck.engines.solver import queries
+from modelcheck.engines.solver.counterexample import sizable
+from modelcheck.engines.solver.encoder import Encoder
+from modelcheck.engines.solver.formulas.symbols import Unsupported
+from modelcheck.engines.solver.induction import Induction
+from modelcheck.engines.solver.memory import Memory
+from modelcheck.engines.solver.queries import ProofOptions, Query
+from modelcheck.engines.solver.strategies import labels_of
+from modelcheck.language.loading.file import File
+from modelcheck.language.resolve.proof import open_proof
+from modelcheck.language.resolve.proof_model import elaborate_proof
+from modelcheck.support.diagnostics import SpecError
 from tests.fuzz.generate.drawn import draft
 
 from .comparison import Result, load_uncached

@@ -6,7 +6,7 @@ from contextlib import suppress
 
 from attrs import Factory, define
 
-from modelcheck.model.model import ErrorKind
+from modelcheck.core.model.model import ErrorKind
 
 from .expressions import (
     Impossible,

@@ -9,12 +9,12 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.loading import loader
+from modelcheck.language.loading import loader
 from tests.corpus import FOLDER, sweep
 from tests.loading import load_once
 from tests.seeds import NewSeeds
-from tests.unit.solver.proof_checks import proofs
-from tests.unit.solver.test_proofs_of_models import SAFE
+from tests.unit.engines.solver.proof_checks import proofs
+from tests.unit.engines.solver.test_proofs_of_models import SAFE
 
 from . import faults
 from .comparison import Result, load_uncached
@@ -68,7 +68,7 @@ def test_wrong_skipping_is_noticed(fault: Callable[[], AbstractContextManager[No
 @pytest.mark.nightly
 @pytest.mark.parametrize("fault", faults.OF_REMEMBERING, ids=lambda fault: fault.__name__)
 def test_wrong_remembering_is_noticed(fault: Callable[[], AbstractContextManager[None]]) -> None:
-    text = Path(__file__).parents[2].joinpath("unit/solver/tokens.model").read_text("utf-8")
+    text = Path(__file__).parents[2].joinpath("unit/engines/solver/tokens.model").read_text("utf-8")
     assert not compare_edits(text, 1, 20).findings
     with fault():
         assert compare_edits(text, 1, 20).findings

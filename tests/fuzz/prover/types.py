@@ -7,7 +7,7 @@ from typing import TypeAlias
 
 from attrs import frozen
 
-from modelcheck.model.model import ErrorKind
+from modelcheck.core.model.model import ErrorKind
 
 
 @frozen

@@ -12,9 +12,9 @@ from random import Random
 
 from attrs import evolve
 
-from modelcheck.diagnostics import SpecError
+from modelcheck.core.results.proof import ProofResult, ProofVerdict
 from modelcheck.report.proofs.default_proof import block
-from modelcheck.results.proof import ProofResult, ProofVerdict
+from modelcheck.support.diagnostics import SpecError
 
 from . import oracle, provers
 from .comparison import Result, claims_of, listed_ranges, load_uncached

@@ -10,16 +10,16 @@ from unittest.mock import patch
 from attrs import field, frozen
 
 from modelcheck import SpecError
-from modelcheck.checking import search as engines
-from modelcheck.loading import loader
-from modelcheck.model.model import Check
-from modelcheck.native.engine import NativeRun
-from modelcheck.native.jit import LIGHT
-from modelcheck.native.lower.program import lower
-from modelcheck.native.search import prepare
-from modelcheck.native.tier_up import FOR_LONG_SEARCHES
-from modelcheck.results.outcome import Verdict
-from modelcheck.results.trace import Trace
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.core.results.trace import Trace
+from modelcheck.engines.native.engine import NativeRun
+from modelcheck.engines.native.jit import LIGHT
+from modelcheck.engines.native.lower.program import lower
+from modelcheck.engines.native.search import prepare
+from modelcheck.engines.native.tier_up import FOR_LONG_SEARCHES
+from modelcheck.engines.search import native as engines
+from modelcheck.language.loading import loader
 from tests.differential.native.checked import checked
 from tests.searching import plain_search
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from modelcheck.loading import loader
-from modelcheck.model.model import Check
-from modelcheck.source import Source
+from modelcheck.core.model.model import Check
+from modelcheck.language.loading import loader
+from modelcheck.support.source import Source
 
 
 def text_of(chain: str) -> str:

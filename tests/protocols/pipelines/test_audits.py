@@ -1,4 +1,4 @@
-"""Audits of pipelines of the library. `tests/unit/auditing/test_incidents.py` has the rules."""
+"""Audits of pipelines of the library. `tests/unit/pipelines/test_incidents.py` has the rules."""
 
 from __future__ import annotations
 
@@ -8,14 +8,14 @@ from collections.abc import Iterable, Iterator
 import pytest
 
 import modelcheck
-from modelcheck.auditing.incidents.phrases import assignments
-from modelcheck.auditing.incidents.result import Doubt
-from modelcheck.diagnose.incidents import clause
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import shipped
-from modelcheck.model.incident import Incident, IncidentKind
-from modelcheck.model.settings import Settings
-from modelcheck.results.outcome import VIOLATED
+from modelcheck.core.model.incident import Incident, IncidentKind
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import VIOLATED
+from modelcheck.language.loading import shipped
+from modelcheck.pipelines.incidents.phrases import assignments
+from modelcheck.pipelines.incidents.result import Doubt
+from modelcheck.report.diagnose.incidents import clause
+from modelcheck.support.diagnostics import SpecError
 from tests.loading import load
 from tests.searching import plain_search
 

@@ -12,8 +12,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.model.settings import Settings
-from modelcheck.results.outcome import Verdict
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import Verdict
 from tests.loading import load
 from tests.searching import plain_search
 

@@ -10,14 +10,14 @@ from pathlib import Path
 import pytest
 
 from benchmarks.proofs.files import PIPELINES
-from modelcheck.loading.file import File
-from modelcheck.model.pipeline_proof import SinkProof
-from modelcheck.running.pipeline_proofs import prove_pipeline
-from modelcheck.solver.queries import ProofOptions
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.language.loading.file import File
+from modelcheck.pipelines.proofs.model import SinkProof
+from modelcheck.pipelines.proofs.run import prove_pipeline
 from tests.loading import load, load_once
 from tests.markers import nightly_if
 from tests.samples import Sample
-from tests.unit.solver.second_solver import answer, entries
+from tests.unit.engines.solver.second_solver import answer, entries
 
 from .chains import text_of
 from .test_verdicts import cases

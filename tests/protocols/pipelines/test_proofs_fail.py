@@ -14,23 +14,23 @@ import pytest
 from attrs import evolve
 
 import modelcheck
-from modelcheck.analysis.antecedent import lines_of
-from modelcheck.analysis.equations import least_value
-from modelcheck.interpreter.frame import Frame
-from modelcheck.loading import loader, shipped
-from modelcheck.model.constant import constant
-from modelcheck.model.model import Initial
-from modelcheck.model.pipeline_proof import SinkProof
-from modelcheck.model.settings import Settings
-from modelcheck.proving.proof_search import model_to_search
-from modelcheck.recursion import deep_recursion
-from modelcheck.reference.semantics import Semantics
-from modelcheck.resolve.proof import instances
-from modelcheck.results.outcome import VIOLATED
-from modelcheck.results.proof import ProofVerdict
-from modelcheck.running.pipeline_proofs import claimed_check, pipeline_plan, prove_pipeline
-from modelcheck.solver.queries import ProofOptions
-from modelcheck.source import Source
+from modelcheck.core.analysis.antecedent import lines_of
+from modelcheck.core.analysis.equations import least_value
+from modelcheck.core.interpreter.frame import Frame
+from modelcheck.core.model.constant import constant
+from modelcheck.core.model.model import Initial
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import VIOLATED
+from modelcheck.core.results.proof import ProofVerdict
+from modelcheck.engines.proving.proof_search import model_to_search
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.language.loading import loader, shipped
+from modelcheck.language.resolve.proof import instances
+from modelcheck.pipelines.proofs.model import SinkProof
+from modelcheck.pipelines.proofs.run import claimed_check, pipeline_plan, prove_pipeline
+from modelcheck.support.recursion import deep_recursion
+from modelcheck.support.source import Source
 from tests.loading import load
 from tests.searching import plain_search
 

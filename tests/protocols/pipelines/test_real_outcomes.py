@@ -26,7 +26,7 @@ from examples.pipelines.outcomes.table import (
     read_table,
     write_table,
 )
-from modelcheck.parse import tree
+from modelcheck.language.parse import tree
 from tests.markers import nightly_if
 from tests.system.documents import test_readme
 from tests.system.examples.availability import require

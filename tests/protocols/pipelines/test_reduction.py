@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.checking.stages.forgetting import unneeded
-from modelcheck.checking.stages.tree import StageTree
-from modelcheck.model.limits import Limits
-from modelcheck.results.outcome import Outcome, Verdict
+from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.engines.search.stages.forgetting import unneeded
+from modelcheck.engines.search.stages.tree import StageTree
+from modelcheck.support.limits import Limits
 from tests.loading import load
 from tests.markers import nightly_after
 from tests.searching import plain_search

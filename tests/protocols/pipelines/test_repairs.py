@@ -6,16 +6,16 @@ from functools import partial
 
 import pytest
 
-from modelcheck.checking.engines import search
-from modelcheck.checking.repairs.alternatives import list_repairs
-from modelcheck.checking.repairs.variants import Variants
-from modelcheck.loading import loader
-from modelcheck.loading.file import instance_for_verdicts
-from modelcheck.model.settings import Settings
-from modelcheck.model.view import Change
-from modelcheck.native.options import SearchOptions
-from modelcheck.results.repairs import RepairProposal
-from modelcheck.source import Source
+from modelcheck.checking.variants.variants import Variants
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.view import Change
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.search.dispatch import search
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import instance_for_verdicts
+from modelcheck.pipelines.repairs.alternatives import list_repairs
+from modelcheck.pipelines.repairs.result import RepairProposal
+from modelcheck.support.source import Source
 from tests.markers import nightly_after
 
 from .chains import text_of

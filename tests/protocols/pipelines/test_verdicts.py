@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from modelcheck.model.limits import Limits
-from modelcheck.results.outcome import Verdict
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.support.limits import Limits
 from tests.searching import plain_search
 
 from .chains import check_of

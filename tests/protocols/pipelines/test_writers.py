@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.view import ModuleSetting
-from modelcheck.native.options import SearchOptions
+from modelcheck.checking.search import search
+from modelcheck.core.model.view import ModuleSetting
+from modelcheck.engines.native.options import SearchOptions
 from modelcheck.report.caveats import file_notes
-from modelcheck.running.search import search
+from modelcheck.support.diagnostics import SpecError
 from tests.markers import nightly_after
 
 from .chains import check_of

@@ -8,8 +8,8 @@ from functools import cache
 from random import Random
 from typing import TypeAlias
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.model import Check
+from modelcheck.core.model.model import Check
+from modelcheck.support.diagnostics import SpecError
 from tests.loading import load
 
 from .test_verdicts import cases

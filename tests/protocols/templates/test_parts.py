@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.parse import tree
-from modelcheck.resolve.declarations.rules import rules_in
+from modelcheck.language.parse import tree
+from modelcheck.language.resolve.declarations.rules import rules_in
 from tests.searching import plain_search
 
 from .test_templates import shipped

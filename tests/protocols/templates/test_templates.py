@@ -17,11 +17,11 @@ import pytest
 from attrs import frozen
 
 import modelcheck
-from modelcheck.model.model import Check, ExpectHolds, ExpectProperty
-from modelcheck.parse import tree
-from modelcheck.parse.parser import parse
-from modelcheck.results.expectations import is_listed
-from modelcheck.source import Source
+from modelcheck.core.model.model import Check, ExpectHolds, ExpectProperty
+from modelcheck.core.results.expectations import is_listed
+from modelcheck.language.parse import tree
+from modelcheck.language.parse.parser import parse
+from modelcheck.support.source import Source
 from tests import declared
 from tests.loading import load_once
 from tests.searching import plain_search

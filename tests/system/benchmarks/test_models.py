@@ -22,8 +22,8 @@ from benchmarks.search.instances import (
     known,
     table,
 )
-from modelcheck.model.model import ExpectCount
-from modelcheck.native.symmetry import symmetry_of
+from modelcheck.core.model.model import ExpectCount
+from modelcheck.engines.native.symmetry import symmetry_of
 from tests.searching import plain_search
 
 QUICK = 25_000

@@ -41,7 +41,9 @@ def test_the_table_of_proofs_has_a_row_for_each_protocol() -> None:
 
 
 def test_every_starter_has_an_edit_for_the_watch_benchmark() -> None:
-    starters = {e.stem: e.read_text("utf-8") for e in ROOT.glob("modelcheck/starters/*.model")}
+    starters = {
+        e.stem: e.read_text("utf-8") for e in ROOT.glob("modelcheck/frontends/starters/*.model")
+    }
     assert starters.keys() == EDITS.keys()
     assert all(starters[name].count(old) == 1 for name, (old, _) in EDITS.items())
 

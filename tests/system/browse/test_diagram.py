@@ -8,8 +8,8 @@ from zlib import crc32
 import pytest
 
 import modelcheck
-from modelcheck.browse.page import page
-from modelcheck.browse.static_report import record_pages
+from modelcheck.frontends.browse.page import page
+from modelcheck.frontends.browse.static_report import record_pages
 from modelcheck.report.checks import recorded
 from tests.command import run
 from tests.markers import nightly_after

@@ -9,7 +9,7 @@ from urllib.parse import urlencode
 
 import pytest
 
-from modelcheck.browse.site import Website
+from modelcheck.frontends.browse.site import Website
 from tests.command import run
 
 from .stock import STOCK, data_of, statuses
@@ -75,7 +75,7 @@ def recorded(tmp_path_factory: pytest.TempPathFactory) -> Path:
 def stock(recorded: Path, here: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The model, in a current directory that has its record. Any search fails."""
     shutil.copytree(recorded, here, dirs_exist_ok=True)
-    monkeypatch.delattr("modelcheck.checking.engines.search")
+    monkeypatch.delattr("modelcheck.engines.search.dispatch.search")
     return here / "stock.model"
 
 

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.browse.server import Server
-from modelcheck.commands.interruption import interruption
+from modelcheck.frontends.browse.server import Server
+from modelcheck.frontends.commands.interruption import interruption
 from tests.command import run
 
 MODEL = """\
@@ -42,7 +42,7 @@ def test_a_slow_picture_takes_no_time_from_the_next_cell(
         server.server_close()
         answer("matrix", "file=counter.model")
 
-    monkeypatch.setattr("modelcheck.browse.documents.svg", use_all_time)
+    monkeypatch.setattr("modelcheck.frontends.browse.documents.svg", use_all_time)
     monkeypatch.setattr(Server, "serve", serve)
     (here / "counter.model").write_text(MODEL, "utf-8")
     run(*command.split(), "counter.model")

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.loading import shipped
-from modelcheck.lsp.rename import rename
-from modelcheck.lsp.workspace import Workspace
+from modelcheck.frontends.lsp.rename import rename
+from modelcheck.frontends.lsp.workspace import Workspace
+from modelcheck.language.loading import shipped
 from tests.command import run
 
 MODEL = """\

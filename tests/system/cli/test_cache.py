@@ -11,10 +11,10 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import cache
-from modelcheck.loading import loader
-from modelcheck.native import jit
-from modelcheck.parse import stored
+from modelcheck.engines.native import jit
+from modelcheck.language.loading import loader
+from modelcheck.language.parse import stored
+from modelcheck.support import cache
 
 
 @pytest.fixture(autouse=True)
@@ -24,7 +24,7 @@ def folder(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
 
 
 def check(*arguments: str, before: str = "", seed: int = 0) -> tuple[int, str, str]:
-    program = f"{before}\nfrom modelcheck.cli import main\nmain()"
+    program = f"{before}\nfrom modelcheck.frontends.cli import main\nmain()"
     done = subprocess.run(
         [sys.executable, "-c", program, "check", *arguments],
         capture_output=True,
@@ -96,7 +96,7 @@ def test_processes_share_it_and_get_over_rubbish(folder: Path, processes: int) -
 def test_a_second_run_neither_parses_nor_compiles(folder: Path) -> None:
     """With histories and broken liveness, whose code uses addresses."""
     asked = "commit/two_phase", "registers/quorum_register", "--states", "2000", "-j1"
-    calm = "from modelcheck.native import tier_up\ntier_up._KERNEL_SECONDS = 1e9"
+    calm = "from modelcheck.engines.native import tier_up\ntier_up._KERNEL_SECONDS = 1e9"
     first, entries = check(*asked, before=calm), set(folder.iterdir())
     assert "blocks" in first[1]
     lacking = f"{calm}\nimport sys\nsys.modules |= dict.fromkeys(['lark.lark', 'z3'])"

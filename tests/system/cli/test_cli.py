@@ -390,7 +390,7 @@ def test_without_files_list_shows_what_is_shipped(here: Path) -> None:
 
 def test_the_version_loads_nothing_heavy(here: Path) -> None:
     script = (
-        "import sys, modelcheck.cli as cli\n"
+        "import sys, modelcheck.frontends.cli as cli\n"
         "code = cli._run(['--version'])\n"
         "heavy = {'lark', 'rich', 'tqdm', 'z3', 'attrs'} & set(sys.modules)\n"
         "sys.exit(code or bool(heavy))"
@@ -408,7 +408,7 @@ POSIX = pytest.mark.skipif(os.name == "nt", reason="signals and closed pipes as 
 
 def test_a_bug_of_ours_is_called_one(here: Path) -> None:
     script = (
-        "import modelcheck.running.search as search, modelcheck.cli as cli\n"
+        "import modelcheck.checking.search as search, modelcheck.frontends.cli as cli\n"
         "def check(*_, **__): raise KeyError('oops')\n"
         "search.search = check\n"
         "cli.main(['check', 'counter.model', 'small'])"

@@ -16,13 +16,13 @@ import click
 import pytest
 from attrs import asdict, fields_dict
 
-from modelcheck.cli import program
-from modelcheck.commands import declarations, invocation
-from modelcheck.commands.option_groups import OptionGroup
-from modelcheck.commands.options import SharedOption, shared
-from modelcheck.model.limits import Limits
-from modelcheck.native.options import SearchOptions
-from modelcheck.running.options import CheckOptions
+from modelcheck.checking.options import CheckOptions
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.frontends.cli import program
+from modelcheck.frontends.commands import declarations, invocation
+from modelcheck.frontends.commands.option_groups import OptionGroup
+from modelcheck.frontends.commands.options import SharedOption, shared
+from modelcheck.support.limits import Limits
 from tests.command import run
 
 GROUP_FIELDS = {name for group in get_args(OptionGroup) for name in group._fields}
@@ -77,7 +77,7 @@ def test_each_command_gets_its_own_seed(
 ) -> None:
     (tmp_path / "a.model").write_text(MODEL, "utf-8")
     called = Mock()
-    monkeypatch.setattr(f"modelcheck.commands.{implementation}", called)
+    monkeypatch.setattr(f"modelcheck.frontends.commands.{implementation}", called)
     ran = run(*words.split(), cwd=tmp_path)
     assert ran.code == 0, ran
     assert [each.seed for each in called.call_args.args if hasattr(each, "seed")] == [7]
@@ -117,10 +117,10 @@ def test_each_declaration_is_a_command_of_the_same_name() -> None:
 def test_help_loads_only_the_declarations_that_it_shows() -> None:
     script = """
 import sys
-from modelcheck import cli
+from modelcheck.frontends import cli
 assert cli._run(["prove", "--help"]) == 0
-loaded = [name for name in sys.modules if name.startswith("modelcheck.commands.declarations.")]
-assert loaded == ["modelcheck.commands.declarations.prove"], loaded
+loaded = [name for name in sys.modules if ".commands.declarations." in name]
+assert loaded == ["modelcheck.frontends.commands.declarations.prove"], loaded
 assert cli._run(["--help"]) == 0
 assert not {"attrs", "lark", "llvmlite", "rich", "z3"} & set(sys.modules)
 """

@@ -17,8 +17,8 @@ import pytest
 
 import modelcheck
 from modelcheck import Result, Status
-from modelcheck.cli import program
-from modelcheck.running.proofs import run_bounded
+from modelcheck.frontends.cli import program
+from modelcheck.frontends.running.proofs import run_bounded
 from tests.command import run
 
 PASS, FAIL, UNDECIDED = Status.PASS, Status.FAIL, Status.UNDECIDED

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.commands.new import text_of
+from modelcheck.frontends.commands.new import text_of
 from tests.command import run
 
 LEASE = text_of("lease")

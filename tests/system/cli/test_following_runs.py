@@ -7,12 +7,12 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.browse.stepping import ManualStepper
 from modelcheck.checking.nearest_enabled import nearest_from
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
-from modelcheck.reference.replay import replay
-from modelcheck.reference.semantics import Semantics
+from modelcheck.engines.reference.replay import replay
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.frontends.browse.stepping import ManualStepper
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import File
 from tests.command import Ran, run
 from tests.searching import plain_search
 

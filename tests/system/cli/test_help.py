@@ -9,7 +9,7 @@ from pathlib import Path
 import click
 import pytest
 
-from modelcheck.cli import program
+from modelcheck.frontends.cli import program
 from tests.command import run
 
 

@@ -17,10 +17,10 @@ from pathlib import Path
 import pytest
 import z3
 
-from modelcheck.commands.interruption import StopSignals
-from modelcheck.commands.terminal import progress
-from modelcheck.results.outcome import PropertyResult, Verdict
-from modelcheck.results.progress import Snapshot
+from modelcheck.core.results.outcome import PropertyResult, Verdict
+from modelcheck.core.results.progress import Snapshot
+from modelcheck.frontends.commands.interruption import StopSignals
+from modelcheck.frontends.commands.terminal import progress
 from tests.markers import nightly_after
 
 pytestmark = [
@@ -116,7 +116,7 @@ def started(here: Path, *command: str) -> subprocess.Popen[str]:
 
 
 UNBOUNDED = (
-    "import runpy; from modelcheck.results import progress\n"
+    "import runpy; from modelcheck.core.results import progress\n"
     "progress.STATES_OF_A_FAILED_CHECK = 10**12\n"
     "runpy.run_module('modelcheck', run_name='__main__')"
 )
@@ -177,7 +177,7 @@ def test_every_search_tells_what_it_has(here: Path, arguments: tuple[str, ...], 
 HOOKED = """
 import os, signal, sys, time
 import {module} as module
-from modelcheck.commands import interruption
+from modelcheck.frontends.commands import interruption
 interruption._PATIENCE_SECONDS = {patience}
 whole = module.{place}
 command = os.getpid()
@@ -187,7 +187,7 @@ def hook(*given, **named):
     {then}
     return whole(*given, **named)
 module.{place} = hook
-from modelcheck.cli import main
+from modelcheck.frontends.cli import main
 main(sys.argv[1:])
 """
 
@@ -220,7 +220,7 @@ WORKS_ON = "time.sleep(100)"
 @pytest.mark.parametrize("name", SIGNALS)
 @pytest.mark.parametrize("then", [ASKS, WORKS_ON], ids=["asks", "works on"])
 def test_what_was_decided_before_liveness_is_kept(here: Path, name: str, then: str) -> None:
-    place = "native.graph.liveness.lower_claims"
+    place = "engines.native.graph.liveness.lower_claims"
     out = at(here, name, place, "check", "short.model", "-j1", then=then)
     first, *_, last = out.splitlines()
     assert first.startswith("UNDECIDED  one")
@@ -230,14 +230,14 @@ def test_what_was_decided_before_liveness_is_kept(here: Path, name: str, then: s
 
 @pytest.mark.nightly
 def test_a_worker_that_does_not_poll_keeps_what_was_decided(here: Path) -> None:
-    place = "native.graph.liveness.lower_claims"  # which the long check never reaches
+    place = "engines.native.graph.liveness.lower_claims"  # which the long check never reaches
     call = ("check", "short.model", "long.model", "one", "all", "--keep-going", "-j2")
     out = at(here, "SIGINT", place, *call, then=WORKS_ON)
     assert "UNDECIDED  one" in out and "4 states, depth 4" in out
 
 
 def test_the_compiler_is_left_alone_with_its_work(here: Path) -> None:
-    place = "native.engine.prepare"
+    place = "engines.native.engine.prepare"
     out = at(here, "SIGTERM", place, "check", "short.model", "two", then=WORKS_ON)
     assert out.startswith("UNDECIDED  two  stopped by an interruption; at least 0 states")
     assert out.splitlines()[-1].startswith("1 undecided in ")
@@ -296,7 +296,8 @@ def test_what_is_done_in_time_is_not_disturbed(here: Path) -> None:
 
 def test_the_time_ends_what_asks_nobody_and_a_surprise_still_counts(here: Path) -> None:
     script = (
-        "import time; from modelcheck import cli; from modelcheck.commands.console import Console\n"
+        "import time; from modelcheck.frontends import cli\n"
+        "from modelcheck.frontends.commands.console import Console\n"
         "Console.empty_ci_files = lambda out: (out.codes.append(1), time.sleep(1000))\n"
         "cli.main(['short.model', '--total-seconds', '1'])"
     )
@@ -308,7 +309,8 @@ def test_the_time_ends_what_asks_nobody_and_a_surprise_still_counts(here: Path) 
 def test_the_exit_code_is_kept_if_the_time_ends_inside_exec(here: Path) -> None:
     # attrs and `namedtuple` execute strings while a module is imported.
     (here / "late.py").write_text(
-        "import time; from modelcheck import cli; from modelcheck.commands.console import Console\n"
+        "import time; from modelcheck.frontends import cli\n"
+        "from modelcheck.frontends.commands.console import Console\n"
         "Console.empty_ci_files = lambda out: exec('time.sleep(1000)')\n"
         "cli.main(['short.model', '--total-seconds', '0'])",
         "utf-8",
@@ -344,7 +346,7 @@ def test_a_violation_is_told_once(
 
 def test_the_progress_line_says_what_is_judged(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sys, "stderr", Terminal())
-    monkeypatch.setattr("modelcheck.commands.terminal._QUIET_SECONDS", 0.0)
+    monkeypatch.setattr("modelcheck.frontends.commands.terminal._QUIET_SECONDS", 0.0)
     with progress("it") as advance:
         for done in (25, 50):
             time.sleep(0.11)  # it is not written more often

@@ -12,8 +12,8 @@ from urllib.parse import urlsplit
 import pytest
 
 import modelcheck
-from modelcheck.api.description import picture
-from modelcheck.browse.server import Server
+from modelcheck.frontends.api.description import picture
+from modelcheck.frontends.browse.server import Server
 from tests.command import run
 from tests.system.deciding.repository import BROKEN, STOCK
 
@@ -176,7 +176,7 @@ def test_browse_opens_a_failed_check_rather_than_an_expected_failure(
     monkeypatch: pytest.MonkeyPatch, text: str, chosen: str
 ) -> None:
     monkeypatch.setattr(Server, "serve", lambda server, *_: server.server_close())
-    monkeypatch.setattr("modelcheck.commands.browse._SECONDS_TO_CHOOSE", 3600.0)
+    monkeypatch.setattr("modelcheck.frontends.commands.browse._SECONDS_TO_CHOOSE", 3600.0)
     Path("stock.model").write_text(text, "utf-8")
     address = run("browse", "stock.model", "--no-open").out.split()[0]
     assert urlsplit(address).query == f"file=stock.model{chosen}"

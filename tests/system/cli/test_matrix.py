@@ -218,6 +218,6 @@ def test_a_table_without_traces_builds_none(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "lamp.model").write_text(LAMP, "utf-8")
-    monkeypatch.delattr("modelcheck.native.engine.NativeRun.path_to")
+    monkeypatch.delattr("modelcheck.engines.native.engine.NativeRun.path_to")
     result = run("matrix", str(tmp_path / "lamp.model"), "--no-traces")
     assert result.code == 0 and "Dim fails, 4" in result.both

@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.cli import program
-from modelcheck.commands.new import STARTERS, renamed, text_of
+from modelcheck.frontends.cli import program
+from modelcheck.frontends.commands.new import STARTERS, renamed, text_of
 from tests.command import run
 from tests.markers import nightly_if
 
@@ -88,7 +88,7 @@ def test_the_command_can_be_repeated_until_the_file_is_edited() -> None:
 
 
 def test_every_starter_is_offered_and_is_short() -> None:
-    folder = Path(modelcheck.__file__).parent / "starters"
+    folder = Path(modelcheck.__file__).parent / "frontends" / "starters"
     assert {path.stem for path in folder.iterdir()} == set(STARTERS)
     for starter in STARTERS:
         design, _, proof = text_of(starter).partition("\n# The rest is for `modelcheck prove`")

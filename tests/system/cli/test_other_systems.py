@@ -33,7 +33,7 @@ check one
 def test_a_record_stays_in_its_folder_whatever_a_path_begins_with(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("modelcheck.commands.record.PurePath", PureWindowsPath)
+    monkeypatch.setattr("modelcheck.frontends.commands.record.PurePath", PureWindowsPath)
     (model := tmp_path / "lamp.model").write_text(LAMP, "utf-8")
     run("record", str(model), "--into", str(tmp_path / "into"))
     assert tmp_path.joinpath("into", *tmp_path.parts[1:], "lamp", "one.json").exists()

@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.browse.documents import source_lines
-from modelcheck.browse.hints import hints
-from modelcheck.lsp.completion import complete
-from modelcheck.lsp.workspace import Workspace
+from modelcheck.frontends.browse.documents import source_lines
+from modelcheck.frontends.browse.hints import hints
+from modelcheck.frontends.lsp.completion import complete
+from modelcheck.frontends.lsp.workspace import Workspace
 from tests.command import run
 
 TEXT = """\

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.loading import shipped
+from modelcheck.language.loading import shipped
 from tests.command import Ran, run
 
 STORE = """\

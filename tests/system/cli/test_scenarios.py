@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from modelcheck import describe
-from modelcheck.loading import loader
-from modelcheck.model.deadline import Deadline
+from modelcheck.language.loading import loader
+from modelcheck.support.deadline import Deadline
 from tests.command import Ran, run
 from tests.searching import plain_search
 
@@ -95,8 +95,8 @@ def test_a_scenario_that_holds_has_a_trace(tmp_path: Path) -> None:
 def test_a_scenario_that_a_time_limit_stops_is_undecided(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("modelcheck.model.stopping._BETWEEN_CHECKS_SECONDS", 0)
-    monkeypatch.setattr("modelcheck.running.search.Deadline", lambda _: Deadline(0))
+    monkeypatch.setattr("modelcheck.support.stopping._BETWEEN_CHECKS_SECONDS", 0)
+    monkeypatch.setattr("modelcheck.checking.search.Deadline", lambda _: Deadline(0))
     (tmp_path / "gate.model").write_text(GATE)
     outcome = plain_search(loader.load(tmp_path / "gate.model")["closed"])
     assert outcome.as_expected is None

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.loading import loader, shipped
+from modelcheck.language.loading import loader, shipped
+from modelcheck.support.diagnostics import Diagnostic, SpecError
 from tests.command import run
 
 

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.commands import tla_files, watch
-from modelcheck.commands.console import Console
+from modelcheck.frontends.commands import tla_files, watch
+from modelcheck.frontends.commands.console import Console
 from tests import corpus
 from tests.command import Ran, run
 from tests.forking import run_forking

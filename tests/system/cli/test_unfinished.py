@@ -10,10 +10,10 @@ import pytest
 from attrs import evolve
 
 from modelcheck.checking import smaller_instances
-from modelcheck.loading import loader
-from modelcheck.model.limits import INTERRUPTION, Limits
-from modelcheck.model.settings import Settings
-from modelcheck.results.outcome import Outcome, Proposal
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import Outcome, Proposal
+from modelcheck.language.loading import loader
+from modelcheck.support.limits import INTERRUPTION, Limits
 from tests.command import run
 from tests.searching import plain_search
 

@@ -8,19 +8,20 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import cache
-from modelcheck.analysis.fingerprint import Content
-from modelcheck.checking import search, verdict_cache
-from modelcheck.diagnose.message import message_of
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
-from modelcheck.reference.replay import replay
+from modelcheck.core.analysis.fingerprint import Content
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.engines.reference.replay import replay
+from modelcheck.engines.search import native as search
+from modelcheck.engines.search import verdict_cache
+from modelcheck.language.loading import loader
 from modelcheck.report.checks import json_output
+from modelcheck.report.diagnose.message import message_of
 from modelcheck.report.reasons import reason_text
 from modelcheck.report.trace import violation
-from modelcheck.results.outcome import Outcome
-from modelcheck.source import Source
+from modelcheck.support import cache
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
+from modelcheck.support.source import Source
 from tests import corpus
 from tests.markers import nightly_if
 from tests.searching import plain_search

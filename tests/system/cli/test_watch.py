@@ -15,11 +15,11 @@ from unittest.mock import Mock
 
 import pytest
 
-from modelcheck import cli
-from modelcheck.cli import main
-from modelcheck.commands import watch
-from modelcheck.loading import import_paths
-from tests.unit.solver.tokens import PROOF, TOKENS
+from modelcheck.frontends import cli
+from modelcheck.frontends.cli import main
+from modelcheck.frontends.commands import watch
+from modelcheck.language.loading import import_paths
+from tests.unit.engines.solver.tokens import PROOF, TOKENS
 
 PROTOCOL = Path(__file__).resolve().parents[3] / "protocols" / "fencing" / "fenced_leader.model"
 GUARD = "when w.token >= store.fence"

@@ -16,8 +16,8 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.commands.parallel.transfer import decode, encode
-from modelcheck.native import memory
+from modelcheck.engines.native import memory
+from modelcheck.frontends.commands.parallel.transfer import decode, encode
 from modelcheck.report.trace.violation import report
 from tests import corpus
 from tests.command import run
@@ -53,7 +53,7 @@ DIED = "did not finish: its worker process died (signal 9)"
 
 HOOKS = """
 import time
-from modelcheck.running.runner import Runner
+from modelcheck.frontends.running.runner import Runner
 
 def wait_for(path):
     while not os.path.exists(path):
@@ -92,7 +92,7 @@ def _models(here: Path) -> None:
 def test_only_the_first_unfinished_check_gets_a_smaller_instance_even_if_it_is_late() -> None:
     arguments = ("check", "counter.model", "--states", "3", "-j3")
     late = before_each_check('if name == "a": wait_for("waiting")') + (
-        "from modelcheck.commands.parallel.turns import OrderedFlag as F\n"
+        "from modelcheck.frontends.commands.parallel.turns import OrderedFlag as F\n"
         "F.is_set = lambda self, ask=F.is_set: open('waiting', 'w').close() or ask(self)"
     )
     ran = run_forking(*arguments, before=late)
@@ -140,7 +140,7 @@ def test_a_death_is_in_json_and_sarif_and_keeps_an_earlier_verdict() -> None:
 
 def test_the_cell_of_a_dead_worker_is_undecided() -> None:
     dying = """
-from modelcheck.commands import matrix
+from modelcheck.frontends.commands import matrix
 def cells_at(file, name, place, settings, original=matrix.cells_at):
     if place == ("7",):
         os.kill(os.getpid(), 9)
@@ -155,8 +155,11 @@ matrix.cells_at = cells_at
 
 @pytest.mark.nightly
 def test_a_death_in_the_search_for_repairs_is_undecided() -> None:
-    dying = "from modelcheck.commands import matrix\nmatrix.search = lambda *_, **__: os._exit(9)"
-    starter = corpus.ROOT / "modelcheck" / "starters" / "pipeline.model"
+    dying = (
+        "from modelcheck.frontends.commands import matrix\n"
+        "matrix.search = lambda *_, **__: os._exit(9)"
+    )
+    starter = corpus.ROOT / "modelcheck" / "frontends" / "starters" / "pipeline.model"
     ran = run_forking("matrix", str(starter), "-j2", before=dying)
     assert statuses(ran.out) == [f"UNDECIDED {name}" for name in modelcheck.load(starter)]
     assert ran.code == 3
@@ -236,7 +239,7 @@ def test_no_check_starts_beside_a_long_search() -> None:
         'while name == "b" and not turns.needs_all_cores(): time.sleep(0.01)',
     )
     before += """
-from modelcheck.commands.parallel.pool import TaskPool
+from modelcheck.frontends.commands.parallel.pool import TaskPool
 def dispatch(pool, original=TaskPool.dispatch):
     original(pool)
     if pool.inboxes[1].is_finished:
@@ -256,7 +259,7 @@ TaskPool.dispatch = dispatch
     "trouble",
     [
         "def fork(): raise BlockingIOError\nos.fork = fork",
-        "from modelcheck.commands.parallel import transfer as t\n"
+        "from modelcheck.frontends.commands.parallel import transfer as t\n"
         "t._arguments = lambda value: t._arguments(value)",
     ],
     ids=["no process", "a result too deep to send"],

@@ -6,7 +6,7 @@ import os
 import subprocess
 from pathlib import Path
 
-from modelcheck.loading.loader import load_file
+from modelcheck.language.loading.loader import load_file
 from modelcheck.report.checks import words
 from modelcheck.report.trace.deciding import deciding_of
 from tests.searching import plain_search

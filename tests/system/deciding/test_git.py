@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.loading import git_head, shipped
+from modelcheck.language.loading import git_head, shipped
 from tests.command import run
 
 from .repository import BLAME, BROKEN, STOCK, edited, git, said

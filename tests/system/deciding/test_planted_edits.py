@@ -13,18 +13,18 @@ from random import Random
 import pytest
 
 import modelcheck
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader, shipped
-from modelcheck.model.limits import Limits
-from modelcheck.parse import tree
+from modelcheck.core.results.outcome import Outcome, PropertyResult
+from modelcheck.language.loading import loader, shipped
+from modelcheck.language.parse import tree
 from modelcheck.report.checks import words
 from modelcheck.report.trace.deciding import deciding_of
-from modelcheck.results.outcome import Outcome, PropertyResult
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
 from tests.searching import plain_search
 
 from .repository import edited
 
-STARTERS = Path(modelcheck.__file__).parent / "starters"
+STARTERS = Path(modelcheck.__file__).parent / "frontends" / "starters"
 MODELS = [
     *("commit", "lease", "lock", "log", "migration", "outbox", "payment", "reconcile"),
     *("worker", "fencing/fenced_leader", "commit/two_phase", "consensus/paxos", "consensus/raft"),

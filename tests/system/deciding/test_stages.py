@@ -67,7 +67,9 @@ def test_an_edited_argument_points_at_its_stage(here: Path) -> None:
 
 @pytest.mark.usefixtures("here")
 def test_no_setting_is_tried_for_a_failure_that_is_expected() -> None:
-    with patch("modelcheck.loading.stage_baselines.stage_baselines", return_value=[]) as listed:
+    with patch(
+        "modelcheck.language.loading.stage_baselines.stage_baselines", return_value=[]
+    ) as listed:
         checked(RELAY.replace("expect holds", "expect table.NoLoss fails"), "--format", "json")
         assert not listed.called
         checked(RELAY)
@@ -96,7 +98,9 @@ check mine
 def test_no_setting_is_tried_for_the_cells_of_a_matrix() -> None:
     text = RELAY.replace("use Reader()", "axis COUNTS: bool = false\nuse Reader(counts = COUNTS)")
     Path("m.model").write_text(text.replace("expect holds", "expect table.NoLoss fails"), "utf-8")
-    with patch("modelcheck.loading.stage_baselines.stage_baselines", return_value=[]) as listed:
+    with patch(
+        "modelcheck.language.loading.stage_baselines.stage_baselines", return_value=[]
+    ) as listed:
         assert "app.skip" in run("matrix", "m.model", "--format", "json").out
     assert not listed.called
 

@@ -9,10 +9,10 @@ from unittest.mock import patch
 import pytest
 
 import modelcheck
-from modelcheck.browse.site import Website
-from modelcheck.diagnose.recurrence import recurs
-from modelcheck.loading.git_head import committed
+from modelcheck.frontends.browse.site import Website
+from modelcheck.language.loading.git_head import committed
 from modelcheck.report.checks.markdown import pages
+from modelcheck.report.diagnose.recurrence import recurs
 from tests.command import run
 from tests.forking import run_forking
 from tests.searching import plain_search
@@ -87,8 +87,8 @@ def test_a_recorded_page_does_not_depend_on_git(here: Path) -> None:
 def test_only_an_unexpected_failure_asks_git_and_searches_a_baseline(here: Path) -> None:
     path = edited(here, STOCK, STOCK.replace("free > 0", "free >= 1"))
     with (
-        patch("modelcheck.loading.git_head.committed", wraps=committed) as reads,
-        patch("modelcheck.diagnose.deciding_step.recurs", wraps=recurs) as searches,
+        patch("modelcheck.language.loading.git_head.committed", wraps=committed) as reads,
+        patch("modelcheck.report.diagnose.deciding_step.recurs", wraps=recurs) as searches,
     ):
         assert run("check", "m.model").code == run("check", "m.model", "--format", "json").code == 0
         assert (reads.call_count, searches.call_count) == (0, 0)

@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from modelcheck.commands.explain import explanation, passages
+from modelcheck.frontends.commands.explain import explanation, passages
 from modelcheck.report.help import search
 from tests.command import run
 

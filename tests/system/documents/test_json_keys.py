@@ -119,7 +119,7 @@ def test_the_keys_of_each_status_are_documented(here: Path) -> None:
 
 @pytest.mark.nightly
 def test_the_keys_of_loops_histories_and_modules_are_documented() -> None:
-    pipeline = corpus.ROOT / "modelcheck" / "starters" / "pipeline.model"
+    pipeline = corpus.ROOT / "modelcheck" / "frontends" / "starters" / "pipeline.model"
     files = (corpus.ALTERNATING_BIT, corpus.QUORUM_REGISTER, str(pipeline))
     printed = printed_keys(*files, "--states", "50000")
     sections = {section for section, _ in printed}

@@ -14,7 +14,7 @@ import pytest
 from attrs import frozen
 
 import modelcheck
-from modelcheck.parse.words import DECLARATIONS, INNER, RESERVED, STATEMENTS
+from modelcheck.language.parse.words import DECLARATIONS, INNER, RESERVED, STATEMENTS
 from tests.searching import plain_search
 
 ROOT = Path(__file__).resolve().parents[3]

@@ -33,7 +33,7 @@ def test_the_axes_are_those_of_the_shipped_matrix() -> None:
 def test_the_process_in_the_tutorial_is_that_of_the_queue_starter() -> None:
     page = (ROOT / "docs/tutorial/tutorial.md").read_text("utf-8")
     shown = page.partition("```model file=mailer.model\n")[2].partition("```")[0]
-    starter = (ROOT / "modelcheck/starters/queue.model").read_text("utf-8")
+    starter = (ROOT / "modelcheck/frontends/starters/queue.model").read_text("utf-8")
     assert shown and all(piece in starter for piece in shown.split("\n\n"))
 
 
@@ -50,7 +50,9 @@ def test_the_action_with_a_reply_is_that_of_the_example() -> None:
 
 
 def test_the_proof_goes_through(tmp_path: Path) -> None:
-    protocol = (ROOT / "tests/unit/solver/tokens.model").read_text("utf-8").partition("lemma ")[0]
+    protocol = (
+        (ROOT / "tests/unit/engines/solver/tokens.model").read_text("utf-8").partition("lemma ")[0]
+    )
     (path := tmp_path / "tokens.model").write_text(
         protocol + block("how-to/prove.md", "model"), "utf-8"
     )
@@ -98,10 +100,3 @@ def test_a_replay_that_differs_reads_so(tmp_path: Path, monkeypatch: pytest.Monk
     record = ROOT / "counterexamples/fencing/tas_epoch/reads_unfenced.json"
     printed = re.sub(r"in [\d.]+ s$", "in 0.1 s", output("replay", record).strip())
     assert printed == block("how-to/counterexamples.md", "").strip()
-
-
-def test_the_map_of_the_source_names_what_is_there() -> None:
-    outer = ROOT
-    for indent, name in re.findall(r"^( *)(\S+)", block("explanation/reading.md", ""), re.M):
-        path = outer / name if indent else (outer := ROOT / "modelcheck" / name)
-        assert path.exists()

@@ -10,11 +10,11 @@ import pytest
 import yaml
 
 import modelcheck
-from modelcheck.cli import program
+from modelcheck.frontends.cli import program
+from modelcheck.language.resolve.symbols.builtins import BUILTINS
 from modelcheck.report.help.markdown_source import FENCED
 from modelcheck.report.help.reference_pages import BY_SECTION, WHOLE
 from modelcheck.report.help.topics import TOPICS
-from modelcheck.resolve.symbols.builtins import BUILTINS
 from tests.command import run
 
 from .test_language_page import ROOT, Chapter, chapters, checked
@@ -92,7 +92,7 @@ def test_the_proof_on_the_syntax_sheet_succeeds(tmp_path: Path) -> None:
 
 
 def test_the_syntax_sheet_shows_every_keyword_and_built_in_function() -> None:
-    grammar = (ROOT / "modelcheck" / "parse" / "grammar.lark").read_text("utf-8")
+    grammar = (ROOT / "modelcheck" / "language" / "parse" / "grammar.lark").read_text("utf-8")
     grammar = re.sub(r"^//.*", "", grammar, flags=re.MULTILINE)
     keywords = set(re.findall(r'"([a-z][a-z-]*)"', grammar))
     # The other keywords are regular expressions that begin with their alternatives.

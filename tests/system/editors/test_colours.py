@@ -14,16 +14,16 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.parse import tree
-from modelcheck.parse.parser import parse
-from modelcheck.parse.tokens import scan
-from modelcheck.source import Source
+from modelcheck.language.parse import tree
+from modelcheck.language.parse.parser import parse
+from modelcheck.language.parse.tokens import scan
+from modelcheck.support.source import Source
 
 ROOT = Path(__file__).resolve().parents[3]
 EXTENSION = ROOT / "editors" / "vscode"
 GRAMMAR = EXTENSION / "syntaxes" / "model.tmLanguage.json"
 MODULES = ROOT / "tests" / "node_modules"
-CONSTRUCTS = ROOT / "tests" / "unit" / "parse" / "constructs.model"
+CONSTRUCTS = ROOT / "tests" / "unit" / "language" / "parse" / "constructs.model"
 
 needs_npm = pytest.mark.skipif(
     not (MODULES / "vscode-textmate").is_dir(), reason="needs `npm install --prefix tests`"

@@ -9,11 +9,11 @@ from typing import Any
 import attrs
 import pytest
 
-from modelcheck.lsp.index import WORD
-from modelcheck.lsp.rename import NotRenamed, rename
-from modelcheck.lsp.workspace import Workspace
-from modelcheck.parse import tree
-from modelcheck.resolve.symbols.builtins import BUILTINS
+from modelcheck.frontends.lsp.index import WORD
+from modelcheck.frontends.lsp.rename import NotRenamed, rename
+from modelcheck.frontends.lsp.workspace import Workspace
+from modelcheck.language.parse import tree
+from modelcheck.language.resolve.symbols.builtins import BUILTINS
 from tests import corpus
 
 PROCESSES = Path(__file__).parents[2] / "differential" / "processes"

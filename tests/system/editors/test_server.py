@@ -16,8 +16,8 @@ from lsprotocol import types as lsp
 from pygls.exceptions import JsonRpcException
 from pygls.uris import to_fs_path
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader, shipped
+from modelcheck.language.loading import loader, shipped
+from modelcheck.support.diagnostics import SpecError
 from tests.command import run
 from tests.markers import nightly_after
 from tests.unit.report.diagnostics.documents import MAIN, examples, spelled, write_files
@@ -130,7 +130,7 @@ def test_a_diagnostic_of_the_command_line_is_at_the_same_place(
 ) -> None:
     text = bad_example(id, tmp_path)
     path = saved(editor, tmp_path / MAIN, text)
-    monkeypatch.setattr("modelcheck.running.search.search", _no_search)
+    monkeypatch.setattr("modelcheck.checking.search.search", _no_search)
     wanted = {each for each in told(path) if each[1] != "no-checks"}
     if "\nproof " in text and id not in {each[1] for each in wanted}:
         wanted |= told(path, "prove")  # only `prove` rejects what is wrong with a proof's model
@@ -375,7 +375,10 @@ def test_a_signal_ends_the_server_while_its_input_is_open() -> None:
 
 
 def test_without_pygls_the_command_says_what_to_install() -> None:
-    code = "import sys; sys.modules['pygls'] = None; from modelcheck.cli import main; main(['lsp'])"
+    code = (
+        "import sys; sys.modules['pygls'] = None\n"
+        "from modelcheck.frontends.cli import main; main(['lsp'])"
+    )
     done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=False)
     assert (done.returncode, done.stdout) == (2, "")
     assert "error[missing-extra]: the language server needs pygls" in done.stderr

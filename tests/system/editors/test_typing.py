@@ -6,10 +6,10 @@ import random
 
 import pytest
 
-from modelcheck.loading import shipped
-from modelcheck.lsp.completion import complete
-from modelcheck.lsp.hover import hover
-from modelcheck.lsp.workspace import Workspace
+from modelcheck.frontends.lsp.completion import complete
+from modelcheck.frontends.lsp.hover import hover
+from modelcheck.frontends.lsp.workspace import Workspace
+from modelcheck.language.loading import shipped
 from tests import corpus
 
 

@@ -14,8 +14,8 @@ from attrs import asdict
 
 import modelcheck
 from modelcheck import Status
-from modelcheck.native.options import Hunting
-from modelcheck.running.runner import Runner
+from modelcheck.engines.native.options import Hunting
+from modelcheck.frontends.running.runner import Runner
 from tests import corpus
 from tests.command import Ran, run
 from tests.forking import run_forking
@@ -147,7 +147,9 @@ def test_all_entry_points_report_the_same(project: pytest.Pytester) -> None:
 def test_random_runs_decide_a_check_everywhere(
     project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("modelcheck.native.options.Hunting", lambda: Hunting(after=0, runs=5))
+    monkeypatch.setattr(
+        "modelcheck.engines.native.options.Hunting", lambda: Hunting(after=0, runs=5)
+    )
     (file,) = copied([MODELS / "deep_failure.model"])
     assert run("check", file, "--states", "1000").code == 0
     assert modelcheck.check(file, states=1000)
@@ -208,8 +210,10 @@ def test_vacuity_as_an_error_is_undecided_after_a_limit(
     project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     # Random runs make the check pass, but its search goes on to the limit, as if near its end.
-    monkeypatch.setattr("modelcheck.checking.hunt._is_near_its_end", lambda _: True)
-    monkeypatch.setattr("modelcheck.native.options.Hunting", lambda: Hunting(after=0, runs=5))
+    monkeypatch.setattr("modelcheck.engines.search.hunt._is_near_its_end", lambda _: True)
+    monkeypatch.setattr(
+        "modelcheck.engines.native.options.Hunting", lambda: Hunting(after=0, runs=5)
+    )
     (file,) = copied([MODELS / "deep_failure.model"])
     (name,) = modelcheck.load(file)
     reason = f"vacuity was not examined, because a limit stopped `{name}`"

@@ -226,7 +226,7 @@ def test_work_that_the_reporter_stops_is_undecided(
     kind: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     # Otherwise timing decides whether so little work reports any progress.
-    monkeypatch.setattr("modelcheck.model.stopping._BETWEEN_CHECKS_SECONDS", -1)
+    monkeypatch.setattr("modelcheck.support.stopping._BETWEEN_CHECKS_SECONDS", -1)
     reporter = StopWhen(lambda _: True)
     result = PASSING[kind](reporter=reporter)
     assert repr(result).startswith("<UNDECIDED ")

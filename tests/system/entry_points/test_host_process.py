@@ -18,7 +18,7 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.recursion import DEEPEST_RECURSION, deep_recursion, users_recursion_limit
+from modelcheck.support.recursion import DEEPEST_RECURSION, deep_recursion, users_recursion_limit
 from tests.command import run
 from tests.reporters import StopWhen
 
@@ -173,7 +173,7 @@ def test_every_public_function_has_a_case() -> None:
 @pytest.mark.parametrize("name", CALLS)
 def test_a_call_leaves_the_process_as_it_was(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     # Otherwise timing decides whether `progress` is also called from deep inside the chain.
-    monkeypatch.setattr("modelcheck.model.stopping._BETWEEN_CHECKS_SECONDS", 1e9)
+    monkeypatch.setattr("modelcheck.support.stopping._BETWEEN_CHECKS_SECONDS", 1e9)
     before = process_settings()
     CALLS[name]()
     assert process_settings() == before
@@ -201,7 +201,7 @@ def test_an_endless_recursion_of_the_user_is_an_ordinary_error_after_a_load() ->
 
 
 def test_the_model_needs_more_than_the_users_limit(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.recursion.DEEPEST_RECURSION", USERS_LIMIT)
+    monkeypatch.setattr("modelcheck.support.recursion.DEEPEST_RECURSION", USERS_LIMIT)
     with pytest.raises(modelcheck.SpecError) as raised:
         modelcheck.check(FILE)
     assert raised.value.diagnostics[0].id == "too-deep"

@@ -19,9 +19,9 @@ import pytest
 from attrs import asdict
 
 import modelcheck
-from modelcheck import cli, pytest_plugin
-from modelcheck.commands.option_groups import OutputGroup, SettingsGroup
-from modelcheck.running.runner import Runner
+from modelcheck.frontends import cli, pytest_plugin
+from modelcheck.frontends.commands.option_groups import OutputGroup, SettingsGroup
+from modelcheck.frontends.running.runner import Runner
 from tests.command import run
 
 DOCS = Path(__file__).resolve().parents[3] / "docs"
@@ -266,7 +266,7 @@ def test_a_keyword_has_the_effect_of_its_option(
 ) -> None:
     command = command_of(function).name
     spy = Spy(lambda *arguments: arguments[position])
-    monkeypatch.setattr(f"modelcheck.commands.{command}.{worker}", spy)
+    monkeypatch.setattr(f"modelcheck.frontends.commands.{command}.{worker}", spy)
     monkeypatch.setattr(f"{getattr(modelcheck, function).__module__}.{worker}", spy)
     # The function `audit` does not fork unasked.
     first = [command, MODEL, "-j1"] if command == "audit" else [command, MODEL]

@@ -12,7 +12,7 @@ import pytest
 import modelcheck
 from examples.support.bugs import Bug
 from examples.support.servers import Server
-from modelcheck.results.result import Status
+from modelcheck.core.results.result import Status
 from tests.markers import nightly_after, nightly_if, release_after
 
 from .availability import require

@@ -12,7 +12,7 @@ import pytest
 from examples.support.cache import InstallError
 from examples.support.ties import Departure, Engine, Tie, log_name, write_log
 from modelcheck.conformance.drive.result import ReplayOutcome
-from modelcheck.results.result import Status
+from modelcheck.core.results.result import Status
 from tests.system.documents import test_readme
 
 from .availability import require

@@ -157,9 +157,12 @@ def shipped_files() -> set[str]:
 def test_the_wheel_holds_the_specifications_and_not_the_tests(wheel: Path) -> None:
     names = set(zipfile.ZipFile(wheel).namelist())
     assert {f"modelcheck/shipped/{name}" for name in shipped_files()} <= names
-    assert {"modelcheck/parse/grammar.lark", "modelcheck/parse/grammar.tables"} <= names
+    assert {
+        "modelcheck/language/parse/grammar.lark",
+        "modelcheck/language/parse/grammar.tables",
+    } <= names
     assert "modelcheck/py.typed" in names
-    assert "modelcheck/starters/lease.model" in names
+    assert "modelcheck/frontends/starters/lease.model" in names
     assert "modelcheck/shipped/docs/tour.toml" in names
     assert {f"modelcheck/shipped/docs/{each.page}" for each in TOPICS} <= names
     explained = {p.name for p in (ROOT / "modelcheck" / "report" / "help" / "explain").iterdir()}
@@ -187,7 +190,7 @@ def test_the_sdist_holds_everything_that_a_clone_needs(sdist: Path) -> None:
         "docs/reference/language.md",
         "tests/conftest.py",
         "examples/sqlite_sink/bugs.toml",
-        "modelcheck/parse/grammar.lark",
+        "modelcheck/language/parse/grammar.lark",
         ".ci/run",
         ".github/workflows/nightly.yml",
         "CITATION.cff",
@@ -369,7 +372,7 @@ def test_asking_for_the_version_loads_nothing_heavy(
 ) -> None:
     code = dedent(
         f"""\
-        from modelcheck.cli import main
+        from modelcheck.frontends.cli import main
         sys.argv = ["modelcheck", *{arguments!r}]
         try:
             main()
@@ -404,7 +407,7 @@ def test_the_tool_runs_without_the_modules_that_only_posix_has(
         import psutil  # has its own ways on every system
         for name in {POSIX_ONLY!r}:
             sys.modules[name] = None
-        from modelcheck.cli import main
+        from modelcheck.frontends.cli import main
         sys.argv = ["modelcheck", "check", "fencing/fenced_leader"]
         main()
         """

@@ -144,7 +144,11 @@ def test_a_run_without_specifications_loads_no_more_than_the_plugin(
 
         def test_nothing_of_ours_is_loaded():
             ours = {name for name in sys.modules if name.split(".")[0] == "modelcheck"}
-            assert ours == {"modelcheck", "modelcheck.pytest_plugin"}
+            modules = {name for name in ours if not hasattr(sys.modules[name], "__path__")}
+            assert modules == {
+                "modelcheck.core.results.presentation",
+                "modelcheck.frontends.pytest_plugin",
+            }
             assert not {"lark", "rich", "click", "tqdm"} & set(sys.modules)
         """
     )
@@ -152,7 +156,7 @@ def test_a_run_without_specifications_loads_no_more_than_the_plugin(
 
 
 def test_a_file_is_read_once(lamp: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> None:
-    from modelcheck.loading import loader
+    from modelcheck.language.loading import loader
 
     read: list[str] = []
     load = loader.load_file

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.model.stopping import poll
 from modelcheck.report.checks import report as check_report
+from modelcheck.support.stopping import poll
 
 BRIGHT = "lamp.model::bright"
 

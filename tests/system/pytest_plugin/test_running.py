@@ -131,7 +131,7 @@ def test_an_interruption_between_two_lines_ends_the_run(lamp: pytest.Pytester) -
     # Some instructions are on no line, and pytest cannot print a traceback through them.
     lamp.makeconftest(
         """
-        from modelcheck.running import search
+        from modelcheck.checking import search
 
         def interrupted(*arguments, **options):
             raise KeyboardInterrupt
@@ -159,7 +159,7 @@ def test_an_interruption_in_a_destructor_or_a_native_call_ends_the_run(
     lamp.makeconftest(
         f"""
         import ctypes, time
-        from modelcheck.running import search
+        from modelcheck.checking import search
 
         def interrupt(_):
             raise KeyboardInterrupt

@@ -18,7 +18,7 @@ from unittest.mock import patch
 
 import psutil
 
-from modelcheck.native.cluster.ray_exchange import disconnect
+from modelcheck.engines.native.cluster.ray_exchange import disconnect
 
 from .network import LOOPBACK, Host
 
@@ -68,7 +68,7 @@ _ATTEMPTS = 4
 
 PATIENT_MODELCHECK = """
 import runpy
-from modelcheck.native.cluster import ray_exchange
+from modelcheck.engines.native.cluster import ray_exchange
 ray_exchange.CONNECT_SECONDS = ray_exchange.START_SECONDS = 600.0
 runpy.run_module("modelcheck", run_name="__main__")
 """

@@ -24,7 +24,7 @@ import pytest
 if find_spec("ray") is None or sys.platform != "linux":
     pytest.skip("needs Ray, and Linux", allow_module_level=True)
 
-from tests.unit.native.cluster.same import ROOT, timeless
+from tests.unit.engines.native.cluster.same import ROOT, timeless
 
 from .network import LOOPBACK
 from .nodes import PATIENT_MODELCHECK, Nodes, agent_ports, kill, ray_command

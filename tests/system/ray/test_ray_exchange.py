@@ -18,11 +18,11 @@ import pytest
 if find_spec("ray") is None or sys.platform != "linux":
     pytest.skip("needs Ray, and Linux", allow_module_level=True)
 
-from modelcheck.native.cluster import ray_exchange
-from modelcheck.native.cluster.exchange import Exchange, Lost, NoCluster
-from modelcheck.native.cluster.ray_exchange import RayExchange, disconnect
+from modelcheck.engines.native.cluster import ray_exchange
+from modelcheck.engines.native.cluster.exchange import Exchange, Lost, NoCluster
+from modelcheck.engines.native.cluster.ray_exchange import RayExchange, disconnect
 from tests.in_process import InProcess
-from tests.unit.native.cluster.toy import Toy, refuse
+from tests.unit.engines.native.cluster.toy import Toy, refuse
 
 from .nodes import Nodes
 
@@ -177,7 +177,7 @@ def test_a_wrong_address_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
 PROGRAM = f"""
 import os, ray
 from {Toy.__module__} import Toy
-from modelcheck.native.cluster.ray_exchange import RayExchange
+from modelcheck.engines.native.cluster.ray_exchange import RayExchange
 
 ray.init(os.environ.pop("RAY_ADDRESS"), logging_level="error", log_to_driver=False)
 exchange = RayExchange("auto")

@@ -23,7 +23,7 @@ if find_spec("ray") is None or sys.platform != "linux":
     pytest.skip("needs Ray, and Linux", allow_module_level=True)
 
 from benchmarks.search.instances import MODELS
-from tests.unit.native.cluster.same import ROOT, timeless
+from tests.unit.engines.native.cluster.same import ROOT, timeless
 
 from .network import LOOPBACK, Host, two_hosts, unavailable
 from .nodes import PATIENT_MODELCHECK, Nodes

@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from types import FrameType
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
+from modelcheck.language.loading import loader
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
 from tests.searching import plain_search
 
 PATIENCE_SECONDS = 60.0

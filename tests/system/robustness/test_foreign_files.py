@@ -8,8 +8,8 @@ from xml.etree.ElementTree import parse
 
 import pytest
 
-from modelcheck import cache
-from modelcheck.native.search.checkpoint import Checkpoint, discard
+from modelcheck.engines.native.search.checkpoint import Checkpoint, discard
+from modelcheck.support import cache
 from tests.command import run
 
 from .test_links import MODEL

@@ -12,7 +12,7 @@ from cmarkgfm import github_flavored_markdown_to_html
 from cmarkgfm.cmark import Options
 
 from modelcheck.report import markup
-from modelcheck.text import command_line
+from modelcheck.support.text import command_line
 from tests.command import run
 
 pytestmark = pytest.mark.skipif(os.name == "nt", reason="Windows allows no such names")

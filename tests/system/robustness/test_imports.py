@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 
 from modelcheck import describe
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import import_paths, loader, shipped
-from modelcheck.lsp.workspace import Workspace
+from modelcheck.frontends.lsp.workspace import Workspace
+from modelcheck.language.loading import import_paths, loader, shipped
+from modelcheck.support.diagnostics import SpecError
 from tests.command import run
 
 pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="needs links and named pipes")

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import cache
-from modelcheck.native.search.checkpoint import INDEX, Checkpoint, NoCheckpoint, discard
-from modelcheck.writing import write_inside
+from modelcheck.engines.native.search.checkpoint import INDEX, Checkpoint, NoCheckpoint, discard
+from modelcheck.support import cache
+from modelcheck.support.writing import write_inside
 from tests.command import run
 
 pytestmark = pytest.mark.skipif(os.name == "nt", reason="creating links needs a privilege")

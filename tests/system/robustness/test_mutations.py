@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.parse.tokens import scan
+from modelcheck.language.loading import loader
+from modelcheck.language.parse.tokens import scan
+from modelcheck.support.diagnostics import SpecError
 from tests.markers import nightly_after, release_after
 from tests.seeds import NewSeeds
 
@@ -24,7 +24,7 @@ FILES = sorted(
         "specs",
         "tests/differential/calibration",
         "tests/cases/refinement",
-        "tests/unit/parse",
+        "tests/unit/language/parse",
     )
     for path in (ROOT / folder).rglob("*.model")
 )

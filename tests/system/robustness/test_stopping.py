@@ -18,26 +18,26 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck.commands import console
-from modelcheck.interpreter.choices import subsets
-from modelcheck.loading import loader
-from modelcheck.model import stopping
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check
-from modelcheck.model.stopping import OutOfTime, poll, stopping_when
-from modelcheck.native import engine as native_engine
-from modelcheck.native.cluster import driver
-from modelcheck.native.lower import polls
-from modelcheck.native.lower.program import lower
-from modelcheck.native.simulation.simulate import SimulationOptions
-from modelcheck.reference import engine as reference_engine
+from modelcheck.checking.search import ENGINES
+from modelcheck.checking.simulation import run_simulation
+from modelcheck.core.interpreter.choices import subsets
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.outcome import VIOLATED, Outcome, Verdict
+from modelcheck.core.results.progress import Progress
+from modelcheck.core.results.reasons import NoTimeForTrace
+from modelcheck.engines.native import engine as native_engine
+from modelcheck.engines.native.cluster import driver
+from modelcheck.engines.native.lower import polls
+from modelcheck.engines.native.lower.program import lower
+from modelcheck.engines.native.simulation.simulate import SimulationOptions
+from modelcheck.engines.reference import engine as reference_engine
+from modelcheck.frontends.commands import console
+from modelcheck.frontends.running import runner
+from modelcheck.language.loading import loader
 from modelcheck.report.trace import violation
-from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
-from modelcheck.results.progress import Progress
-from modelcheck.results.reasons import NoTimeForTrace
-from modelcheck.running import runner
-from modelcheck.running.search import ENGINES
-from modelcheck.running.simulation import run_simulation
+from modelcheck.support import stopping
+from modelcheck.support.limits import Limits
+from modelcheck.support.stopping import OutOfTime, poll, stopping_when
 from tests.command import Ran, run
 from tests.in_process import InProcess
 from tests.searching import plain_search
@@ -305,8 +305,8 @@ def test_a_record_is_kept_if_there_is_no_time_for_the_trace(no_grace) -> None:
 
 _SIGNALLED = """
 import os, sys, threading
-from modelcheck import cli
-from modelcheck.native.cancellation import Cancellation
+from modelcheck.frontends import cli
+from modelcheck.engines.native.cancellation import Cancellation
 
 real = Cancellation.call
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
+from modelcheck.language.loading import loader
 from modelcheck.report.reasons import stop_texts
+from modelcheck.support.limits import Limits
 from tests.markers import nightly_after
 from tests.searching import plain_search
 

@@ -8,10 +8,10 @@ from typing import Any
 from modelcheck import Record
 from modelcheck.conformance.drive.adapters.python_adapter import _without_records
 from modelcheck.conformance.drive.adapters.python_names import method_names
-from modelcheck.model.model import Model
-from modelcheck.model.plain import plain
-from modelcheck.model.values import key_positions, show
-from modelcheck.reference.semantics import ActionInstance, Semantics
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.plain import plain
+from modelcheck.core.model.values import key_positions, show
+from modelcheck.engines.reference.semantics import ActionInstance, Semantics
 
 _MOST_OWN_STEPS = 20
 """The steps that the system takes by itself after one request."""

@@ -19,11 +19,11 @@ import pytest
 from attrs import frozen
 
 import modelcheck
-from modelcheck.browse.site import Website
-from modelcheck.commands.new import STARTERS
 from modelcheck.conformance.drive import driver
-from modelcheck.loading import shipped
-from modelcheck.loading.file import File
+from modelcheck.frontends.browse.site import Website
+from modelcheck.frontends.commands.new import STARTERS
+from modelcheck.language.loading import shipped
+from modelcheck.language.loading.file import File
 from tests.command import run
 from tests.markers import nightly_if, release_if
 from tests.searching import plain_search

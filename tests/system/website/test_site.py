@@ -12,8 +12,8 @@ from urllib.parse import unquote
 
 import pytest
 
-from modelcheck.cli import program
-from modelcheck.commands.record import known
+from modelcheck.frontends.cli import program
+from modelcheck.frontends.commands.record import known
 from modelcheck.report.help import explanations
 from tests.command import run
 from tests.system.browse.conftest import browser, tab  # noqa: F401

@@ -19,8 +19,8 @@ from modelcheck.auditing.report.json_output import record
 from modelcheck.auditing.result import Section
 from modelcheck.auditing.settings import AuditSettings
 from modelcheck.checking.allowance import Allowance
-from modelcheck.model.settings import Settings
-from modelcheck.native import engine
+from modelcheck.core.model.settings import Settings
+from modelcheck.engines.native import engine
 from tests.loading import load
 from tests.searching import plain_search
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 import pytest
 
 from modelcheck.auditing.bounds import giving_up_beyond
-from modelcheck.checking.engines import search
-from modelcheck.model.capacities import SIZES, BoundTooLarge
-from modelcheck.model.limits import INTERRUPTION, Limits
-from modelcheck.model.model import Check
-from modelcheck.native.options import SearchOptions
-from modelcheck.results.outcome import Verdict
+from modelcheck.core.model.capacities import SIZES, BoundTooLarge
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.search.dispatch import search
+from modelcheck.support.limits import INTERRUPTION, Limits
 from tests.loading import load
 
 ENDLESS = """\

@@ -7,7 +7,7 @@ from attrs import evolve
 
 import modelcheck
 from modelcheck.auditing.searcher import Searcher
-from modelcheck.model.limits import Limits
+from modelcheck.support.limits import Limits
 
 from .models import (
     TANK,

@@ -12,7 +12,7 @@ from random import Random
 import pytest
 
 import modelcheck
-from modelcheck.source import Span
+from modelcheck.support.source import Span
 
 from .models import (
     audited,

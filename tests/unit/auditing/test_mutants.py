@@ -11,7 +11,7 @@ import modelcheck
 from modelcheck.auditing.mutation import searcher as searcher_module
 from modelcheck.auditing.mutation import targets
 from modelcheck.auditing.mutation.result import MutantVerdict
-from modelcheck.model.settings import Settings
+from modelcheck.core.model.settings import Settings
 from tests.reporters import StopWhen
 
 from .models import (

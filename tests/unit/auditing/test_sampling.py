@@ -12,7 +12,7 @@ from modelcheck.auditing import queue
 from modelcheck.auditing.mutation.result import LargerInstance
 from modelcheck.auditing.report.json_output import record
 from modelcheck.auditing.report.verdict import verdict_text
-from modelcheck.model.settings import Settings
+from modelcheck.core.model.settings import Settings
 from tests.command import run
 from tests.reporters import StopWhen
 

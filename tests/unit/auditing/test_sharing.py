@@ -12,7 +12,7 @@ import modelcheck
 from modelcheck.auditing.mutation import well_typed
 from modelcheck.auditing.mutation.searcher import MutantSearcher
 from modelcheck.auditing.report.json_output import record
-from modelcheck.native import engine
+from modelcheck.engines.native import engine
 
 from .models import (
     DEPOSITS,

@@ -12,7 +12,7 @@ from modelcheck.auditing.mutation.mutants import Mutation, constant_mutants
 from modelcheck.auditing.mutation.separation import separated
 from modelcheck.auditing.mutation.trials import MutationTarget
 from modelcheck.auditing.searcher import Searcher
-from modelcheck.model.stopping import OutOfTime
+from modelcheck.support.stopping import OutOfTime
 from tests.loading import load
 from tests.searching import plain_search
 
@@ -176,7 +176,7 @@ def test_a_strengthening_is_undecided_if_the_time_ends_before_the_solver_answers
     def out_of_time(*_):
         raise OutOfTime
 
-    monkeypatch.setattr("modelcheck.solver.implication.follows", out_of_time)
+    monkeypatch.setattr("modelcheck.engines.solver.implication.follows", out_of_time)
     file = load(JOBS)
     target = MutationTarget.of(plain_search(file["small"], engine="reference"), {})
     found, undecided = weak_properties(Searcher(file, lambda: False), [target])

@@ -19,8 +19,8 @@ from modelcheck.auditing.tolerance.search import BudgetSearch
 from modelcheck.checking.allowance import Allowance
 from modelcheck.checking.faults.frontiers import budget_settings
 from modelcheck.checking.faults.lattice import Lattice
-from modelcheck.model.model import Check, ExpectHolds
-from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
+from modelcheck.core.model.model import Check, ExpectHolds
+from modelcheck.core.results.outcome import VIOLATED, Outcome, Verdict
 from tests.loading import load
 from tests.markers import nightly_after
 from tests.searching import plain_search

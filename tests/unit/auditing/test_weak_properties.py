@@ -8,7 +8,7 @@ from attrs import evolve
 from modelcheck.auditing.findings import weak_properties
 from modelcheck.auditing.mutation.trials import MutationTarget
 from modelcheck.auditing.searcher import Searcher
-from modelcheck.model.limits import Limits
+from modelcheck.support.limits import Limits
 from tests.loading import load
 from tests.reporters import StopWhen
 from tests.searching import plain_search

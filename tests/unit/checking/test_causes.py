@@ -10,16 +10,16 @@ from typing import Any
 
 import pytest
 
+from modelcheck.checking.causes import cause_search
 from modelcheck.checking.faults import causes
-from modelcheck.model.model import Check
-from modelcheck.model.settings import Settings
-from modelcheck.native.options import SearchOptions
-from modelcheck.results.outcome import Verdict
-from modelcheck.results.progress import STATES_OF_A_FAILED_CHECK
-from modelcheck.results.reasons import UndecidedReason
-from modelcheck.running.causes import cause_search
-from modelcheck.running.options import CheckOptions
-from modelcheck.running.search import ENGINES
+from modelcheck.checking.options import CheckOptions
+from modelcheck.checking.search import ENGINES
+from modelcheck.core.model.model import Check
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.core.results.progress import STATES_OF_A_FAILED_CHECK
+from modelcheck.core.results.reasons import UndecidedReason
+from modelcheck.engines.native.options import SearchOptions
 from tests import command
 from tests.loading import load
 from tests.searching import plain_search
@@ -89,7 +89,7 @@ def test_a_failed_search_ends_with_the_level_that_makes_it_large() -> None:
 
 def test_both_engines_end_at_the_same_level(monkeypatch: pytest.MonkeyPatch) -> None:
     for module in ("reference.engine", "native.search.breadth_first"):
-        monkeypatch.setattr(f"modelcheck.{module}.STATES_OF_A_FAILED_CHECK", 200)
+        monkeypatch.setattr(f"modelcheck.engines.{module}.STATES_OF_A_FAILED_CHECK", 200)
     ours, right = (plain_search(grid("large"), engine=each) for each in ENGINES)
     assert 200 <= right.stats.distinct < 300
     assert ours.stats == right.stats

@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 
 from modelcheck.checking.grow import grow as search_larger_instances
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
-from modelcheck.model.settings import Settings
-from modelcheck.results.outcome import Outcome
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.language.loading import loader
+from modelcheck.support.limits import Limits
 from tests.command import Ran, run
 from tests.loading import load
 from tests.searching import plain_search

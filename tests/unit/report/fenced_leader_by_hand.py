@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from modelcheck.model.model import (
+from modelcheck.core.model.model import (
     Action,
     Check,
     EventPattern,
@@ -11,8 +11,8 @@ from modelcheck.model.model import (
     Model,
     StepProperty,
 )
-from modelcheck.model.settings import Settings
-from modelcheck.model.terms import (
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.terms import (
     Absent,
     Arithmetic,
     Binder,
@@ -27,11 +27,11 @@ from modelcheck.model.terms import (
     Universe,
     Values,
 )
-from modelcheck.model.types import BOOL, INT, Field, Option, Range, Set, Sort, Union, Variant
-from modelcheck.model.values import State, Value
-from modelcheck.model.variables import Owner, Variable
-from modelcheck.results.trace import Process, Step, Trace
-from modelcheck.source import Source, Span
+from modelcheck.core.model.types import BOOL, INT, Field, Option, Range, Set, Sort, Union, Variant
+from modelcheck.core.model.values import State, Value
+from modelcheck.core.model.variables import Owner, Variable
+from modelcheck.core.results.trace import Process, Step, Trace
+from modelcheck.support.source import Source, Span
 
 SOURCE = Source(
     "fenced_leader.model",

@@ -6,9 +6,9 @@ import pytest
 from attrs import frozen
 
 from modelcheck import Result, Status
+from modelcheck.core.results.caveats import Caveats, Gap
 from modelcheck.report.caveats import MOST_GAPS_SHOWN
 from modelcheck.report.reports import Report, ReportOptions, assemble
-from modelcheck.results.caveats import Caveats, Gap
 
 RETRY = Gap("Retry", "the action `Retry` was never taken", "raise the number of steps")
 TIME = Gap(None, "what was left when the time was up")

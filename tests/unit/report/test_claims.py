@@ -9,23 +9,23 @@ import pytest
 from attrs import evolve
 
 import modelcheck
-from modelcheck.browse.documents import matrix_document
-from modelcheck.browse.site import Website
-from modelcheck.browse.static_report import report_entry
-from modelcheck.browse.stepping import ManualStepper
-from modelcheck.loading import loader
-from modelcheck.model.limits import Limits
+from modelcheck.checking.matrix import cells_at, matrix_axes
+from modelcheck.core.results.conclude import all_undecided
+from modelcheck.core.results.expectations import with_results
+from modelcheck.core.results.matrix import Matrix
+from modelcheck.core.results.outcome import FairnessNeeded, Mark, Outcome, PropertyResult, Verdict
+from modelcheck.core.results.reasons import NoTimeForTrace, Reason, SolverGaveUp, UndecidedReason
+from modelcheck.core.results.result import Status
+from modelcheck.frontends.browse.documents import matrix_document
+from modelcheck.frontends.browse.site import Website
+from modelcheck.frontends.browse.static_report import report_entry
+from modelcheck.frontends.browse.stepping import ManualStepper
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.loading import loader
 from modelcheck.report.checks import bounded, fairness
 from modelcheck.report.proofs import text as proof_text
 from modelcheck.report.reports import Report
-from modelcheck.results.conclude import all_undecided
-from modelcheck.results.expectations import with_results
-from modelcheck.results.matrix import Matrix
-from modelcheck.results.outcome import FairnessNeeded, Mark, Outcome, PropertyResult, Verdict
-from modelcheck.results.reasons import NoTimeForTrace, Reason, SolverGaveUp, UndecidedReason
-from modelcheck.results.result import Status
-from modelcheck.running.matrix import cells_at, matrix_axes
-from modelcheck.running.proofs import run_proofs
+from modelcheck.support.limits import Limits
 from tests.command import run
 from tests.searching import plain_search
 

@@ -7,7 +7,7 @@ import shlex
 import pytest
 
 from modelcheck.report.fit import fit
-from modelcheck.text import command_line
+from modelcheck.support.text import command_line
 from tests.terminal import too_wide
 
 

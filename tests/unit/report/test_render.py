@@ -8,7 +8,7 @@ import re
 import pytest
 
 from modelcheck.report.color import Color, paint, wants_color
-from modelcheck.text import visible, wrap, wrap_values
+from modelcheck.support.text import visible, wrap, wrap_values
 
 REPORT = """\
 PASS  fenced             holds: 1,080 states

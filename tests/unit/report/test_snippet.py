@@ -6,9 +6,9 @@ import re
 from itertools import pairwise
 from textwrap import dedent
 
-from modelcheck.diagnostics import Diagnostic, Label, Severity
 from modelcheck.report.snippet import Mark, diagnostic, excerpt
-from modelcheck.source import Source, Span
+from modelcheck.support.diagnostics import Diagnostic, Label, Severity
+from modelcheck.support.source import Source, Span
 
 TAKE_OVER = Source(
     "fenced_leader.model",

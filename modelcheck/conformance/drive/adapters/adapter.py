@@ -31,7 +31,6 @@ from typing import NamedTuple, Protocol, TypeAlias
 
 from attrs import Factory, evolve
 
-from modelcheck.callbacks import never
 from modelcheck.conformance.drive.adapters.events import EventSource
 from modelcheck.conformance.drive.pausing.activity import Activity
 from modelcheck.conformance.drive.pausing.pauses import CodeLine, Interruption
@@ -39,12 +38,13 @@ from modelcheck.conformance.drive.pausing.stage import Stage
 from modelcheck.conformance.drive.pausing.watch import Watch
 from modelcheck.conformance.drive.schedule import Input
 from modelcheck.conformance.tracking.replies import returns_a_value
-from modelcheck.diagnostics import Diagnostic, Label, SpecError, hint, listing
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import Action, Model
-from modelcheck.model.types import Int, Range, Type
-from modelcheck.model.values import Value
-from modelcheck.source import Span, one_line
+from modelcheck.core.model.model import Action, Model
+from modelcheck.core.model.types import Int, Range, Type
+from modelcheck.core.model.values import Value
+from modelcheck.support.callbacks import never
+from modelcheck.support.diagnostics import Diagnostic, Label, SpecError, hint, listing
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Span, one_line
 
 Values: TypeAlias = Mapping[str, tuple[Type, Value]]
 """Model values with their types, by the name of a parameter or variable."""

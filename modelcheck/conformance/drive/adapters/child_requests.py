@@ -18,9 +18,9 @@ from modelcheck.conformance.drive.adapters.adapter import AdapterFailure
 from modelcheck.conformance.drive.adapters.child import Child
 from modelcheck.conformance.drive.pausing.wire import hidden
 from modelcheck.conformance.records.json_lines import RepeatedKey, line_span, unique_keys
-from modelcheck.diagnostics import Diagnostic, Label
-from modelcheck.lazy_attrs import define
-from modelcheck.source import Span
+from modelcheck.support.diagnostics import Diagnostic, Label
+from modelcheck.support.lazy_attrs import define
+from modelcheck.support.source import Span
 
 _LONGEST_EXCERPT = 500
 _OUTPUT = "<output of the adapter>"

@@ -10,8 +10,8 @@ from attrs import evolve
 from modelcheck.conformance.drive.schedule import SystemEvent
 from modelcheck.conformance.records.errors import BadValue
 from modelcheck.conformance.tracking.events import Mode
-from modelcheck.lazy_attrs import frozen
-from modelcheck.source import Span
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Span
 
 
 @frozen

@@ -9,9 +9,9 @@ from modelcheck.conformance.drive.adapters.child_requests import Requests
 from modelcheck.conformance.drive.adapters.events import EventStep, are_weights
 from modelcheck.conformance.drive.schedule import SystemEvent
 from modelcheck.conformance.tracking.events import Mode
-from modelcheck.diagnostics import hint
-from modelcheck.model.model import Model
-from modelcheck.source import Span
+from modelcheck.core.model.model import Model
+from modelcheck.support.diagnostics import hint
+from modelcheck.support.source import Span
 
 _DECLARATIONS = ("id", "events", "weights", "never")
 _STEP_KEYS = ("step", "args", "mode", "return")

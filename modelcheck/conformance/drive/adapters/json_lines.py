@@ -39,10 +39,10 @@ from modelcheck.conformance.drive.pausing.proxy import Proxy
 from modelcheck.conformance.drive.pausing.stage import Stage
 from modelcheck.conformance.drive.pausing.watch import Watch
 from modelcheck.conformance.drive.schedule import Input
-from modelcheck.diagnostics import Diagnostic, SpecError, hint
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import Model
-from modelcheck.source import Span
+from modelcheck.core.model.model import Model
+from modelcheck.support.diagnostics import Diagnostic, SpecError, hint
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Span
 
 VERSION = 1
 _DECLARATIONS = (

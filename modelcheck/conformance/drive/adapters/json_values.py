@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from typing import Any, assert_never
 
 from modelcheck.conformance.drive.adapters.adapter import Values
-from modelcheck.model import types
-from modelcheck.model.values import Value, show, values_of
+from modelcheck.core.model import types
+from modelcheck.core.model.values import Value, show, values_of
 
 
 def encoded(values: Values) -> dict[str, object]:

@@ -47,9 +47,9 @@ from modelcheck.conformance.drive.pausing.watch import Watch
 from modelcheck.conformance.drive.schedule import Input
 from modelcheck.conformance.records.json_lines import RepeatedKey, unique_keys
 from modelcheck.conformance.tracking.patterns import SetItems
-from modelcheck.model.model import Model
-from modelcheck.model.plain import Record, plain
-from modelcheck.source import Span
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.plain import Record, plain
+from modelcheck.support.source import Span
 
 _MOST_NESTED_SETS = 6
 """A snapshot follows every path through sets, and n objects that are all peers have n! paths."""

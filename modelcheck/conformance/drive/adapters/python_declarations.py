@@ -16,8 +16,8 @@ from modelcheck.conformance.drive.adapters.adapter import (
 )
 from modelcheck.conformance.drive.adapters.python_names import RESERVED, method_names
 from modelcheck.conformance.drive.schedule import Input
-from modelcheck.diagnostics import Diagnostic, SpecError, hint
-from modelcheck.model.model import Model
+from modelcheck.core.model.model import Model
+from modelcheck.support.diagnostics import Diagnostic, SpecError, hint
 
 _SIMILARITY = 0.85
 

@@ -16,9 +16,9 @@ from modelcheck.conformance.drive.adapters.python_job import AdapterMethod
 from modelcheck.conformance.drive.adapters.python_names import RESERVED, method_names
 from modelcheck.conformance.drive.schedule import SystemEvent
 from modelcheck.conformance.records.json_lines import RepeatedKey
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.model import Model
-from modelcheck.source import Span
+from modelcheck.core.model.model import Model
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.source import Span
 
 _MEMBERS = ("events", "observe", "setup", "close")
 """The reserved members that have a meaning if the code leads."""

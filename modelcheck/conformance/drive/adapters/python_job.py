@@ -30,9 +30,9 @@ from modelcheck.conformance.drive.pausing.stacks import (
     thread_frames,
 )
 from modelcheck.conformance.drive.pausing.wire import hidden
-from modelcheck.diagnostics import Diagnostic, Label
-from modelcheck.lazy_attrs import frozen
-from modelcheck.source import Source, Span
+from modelcheck.support.diagnostics import Diagnostic, Label
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Source, Span
 
 _CALL_ERRORS = (
     *(Exception, SystemExit, Killed),

@@ -6,7 +6,7 @@ import keyword
 import re
 from collections.abc import Collection, Sequence
 
-from modelcheck.model.model import Action, Model
+from modelcheck.core.model.model import Action, Model
 
 RESERVED = (
     *("observe", "close", "setup", "start_in", "by_itself", "only_if_enabled"),

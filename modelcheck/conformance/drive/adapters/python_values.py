@@ -8,7 +8,7 @@ from decimal import Decimal
 
 from attrs import field
 
-from modelcheck.lazy_attrs import frozen
+from modelcheck.support.lazy_attrs import frozen
 
 
 @frozen

@@ -7,16 +7,16 @@ import textwrap
 from collections.abc import Iterator
 from typing import assert_never
 
-from modelcheck.analysis.members import types_in
 from modelcheck.conformance.drive.adapters.python_names import method_names, parameter_names
 from modelcheck.conformance.tracking.replies import returns_a_value
 from modelcheck.conformance.tracking.steps import Stepper
-from modelcheck.model import types
-from modelcheck.model.model import Action, Check, Model
-from modelcheck.model.statements import Guard
-from modelcheck.model.values import State, show
+from modelcheck.core.analysis.members import types_in
+from modelcheck.core.model import types
+from modelcheck.core.model.model import Action, Check, Model
+from modelcheck.core.model.statements import Guard
+from modelcheck.core.model.values import State, show
 from modelcheck.report.trace.cells import lanes
-from modelcheck.text import prose, visible
+from modelcheck.support.text import prose, visible
 
 _WIDTH = 100
 

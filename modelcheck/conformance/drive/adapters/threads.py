@@ -40,10 +40,7 @@ from modelcheck.conformance.drive.pausing.activity import CURRENT, Activity
 from modelcheck.conformance.drive.pausing.bypasses import Bypasses
 from modelcheck.conformance.drive.pausing.pauses import Killed
 from modelcheck.conformance.drive.pausing.stacks import awaiting_frames, thread_frames
-from modelcheck.recursion import (
-    suspend_deep_recursion,
-    users_recursion_limit,
-)
+from modelcheck.support.recursion import suspend_deep_recursion, users_recursion_limit
 
 _GRACE_SECONDS = 1.0
 """How long a function that was told to end is waited for."""

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from modelcheck.conformance.tracking.patterns import Fact, is_known
 from modelcheck.conformance.tracking.triggers import PropertyLine
-from modelcheck.model.values import State
+from modelcheck.core.model.values import State
 
 
 class Credit(NamedTuple):

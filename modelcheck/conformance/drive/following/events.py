@@ -38,11 +38,11 @@ from modelcheck.conformance.tracking.patterns import Fact, KeyOutOfRange, differ
 from modelcheck.conformance.tracking.replies import show_replies, show_reported
 from modelcheck.conformance.tracking.transitions import Transitions, beyond_type, beyond_types
 from modelcheck.conformance.tracking.triggers import Triggers
-from modelcheck.interpreter.frame import Failed
-from modelcheck.model.limits import Stop, StopReason
-from modelcheck.model.settings import Settings
-from modelcheck.model.values import State
-from modelcheck.reference import semantics
+from modelcheck.core.interpreter.frame import Failed
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.values import State
+from modelcheck.engines.reference import semantics
+from modelcheck.support.limits import Stop, StopReason
 
 MOST_STATES = 10_000
 """A run is given up if the system may be in more states than this."""

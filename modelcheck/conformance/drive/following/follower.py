@@ -24,12 +24,12 @@ from modelcheck.conformance.tracking.obstacles import Obstacle
 from modelcheck.conformance.tracking.patterns import Fact, Patterns, differing
 from modelcheck.conformance.tracking.replies import compare, returns_a_value
 from modelcheck.conformance.tracking.steps import Move
-from modelcheck.interpreter.choices import Selector
-from modelcheck.model.events import Reply
-from modelcheck.model.model import Model
-from modelcheck.model.values import State
-from modelcheck.reference.semantics import ActionInstance
-from modelcheck.results.caveats import Gap
+from modelcheck.core.interpreter.choices import Selector
+from modelcheck.core.model.events import Reply
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.values import State
+from modelcheck.core.results.caveats import Gap
+from modelcheck.engines.reference.semantics import ActionInstance
 
 
 class History(NamedTuple):

@@ -11,12 +11,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, TypeAlias
 
 from modelcheck.conformance.tracking.patterns import UNKNOWN, Entries, Fact, Pattern, is_known
-from modelcheck.model import types
-from modelcheck.model.model import Model
-from modelcheck.model.values import State, show, values_of
-from modelcheck.model.variables import Variable
+from modelcheck.core.model import types
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.values import State, show, values_of
+from modelcheck.core.model.variables import Variable
+from modelcheck.core.results.caveats import Gap
 from modelcheck.report.trace.cells import lanes
-from modelcheck.results.caveats import Gap
 
 Place: TypeAlias = tuple[int, int | None]
 """The position of a variable in the state, and its member."""

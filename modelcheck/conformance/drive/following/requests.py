@@ -32,9 +32,9 @@ from modelcheck.conformance.drive.schedule import CallRecord, Ending
 from modelcheck.conformance.tracking.patterns import Fact
 from modelcheck.conformance.tracking.replies import show_replies, show_reported
 from modelcheck.conformance.tracking.steps import Move
-from modelcheck.model.model import Check, Model
-from modelcheck.model.values import State
-from modelcheck.reference.replay import selector
+from modelcheck.core.model.model import Check, Model
+from modelcheck.core.model.values import State
+from modelcheck.engines.reference.replay import selector
 
 
 class RequestFollower(Follower):

@@ -22,20 +22,20 @@ from typing import Any, NamedTuple
 
 from attrs import evolve
 
-from modelcheck.analysis.shared_calls import is_shared
 from modelcheck.conformance.drive.planning.parameters import is_computed, widened
 from modelcheck.conformance.tracking.footprints import Footprint
-from modelcheck.interpreter.frame import Evaluator, Failed, Frame
-from modelcheck.interpreter.next_state import Written
-from modelcheck.interpreter.statements import Statements, guard_evaluator
-from modelcheck.interpreter.terms import Evaluators
-from modelcheck.model import statements, terms, types
-from modelcheck.model.events import Reply
-from modelcheck.model.model import Action
-from modelcheck.model.values import State, Value
-from modelcheck.model.visit import conjuncts, rebuilt, walk
-from modelcheck.reference.semantics import Semantics
-from modelcheck.source import Span
+from modelcheck.core.analysis.shared_calls import is_shared
+from modelcheck.core.interpreter.frame import Evaluator, Failed, Frame
+from modelcheck.core.interpreter.next_state import Written
+from modelcheck.core.interpreter.statements import Statements, guard_evaluator
+from modelcheck.core.interpreter.terms import Evaluators
+from modelcheck.core.model import statements, terms, types
+from modelcheck.core.model.events import Reply
+from modelcheck.core.model.model import Action
+from modelcheck.core.model.values import State, Value
+from modelcheck.core.model.visit import conjuncts, rebuilt, walk
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.support.source import Span
 
 _WITH_CONDITIONS = (
     terms.Term

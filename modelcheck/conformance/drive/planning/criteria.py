@@ -22,7 +22,7 @@ from typing import Any
 
 from modelcheck.conformance.drive.planning.graph import InputEdge, InputGraph
 from modelcheck.conformance.tracking.patterns import Entries, Fact, Pattern, is_known
-from modelcheck.model.values import State
+from modelcheck.core.model.values import State
 
 
 def confirms(graph: InputGraph, edge: InputEdge, facts: Sequence[Fact]) -> bool:

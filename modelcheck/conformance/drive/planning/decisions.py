@@ -22,9 +22,9 @@ from modelcheck.conformance.drive.planning.criteria import Criterion, shows_diff
 from modelcheck.conformance.drive.planning.graph import InputEdge, InputGraph
 from modelcheck.conformance.tracking.footprints import Footprint
 from modelcheck.conformance.tracking.patterns import Fact, is_known
-from modelcheck.diagnose.blame import quoted
-from modelcheck.model.values import State, Value
-from modelcheck.reference.replay import selector
+from modelcheck.core.model.values import State, Value
+from modelcheck.engines.reference.replay import selector
+from modelcheck.report.diagnose.blame import quoted
 
 
 class Sign(IntEnum):

@@ -15,18 +15,18 @@ from collections.abc import Hashable, Iterable, Iterator, Sequence
 from functools import cache
 from typing import Any, NamedTuple, TypeAlias
 
-from modelcheck.analysis.reachable import reachable
 from modelcheck.conformance.drive.adapters.adapter import Interface
 from modelcheck.conformance.drive.planning.parameters import with_parameter_guards
 from modelcheck.conformance.drive.schedule import Entry, Input
 from modelcheck.conformance.tracking.footprints import Footprint, RememberedMoves
 from modelcheck.conformance.tracking.properties import PropertyChecker
 from modelcheck.conformance.tracking.steps import Move, Stepper, false_conditions, guard_conjuncts
-from modelcheck.interpreter.frame import Failed
-from modelcheck.model import types
-from modelcheck.model.model import Model, Property
-from modelcheck.model.stuttering import is_stuttering, without_ghosts
-from modelcheck.model.values import State, Value, show
+from modelcheck.core.analysis.reachable import reachable
+from modelcheck.core.interpreter.frame import Failed
+from modelcheck.core.model import types
+from modelcheck.core.model.model import Model, Property
+from modelcheck.core.model.stuttering import is_stuttering, without_ghosts
+from modelcheck.core.model.values import State, Value, show
 
 Node: TypeAlias = int
 """The number of a state in `InputGraph.states`. Numbers are faster to hash than nested tuples."""

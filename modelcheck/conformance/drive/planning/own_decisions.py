@@ -19,9 +19,9 @@ from modelcheck.conformance.drive.planning.conditions import Mutant, Mutator, St
 from modelcheck.conformance.drive.planning.decisions import ActionAttempt, Decisions, Sign
 from modelcheck.conformance.drive.planning.graph import InputEdge, InputGraph, Node
 from modelcheck.conformance.tracking.footprints import Footprint
-from modelcheck.diagnose.blame import quoted
-from modelcheck.model.model import Action
-from modelcheck.model.values import State
+from modelcheck.core.model.model import Action
+from modelcheck.core.model.values import State
+from modelcheck.report.diagnose.blame import quoted
 
 
 class OwnDecisions(Decisions):

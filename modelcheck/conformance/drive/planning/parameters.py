@@ -10,14 +10,14 @@ from collections.abc import Collection
 
 from attrs import evolve
 
-from modelcheck.diagnose.blame import quoted
-from modelcheck.diagnostics import listing
-from modelcheck.model import terms, types
-from modelcheck.model.model import Action, Model
-from modelcheck.model.statements import Bind, Guard, Statement
-from modelcheck.model.values import cardinality, is_finite
-from modelcheck.model.visit import walk
-from modelcheck.results.caveats import Gap
+from modelcheck.core.model import terms, types
+from modelcheck.core.model.model import Action, Model
+from modelcheck.core.model.statements import Bind, Guard, Statement
+from modelcheck.core.model.values import cardinality, is_finite
+from modelcheck.core.model.visit import walk
+from modelcheck.core.results.caveats import Gap
+from modelcheck.report.diagnose.blame import quoted
+from modelcheck.support.diagnostics import listing
 
 _MOST_VALUES = 64
 """A computed domain is replaced by its whole type if that has at most this many values."""

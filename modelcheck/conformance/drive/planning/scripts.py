@@ -5,19 +5,19 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Literal, NamedTuple
 
+from modelcheck.checking.scenarios import run_scenarios
+from modelcheck.checking.search import search
 from modelcheck.conformance.drive.subject import Subject
 from modelcheck.conformance.tracking.broken_checks import BrokenCheck, broken_checks
-from modelcheck.diagnose.scenarios import run_scenarios
-from modelcheck.diagnostics import SpecError
-from modelcheck.model.limits import Limits
-from modelcheck.model.model import ExpectScenario
-from modelcheck.model.scenario import Cannot, Take
-from modelcheck.model.values import State, Value
-from modelcheck.native.options import SearchOptions
-from modelcheck.reference.semantics import Semantics
-from modelcheck.results.caveats import Gap
-from modelcheck.results.outcome import PropertyResult, Verdict
-from modelcheck.running.search import search
+from modelcheck.core.model.model import ExpectScenario
+from modelcheck.core.model.scenario import Cannot, Take
+from modelcheck.core.model.values import State, Value
+from modelcheck.core.results.caveats import Gap
+from modelcheck.core.results.outcome import PropertyResult, Verdict
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
 
 SEARCH_STATES = 1_000_000
 """The limit of the native searches for counterexamples, capacities and properties."""

@@ -24,8 +24,8 @@ from modelcheck.conformance.drive.schedule import (
     Raised,
     calls_of,
 )
-from modelcheck.results.caveats import Gap
-from modelcheck.text import clipped
+from modelcheck.core.results.caveats import Gap
+from modelcheck.support.text import clipped
 
 _REPETITIONS = 3
 _LONGEST_VALUE = 200

@@ -19,7 +19,7 @@ from modelcheck.conformance.drive.adapters.python_values import ObservedValue
 from modelcheck.conformance.drive.pausing.wire import hidden
 from modelcheck.conformance.drive.result import FailedRun
 from modelcheck.conformance.drive.schedule import Overlap, Raised
-from modelcheck.results.caveats import Gap
+from modelcheck.core.results.caveats import Gap
 
 MOST_OUTCOMES = 4
 """A pair is not tried further once it has this many outcomes that are not waived."""

@@ -18,7 +18,6 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
-from modelcheck.callbacks import never
 from modelcheck.conformance.drive.overlapper import CONNECT
 from modelcheck.conformance.drive.pausing.pauses import (
     Breakpoint,
@@ -30,7 +29,8 @@ from modelcheck.conformance.drive.pausing.pauses import (
 from modelcheck.conformance.drive.planning.graph import Node
 from modelcheck.conformance.drive.run import System
 from modelcheck.conformance.drive.schedule import CallRecord, Entry, Input, Overlap, Phase
-from modelcheck.results.caveats import Caveats, Gap
+from modelcheck.core.results.caveats import Caveats, Gap
+from modelcheck.support.callbacks import never
 
 _STOPS_PER_NUMBER = 3
 """A contact whose text is new in each run is left behind after this many stops."""

@@ -16,7 +16,7 @@ from modelcheck.conformance.drive.pausing.stacks import short_place
 from modelcheck.conformance.drive.pausing.wire import hidden
 from modelcheck.conformance.drive.result import CallSegment, FailedRun, RejectedOrder, Role
 from modelcheck.report.trace.picture.data import Column, Finding, Operation, Picture, Row
-from modelcheck.text import clipped, plural, visible, wrap
+from modelcheck.support.text import clipped, plural, visible, wrap
 
 _MOST_ORDERS = 6
 _INDENTS = {Role.DURING_PAUSE: "  "}

@@ -38,10 +38,10 @@ from modelcheck.conformance.drive.schedule import (
     read_entry,
 )
 from modelcheck.conformance.drive.tried import NEVER_TRIED, Tried
-from modelcheck.diagnostics import hint
-from modelcheck.model.deadline import Deadline
-from modelcheck.results.caveats import Gap
-from modelcheck.text import plural
+from modelcheck.core.results.caveats import Gap
+from modelcheck.support.deadline import Deadline
+from modelcheck.support.diagnostics import hint
+from modelcheck.support.text import plural
 
 _ALL_WAIVED = Gap(
     None,

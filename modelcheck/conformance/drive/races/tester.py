@@ -23,8 +23,8 @@ from modelcheck.conformance.drive.races.racer import Avoided, OutOfBudget, Plan,
 from modelcheck.conformance.drive.result import Coverage
 from modelcheck.conformance.drive.run import RunFailed, Session, SystemRun
 from modelcheck.conformance.drive.schedule import CallRecord, Entry, Input, Overlap, Phase
-from modelcheck.results.caveats import Caveats, Gap
-from modelcheck.text import plural
+from modelcheck.core.results.caveats import Caveats, Gap
+from modelcheck.support.text import plural
 
 _MOST_PAUSES = 2
 

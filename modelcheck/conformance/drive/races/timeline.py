@@ -23,10 +23,10 @@ from modelcheck.conformance.drive.result import CallSegment, RejectedOrder, Role
 from modelcheck.conformance.drive.schedule import CallRecord, Ending
 from modelcheck.conformance.tracking.patterns import Fact, differing, show_pattern
 from modelcheck.conformance.tracking.replies import show_reported
-from modelcheck.model.model import Action
-from modelcheck.model.statements import Assign, Change, Lose
-from modelcheck.model.values import show
-from modelcheck.model.visit import walk
+from modelcheck.core.model.model import Action
+from modelcheck.core.model.statements import Assign, Change, Lose
+from modelcheck.core.model.values import show
+from modelcheck.core.model.visit import walk
 
 _STOPS = {
     None: "is paused",

@@ -19,7 +19,7 @@ from modelcheck.conformance.drive.redelivery.schedules import DeliveryPlanner, D
 from modelcheck.conformance.drive.redelivery.workers import DeliveryWorkers
 from modelcheck.conformance.drive.run import System
 from modelcheck.conformance.drive.schedule import CallRecord, Ending, Input, Raised
-from modelcheck.lazy_attrs import define
+from modelcheck.support.lazy_attrs import define
 
 ROUNDS = 4
 """How often a message is redelivered, and how long background work may show no progress."""

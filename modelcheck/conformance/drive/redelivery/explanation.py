@@ -19,7 +19,7 @@ from modelcheck.conformance.drive.result import (
     WrongEffect,
 )
 from modelcheck.conformance.drive.schedule import CallRecord, Raised, calls_of
-from modelcheck.text import clipped
+from modelcheck.support.text import clipped
 
 _LONGEST_VALUE = 200
 

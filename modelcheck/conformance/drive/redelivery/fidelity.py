@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from modelcheck.conformance.drive.pausing.pauses import Contact, Interruption
 from modelcheck.conformance.drive.redelivery.broker import DeliveryRun, during_pause
 from modelcheck.conformance.drive.schedule import CallRecord, Raised
-from modelcheck.results.caveats import Gap
+from modelcheck.core.results.caveats import Gap
 
 RECONNECT = (
     "connect in each call, use a pool, or give each worker its own connection in `__init__`; "

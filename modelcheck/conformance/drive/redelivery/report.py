@@ -9,7 +9,7 @@ from itertools import zip_longest
 from modelcheck.conformance.drive.races.report import stack_lines
 from modelcheck.conformance.drive.redelivery.effects import waiver_of
 from modelcheck.conformance.drive.result import FailedDelivery, WrongEffect
-from modelcheck.text import plural, visible, wrap
+from modelcheck.support.text import plural, visible, wrap
 
 _MOST_EFFECTS = 4
 

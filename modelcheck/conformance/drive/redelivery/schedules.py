@@ -17,7 +17,7 @@ from typing import NamedTuple
 from modelcheck.conformance.drive.adapters.adapter import Interface
 from modelcheck.conformance.drive.pausing.pauses import Breakpoint, Interruption
 from modelcheck.conformance.drive.schedule import Input, Overlap, Phase, invalid_entry, read_entry
-from modelcheck.diagnostics import hint
+from modelcheck.support.diagnostics import hint
 
 KILL = Phase(Breakpoint(1, Interruption.KILL))
 

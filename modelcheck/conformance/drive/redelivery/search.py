@@ -55,8 +55,8 @@ from modelcheck.conformance.drive.result import (
 from modelcheck.conformance.drive.run import System
 from modelcheck.conformance.drive.schedule import CallRecord, Input, Overlap, Phase, invalid_entry
 from modelcheck.conformance.drive.tried import CallTally, Tried
-from modelcheck.model.deadline import Deadline
-from modelcheck.results.caveats import Gap
+from modelcheck.core.results.caveats import Gap
+from modelcheck.support.deadline import Deadline
 
 _REPETITIONS = 3
 

@@ -9,7 +9,7 @@ from typing import Literal, TypeAlias
 
 from attrs import Factory
 
-from modelcheck.lazy_attrs import frozen
+from modelcheck.support.lazy_attrs import frozen
 
 Marker: TypeAlias = Literal["step", "fault", "crash", "restart"]
 """The symbol of a step on a lane."""

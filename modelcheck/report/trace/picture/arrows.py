@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Literal, TypeAlias
 
-from modelcheck.lazy_attrs import frozen
 from modelcheck.report.trace.picture.data import Message
 from modelcheck.report.trace.picture.geometry import Point
 from modelcheck.report.trace.picture.layout import Layout
+from modelcheck.support.lazy_attrs import frozen
 
 ArrowKind: TypeAlias = Literal[
     "message", "ignored", "pending", "lost", "write", "read", "flow", "joint"

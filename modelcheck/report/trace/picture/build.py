@@ -10,17 +10,18 @@ from typing import NamedTuple
 
 from attrs import evolve
 
-from modelcheck.diagnose.calls import CallFinder
-from modelcheck.diagnose.proof_variables import with_proof_variables
-from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.interpreter.terms import Evaluators
-from modelcheck.model.model import Model
-from modelcheck.model.statements import Effect
-from modelcheck.model.terms import Read, Term
-from modelcheck.model.types import Bag, Map, Option, Seq, Set, Type, Union
-from modelcheck.model.values import State, show
-from modelcheck.model.view import outermost
-from modelcheck.model.visit import walk
+from modelcheck.core.interpreter.frame import Failed, Frame
+from modelcheck.core.interpreter.terms import Evaluators
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.statements import Effect
+from modelcheck.core.model.terms import Read, Term
+from modelcheck.core.model.types import Bag, Map, Option, Seq, Set, Type, Union
+from modelcheck.core.model.values import State, show
+from modelcheck.core.model.view import outermost
+from modelcheck.core.model.visit import walk
+from modelcheck.core.results.trace import Trace
+from modelcheck.report.diagnose.calls import CallFinder
+from modelcheck.report.diagnose.proof_variables import with_proof_variables
 from modelcheck.report.trace.cells import Lane, named_step, shown_lanes, signature, step_name
 from modelcheck.report.trace.picture.collapsed import add_cells, with_module_steps
 from modelcheck.report.trace.picture.data import Column, Picture, Row
@@ -29,8 +30,7 @@ from modelcheck.report.trace.picture.readings import readings_of
 from modelcheck.report.trace.picture.requests import requests_and_replies
 from modelcheck.report.trace.picture.run import Run
 from modelcheck.report.trace.picture.summarise import summary_of
-from modelcheck.results.trace import Trace
-from modelcheck.text import visible
+from modelcheck.support.text import visible
 
 MOST_STEPS = 1000
 LONGEST_WITH_NAMES = 72

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from modelcheck.model.types import Bag, Map, Option, Seq, Set, Type, Union
-from modelcheck.model.values import Value, show
+from modelcheck.core.model.types import Bag, Map, Option, Seq, Set, Type, Union
+from modelcheck.core.model.values import Value, show
 from modelcheck.report.trace.picture.facts import LONGEST_NAMED
 from modelcheck.report.trace.picture.messages import contents
 from modelcheck.report.trace.picture.run import Run
-from modelcheck.text import visible
+from modelcheck.support.text import visible
 
 
 class Caption(NamedTuple):

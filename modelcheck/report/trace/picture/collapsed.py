@@ -13,16 +13,16 @@ from contextlib import suppress
 
 from attrs import evolve
 
-from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.interpreter.terms import Evaluators
-from modelcheck.model.model import Model
-from modelcheck.model.terms import Term
-from modelcheck.model.types import Bag, Option, Seq, Set, Type
-from modelcheck.model.values import State, Value, show
-from modelcheck.model.view import View, outermost
+from modelcheck.core.interpreter.frame import Failed, Frame
+from modelcheck.core.interpreter.terms import Evaluators
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.terms import Term
+from modelcheck.core.model.types import Bag, Option, Seq, Set, Type
+from modelcheck.core.model.values import State, Value, show
+from modelcheck.core.model.view import View, outermost
+from modelcheck.core.results.trace import Trace
 from modelcheck.report.trace.picture.data import Row
-from modelcheck.results.trace import Trace
-from modelcheck.text import visible
+from modelcheck.support.text import visible
 
 
 def with_module_steps(rows: Sequence[Row], model: Model, trace: Trace) -> Iterator[Row]:

@@ -8,17 +8,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from modelcheck.model.statements import Assign, Bind, Change, Invoke
-from modelcheck.model.terms import Read
-from modelcheck.model.types import Bool, Union
-from modelcheck.model.variables import Variable
-from modelcheck.model.visit import walk
+from modelcheck.core.model.statements import Assign, Bind, Change, Invoke
+from modelcheck.core.model.terms import Read
+from modelcheck.core.model.types import Bool, Union
+from modelcheck.core.model.variables import Variable
+from modelcheck.core.model.visit import walk
+from modelcheck.core.results.trace import Step
 from modelcheck.report.trace.cells import Slot
 from modelcheck.report.trace.picture.activity import LaneContact
 from modelcheck.report.trace.picture.captions import called_name
 from modelcheck.report.trace.picture.data import Message
 from modelcheck.report.trace.picture.run import Act, Run
-from modelcheck.results.trace import Step
 
 
 def contacts_of(

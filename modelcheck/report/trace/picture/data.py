@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Literal, TypeAlias
 
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.settings import UndoneKind
+from modelcheck.core.model.settings import UndoneKind
 from modelcheck.report.trace.cells import Cell
 from modelcheck.report.trace.picture.activity import TraceSummary
+from modelcheck.support.lazy_attrs import frozen
 
 Fate: TypeAlias = Literal["received", "ignored", "lost", "cleared", "in flight"]
 
@@ -166,7 +166,7 @@ class Finding:
 
 @frozen
 class Deciding:
-    """The deciding step of a counterexample, in words; see `diagnose/deciding_step.py`.
+    """The deciding step of a counterexample, in words; see `report/diagnose/deciding_step.py`.
 
     step        its number; 0 for the initial state
     is_exit     true if the trace lacks a step after `step`, which itself is not to blame

@@ -17,7 +17,7 @@ from rich.cells import cell_len
 from modelcheck.report.trace.picture.arrows import DrawnArrow
 from modelcheck.report.trace.picture.geometry import Outline, Point, box, overlap
 from modelcheck.report.trace.picture.layout import LONGEST_LABEL, SMALL_LETTER, Layout
-from modelcheck.text import clipped
+from modelcheck.support.text import clipped
 
 _HEIGHT = 13
 _OFFSET = 8  # from an arrow to the middle of its label

@@ -16,7 +16,7 @@ from modelcheck.report.trace.picture.data import Message, Picture
 from modelcheck.report.trace.picture.geometry import Point
 from modelcheck.report.trace.picture.row_text import row_text
 from modelcheck.report.trace.picture.summarise import plain_summary
-from modelcheck.text import clipped, plural
+from modelcheck.support.text import clipped, plural
 
 LETTER = 7.25
 """The width of a character of the rows, and `SMALL_LETTER` of the labels; see svg.css."""

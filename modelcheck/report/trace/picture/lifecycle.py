@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from modelcheck.model.model import Action
-from modelcheck.model.statements import Assign
-from modelcheck.model.terms import Make
-from modelcheck.model.types import Set, Union
-from modelcheck.model.visit import walk
+from modelcheck.core.model.model import Action
+from modelcheck.core.model.statements import Assign
+from modelcheck.core.model.terms import Make
+from modelcheck.core.model.types import Set, Union
+from modelcheck.core.model.visit import walk
+from modelcheck.core.results.trace import Step
 from modelcheck.report.trace.cells import Slot
 from modelcheck.report.trace.picture.activity import Condition, Marker
 from modelcheck.report.trace.picture.run import Act, Run
-from modelcheck.results.trace import Step
 
 _DOWN = ("Down", "Crashed", "Dead")
 """The variants that can say the same as `up = false`."""

@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterator
 
 from modelcheck.report.trace.picture.data import Picture, Row
-from modelcheck.text import plural, truncated, wrap
+from modelcheck.support.text import plural, truncated, wrap
 
 LONGEST = 50_000
 """GitHub shows no diagram with more characters."""

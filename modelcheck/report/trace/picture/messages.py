@@ -11,13 +11,13 @@ from typing import NamedTuple
 
 from attrs import evolve
 
-from modelcheck.diagnose.reads import Heard, Mailbox
-from modelcheck.lazy_attrs import define
-from modelcheck.model.types import Bag, Bool, Map, Option, Seq, Set, Type, Union
-from modelcheck.model.values import State, Value, show, values_of
+from modelcheck.core.model.types import Bag, Bool, Map, Option, Seq, Set, Type, Union
+from modelcheck.core.model.values import State, Value, show, values_of
+from modelcheck.report.diagnose.reads import Heard, Mailbox
 from modelcheck.report.trace.picture.data import Fate, Message
 from modelcheck.report.trace.picture.run import Act, Run
-from modelcheck.text import visible
+from modelcheck.support.lazy_attrs import define
+from modelcheck.support.text import visible
 
 
 class Content(NamedTuple):

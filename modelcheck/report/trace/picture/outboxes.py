@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from modelcheck.model.model import Model
-from modelcheck.model.statements import Assign
-from modelcheck.model.terms import Absent
-from modelcheck.model.types import Bag, Option, Seq, Set, Type, Union
-from modelcheck.model.variables import Variable
-from modelcheck.model.visit import walk
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.statements import Assign
+from modelcheck.core.model.terms import Absent
+from modelcheck.core.model.types import Bag, Option, Seq, Set, Type, Union
+from modelcheck.core.model.variables import Variable
+from modelcheck.core.model.visit import walk
 
 
 def element_type(variable: Variable) -> Type | None:

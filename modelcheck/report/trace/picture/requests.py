@@ -13,12 +13,12 @@ from typing import NamedTuple
 
 from attrs import evolve
 
-from modelcheck.model.values import State, Value, show
+from modelcheck.core.model.values import State, Value, show
 from modelcheck.report.trace.cells import Slot
 from modelcheck.report.trace.picture.data import Message
 from modelcheck.report.trace.picture.outboxes import element_type
 from modelcheck.report.trace.picture.run import Act, Run
-from modelcheck.text import visible
+from modelcheck.support.text import visible
 
 
 class _Held(NamedTuple):

@@ -8,10 +8,10 @@ from typing import get_args
 from attrs import evolve
 from rich.cells import cell_len
 
-from modelcheck.lazy_attrs import frozen
 from modelcheck.report.trace.picture.activity import FactKind, RowFact, StepActivity, TraceSummary
 from modelcheck.report.trace.picture.data import Picture, Row
-from modelcheck.text import clipped
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.text import clipped
 
 SEPARATOR = "  "
 _LEFT_OUT = "(…)"

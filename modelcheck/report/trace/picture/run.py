@@ -7,18 +7,18 @@ from collections.abc import Iterator, Sequence
 
 from attrs import evolve
 
-from modelcheck.diagnose.calls import CallFinder, ModuleCall
-from modelcheck.diagnose.reads import Notes, Observed, Observer
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import Model
-from modelcheck.model.statements import Choice, Guard
-from modelcheck.model.terms import Read
-from modelcheck.model.types import Option, Range, Set, Type, Union
-from modelcheck.model.values import State, Value, cardinality, key_positions
-from modelcheck.model.visit import walk
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.statements import Choice, Guard
+from modelcheck.core.model.terms import Read
+from modelcheck.core.model.types import Option, Range, Set, Type, Union
+from modelcheck.core.model.values import State, Value, cardinality, key_positions
+from modelcheck.core.model.visit import walk
+from modelcheck.core.results.trace import Step, Trace
+from modelcheck.report.diagnose.calls import CallFinder, ModuleCall
+from modelcheck.report.diagnose.reads import Notes, Observed, Observer
 from modelcheck.report.trace.cells import Slot, merged_lanes
 from modelcheck.report.trace.picture.outboxes import is_outbox, request_holders
-from modelcheck.results.trace import Step, Trace
+from modelcheck.support.lazy_attrs import frozen
 
 
 @frozen

@@ -8,7 +8,7 @@ from math import atan2, degrees
 from modelcheck.report.trace.picture.activity import Condition, Marker
 from modelcheck.report.trace.picture.arrows import DrawnArrow
 from modelcheck.report.trace.picture.geometry import Point
-from modelcheck.text import truncated
+from modelcheck.support.text import truncated
 
 
 def element(tag: str, classes: str, markup: str = "", **values: float | str) -> str:

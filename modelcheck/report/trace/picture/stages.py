@@ -24,13 +24,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from modelcheck.model.model import Model
-from modelcheck.model.statements import Effect
-from modelcheck.model.view import outermost
-from modelcheck.model.visit import walk
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.statements import Effect
+from modelcheck.core.model.view import outermost
+from modelcheck.core.model.visit import walk
+from modelcheck.core.results.trace import Step, Trace
 from modelcheck.report.trace.picture.activity import Condition, LaneContact
 from modelcheck.report.trace.picture.collapsed import shown_values
-from modelcheck.results.trace import Step, Trace
 
 _ARRIVED = ("sent", "log", "open", "aborted", "read", "rows")
 """The shown lists that together hold the events which have arrived at a stage."""

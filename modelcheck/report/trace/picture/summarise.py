@@ -6,7 +6,8 @@ from collections.abc import Collection, Iterator, Sequence
 
 from attrs import evolve
 
-from modelcheck.model.values import show
+from modelcheck.core.model.values import show
+from modelcheck.core.results.trace import Step, Trace
 from modelcheck.report.trace.cells import named_arguments, shown_lanes
 from modelcheck.report.trace.picture import facts
 from modelcheck.report.trace.picture.activity import (
@@ -23,8 +24,7 @@ from modelcheck.report.trace.picture.data import Message, Picture, Row
 from modelcheck.report.trace.picture.lifecycle import conditions_of, is_crash, markers_of
 from modelcheck.report.trace.picture.run import Run
 from modelcheck.report.trace.picture.stages import Stages
-from modelcheck.results.trace import Step, Trace
-from modelcheck.text import visible
+from modelcheck.support.text import visible
 
 _NOT_TAKEN = RowFact("misplaced", "(not taken)")
 

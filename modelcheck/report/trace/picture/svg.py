@@ -15,7 +15,7 @@ from modelcheck.report.trace.picture.data import Finding, Picture, Row, SourceLi
 from modelcheck.report.trace.picture.geometry import Point
 from modelcheck.report.trace.picture.layout import HEADS, LETTER, NAMES, Layout
 from modelcheck.report.trace.picture.row_text import SEPARATOR, Phrase, cut, length
-from modelcheck.text import truncated, visible, wrap
+from modelcheck.support.text import truncated, visible, wrap
 
 Theme: TypeAlias = Literal["auto", "light", "dark"]
 

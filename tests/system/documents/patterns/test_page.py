@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.cli import program
-from modelcheck.loading.loader import format_source
+from modelcheck.frontends.cli import program
+from modelcheck.language.loading.loader import format_source
 from modelcheck.report.help.topics import TOPICS
-from modelcheck.source import Source
+from modelcheck.support.source import Source
 from tests.searching import plain_search
 from tests.system.documents.test_language_page import ROOT, chapters, checked, read_page
 

@@ -6,12 +6,12 @@ import json
 
 from attrs import evolve
 
-from modelcheck.api.readable import state_as_dict
 from modelcheck.conformance.drive.adapters.json_values import as_json
 from modelcheck.conformance.drive.adapters.python_names import method_names
-from modelcheck.model.model import Model
-from modelcheck.model.plain import plain
-from modelcheck.reference.semantics import Semantics
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.plain import plain
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.frontends.api.readable import state_as_dict
 from modelcheck.report.trace.cells import lanes
 
 

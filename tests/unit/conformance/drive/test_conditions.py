@@ -14,8 +14,8 @@ import pytest
 import modelcheck
 from modelcheck import Mismatch, Undecided
 from modelcheck.conformance.drive import campaign, run, shrink
-from modelcheck.model.deadline import Deadline
-from modelcheck.results.result import Status
+from modelcheck.core.results.result import Status
+from modelcheck.support.deadline import Deadline
 
 from .interpreted import interpreted
 

@@ -10,7 +10,7 @@ import pytest
 import modelcheck
 from modelcheck import Mismatch, Undecided
 from modelcheck.conformance.drive import campaign
-from modelcheck.model.deadline import Deadline
+from modelcheck.support.deadline import Deadline
 
 STORE = "protocol Store\nstate\n  g\n    fence: 0..2 = 0\n{}\ncheck c\n  expect holds\n"
 WRITE = "action write(t in 1..2)\n  g.fence := t\n"

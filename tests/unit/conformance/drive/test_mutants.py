@@ -12,13 +12,13 @@ from attrs import evolve
 import modelcheck
 from modelcheck.conformance.drive import campaign, driver
 from modelcheck.conformance.drive.planning import scripts
-from modelcheck.model.model import Model
-from modelcheck.model.settings import Settings
-from modelcheck.model.statements import Bind, Choice
-from modelcheck.model.terms import Compare, Not
-from modelcheck.model.visit import rebuilt, walk
-from modelcheck.reference.semantics import Semantics
-from modelcheck.results.result import Status
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.statements import Bind, Choice
+from modelcheck.core.model.terms import Compare, Not
+from modelcheck.core.model.visit import rebuilt, walk
+from modelcheck.core.results.result import Status
+from modelcheck.engines.reference.semantics import Semantics
 from tests import corpus
 from tests.markers import nightly_if
 

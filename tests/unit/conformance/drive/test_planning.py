@@ -9,7 +9,7 @@ import pytest
 import modelcheck
 from modelcheck import Mismatch, Undecided
 from modelcheck.conformance.drive import campaign, driver
-from modelcheck.results.result import Status
+from modelcheck.core.results.result import Status
 
 from .systems import FENCING, Counter
 

@@ -15,7 +15,7 @@ import pytest
 
 import modelcheck
 from modelcheck import Mismatch, SpecError, Undecided
-from modelcheck.results.result import Status
+from modelcheck.core.results.result import Status
 
 
 class Lock:

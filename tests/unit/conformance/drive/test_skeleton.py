@@ -12,7 +12,7 @@ from modelcheck.conformance.drive.adapters.python_adapter import PythonAdapter
 from tests import corpus, declared
 from tests.command import run
 
-STARTERS = sorted((corpus.ROOT / "modelcheck" / "starters").glob("*.model"))
+STARTERS = sorted((corpus.ROOT / "modelcheck" / "frontends" / "starters").glob("*.model"))
 EXAMPLES = [
     path
     for directory in ("docs", "examples", "specs")

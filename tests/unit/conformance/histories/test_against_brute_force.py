@@ -1,6 +1,7 @@
 """The verdict for a random history equals that of trying every order of its operations.
 
-The oracle shares no code with the tool: its objects are the Python ones of `unit/linearizability`.
+The oracle shares no code with the tool: its objects are the Python ones of
+`unit/core/linearizability`.
 """
 
 from __future__ import annotations
@@ -17,9 +18,9 @@ import pytest
 
 from modelcheck.conformance.histories.checker import HistoryChecker
 from modelcheck.conformance.histories.objects import load_object
-from modelcheck.model.limits import Limits
+from modelcheck.support.limits import Limits
 from tests.markers import nightly_after
-from tests.unit.linearizability.objects import OBJECTS, Object
+from tests.unit.core.linearizability.objects import OBJECTS, Object
 
 STYLES = ("lines", "ties", "intervals")
 """How the order is recorded: by line numbers, by coarse timestamps, or by intervals."""

@@ -13,8 +13,8 @@ import pytest
 import modelcheck
 from modelcheck.conformance.histories.checker import HistoryChecker
 from modelcheck.conformance.histories.objects import load_object
-from modelcheck.model import memory_watch, stopping
-from modelcheck.model.limits import Limits, Stop
+from modelcheck.support import memory_watch, stopping
+from modelcheck.support.limits import Limits, Stop
 from tests.command import Ran, run
 
 ROOT = Path(__file__).resolve().parents[4]

@@ -20,8 +20,8 @@ from modelcheck.conformance.histories.objects import load_object
 from modelcheck.conformance.histories.reasons import result_notes
 from modelcheck.conformance.histories.result import HistoryResult
 from modelcheck.conformance.tracking.patterns import UNKNOWN
-from modelcheck.loading import shipped
-from modelcheck.model.limits import Limits
+from modelcheck.language.loading import shipped
+from modelcheck.support.limits import Limits
 from tests.markers import nightly_after
 from tests.random_logs import Line, write_log
 

@@ -11,7 +11,7 @@ import modelcheck
 from modelcheck import LogResult
 from modelcheck.conformance.logs import hints
 from modelcheck.conformance.tracking.obstacles import NeedsSettings
-from modelcheck.interpreter import choices
+from modelcheck.core.interpreter import choices
 from tests import corpus
 from tests.cases.language.small import small_protocol
 from tests.command import run

@@ -15,9 +15,9 @@ from modelcheck.conformance.logs import checker
 from modelcheck.conformance.logs.report import record
 from modelcheck.conformance.tracking.bounds import WidenedCheck
 from modelcheck.conformance.tracking.obstacles import NeedsSettings
-from modelcheck.model import memory_watch, stopping
-from modelcheck.model.deadline import Deadline
-from modelcheck.model.limits import Stop
+from modelcheck.support import memory_watch, stopping
+from modelcheck.support.deadline import Deadline
+from modelcheck.support.limits import Stop
 from tests.command import run
 from tests.random_logs import Line, write_log
 

@@ -9,7 +9,7 @@ import pytest
 
 import modelcheck
 from modelcheck.conformance.tracking.bounds import Kind, RequestedCheck, WidenedCheck
-from modelcheck.reference.semantics import Semantics
+from modelcheck.engines.reference.semantics import Semantics
 from tests import corpus
 from tests.random_logs import Line, random_run, write_log
 

@@ -19,8 +19,8 @@ from modelcheck.conformance.tracking.obstacles import (
     TooManyChoices,
 )
 from modelcheck.conformance.tracking.properties import PropertyViolation
-from modelcheck.model.limits import Stop
-from modelcheck.model.settings import Settings
+from modelcheck.core.model.settings import Settings
+from modelcheck.support.limits import Stop
 from tests import corpus
 from tests.random_logs import Line, write_log
 from tests.reporters import ProgressCall, StopWhen

@@ -15,9 +15,9 @@ import pytest
 import modelcheck
 from modelcheck import LogResult, SpecError
 from modelcheck.conformance.tracking.patterns import ValuePatterns
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
-from modelcheck.source import Source
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import File
+from modelcheck.support.source import Source
 from tests.command import run
 from tests.loading import load
 from tests.random_logs import Line, write_log

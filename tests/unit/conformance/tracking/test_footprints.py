@@ -15,7 +15,8 @@ from tests import corpus
 # These have crashes, fault budgets, processes, fresh ids and a history between them.
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "path", ["modelcheck/starters/worker.model", "protocols/registers/processor_caches.model"]
+    "path",
+    ["modelcheck/frontends/starters/worker.model", "protocols/registers/processor_caches.model"],
 )
 def test_remembered_moves_equal_computed_ones_and_save_work(path: str) -> None:
     file = modelcheck.load(corpus.ROOT / path)

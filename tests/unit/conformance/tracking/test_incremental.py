@@ -11,8 +11,8 @@ import pytest
 from modelcheck.conformance.tracking.bounds import RequestedCheck, WidenedCheck
 from modelcheck.conformance.tracking.incremental import Persistence, new_elements
 from modelcheck.conformance.tracking.patterns import UNKNOWN, candidates_for
-from modelcheck.model.model import Invariant
-from modelcheck.reference.semantics import Semantics
+from modelcheck.core.model.model import Invariant
+from modelcheck.engines.reference.semantics import Semantics
 from tests.cases.language.small import small_protocol
 
 CHANGING = """

@@ -5,13 +5,13 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from modelcheck.diagnostics import Diagnostic, Label
-from modelcheck.model.types import BOOL, INT, Bag, Map, Option, Range, Seq, Set, Type
-from modelcheck.model.values import Value
+from modelcheck.core.model.types import BOOL, INT, Bag, Map, Option, Range, Seq, Set, Type
+from modelcheck.core.model.values import Value
+from modelcheck.core.results.itf import encode, encode_state
+from modelcheck.core.results.outcome import Outcome, PropertyResult, Stats, Verdict
 from modelcheck.report.checks import json_output
 from modelcheck.report.json_output import document
-from modelcheck.results.itf import encode, encode_state
-from modelcheck.results.outcome import Outcome, PropertyResult, Stats, Verdict
+from modelcheck.support.diagnostics import Diagnostic, Label
 from tests.unit.report.fenced_leader_by_hand import (
     CHECK,
     MODEL,

@@ -4,9 +4,7 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from modelcheck.lint.vacuity import file_warnings
-from modelcheck.model.limits import Stop, StopReason
-from modelcheck.model.model import (
+from modelcheck.core.model.model import (
     Action,
     Check,
     Expectation,
@@ -15,16 +13,18 @@ from modelcheck.model.model import (
     ExpectHolds,
     ExpectProperty,
 )
-from modelcheck.model.settings import Settings
-from modelcheck.model.statements import Guard
-from modelcheck.model.terms import Not, Truth
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.statements import Guard
+from modelcheck.core.model.terms import Not, Truth
+from modelcheck.core.results.outcome import Coverage, Outcome, PropertyResult, Stats, Verdict
+from modelcheck.core.results.reasons import UndecidedReason
+from modelcheck.core.results.result import Status
 from modelcheck.report.checks import summary
 from modelcheck.report.checks.words import expectation
+from modelcheck.report.lint.vacuity import file_warnings
 from modelcheck.report.snippet import diagnostic
 from modelcheck.report.status import Columns, summary_line
-from modelcheck.results.outcome import Coverage, Outcome, PropertyResult, Stats, Verdict
-from modelcheck.results.reasons import UndecidedReason
-from modelcheck.results.result import Status
+from modelcheck.support.limits import Stop, StopReason
 from tests.unit.report.fenced_leader_by_hand import ACTIONS, CHECK, MODEL, TRACE, span
 
 SMALL = evolve(MODEL, settings=Settings({"Node": 2}))

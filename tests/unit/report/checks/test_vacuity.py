@@ -12,11 +12,11 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.lint.vacuity import file_warnings
-from modelcheck.loading import loader
-from modelcheck.results.outcome import Outcome, Vacuity
-from modelcheck.running.search import ENGINES
-from modelcheck.source import Source
+from modelcheck.checking.search import ENGINES
+from modelcheck.core.results.outcome import Outcome, Vacuity
+from modelcheck.language.loading import loader
+from modelcheck.report.lint.vacuity import file_warnings
+from modelcheck.support.source import Source
 from tests.command import run
 from tests.searching import plain_search
 

@@ -9,12 +9,12 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.diagnose.replay import open_run
-from modelcheck.loading import loader
+from modelcheck.core.results.outcome import PropertyResult
+from modelcheck.language.loading import loader
 from modelcheck.report.checks import recorded
 from modelcheck.report.checks.finding_picture import picture_of_finding
+from modelcheck.report.diagnose.replay import open_run
 from modelcheck.report.trace.picture.mermaid import LONGEST, mermaid
-from modelcheck.results.outcome import PropertyResult
 from tests.protocols.mechanisms import shipped_protocol
 from tests.samples import Sample
 from tests.searching import plain_search

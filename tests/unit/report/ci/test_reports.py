@@ -15,13 +15,13 @@ import cmarkgfm
 import pytest
 from attrs import evolve, frozen
 
-from modelcheck import cli
-from modelcheck.diagnostics import Label
+from modelcheck.checking.search import search
+from modelcheck.core.results.result import Status
+from modelcheck.frontends import cli
 from modelcheck.report.ci import github, junit, sarif
 from modelcheck.report.reports import Report, with_own_problem
-from modelcheck.results.result import Status
-from modelcheck.running.search import search
-from modelcheck.source import Source, Span
+from modelcheck.support.diagnostics import Label
+from modelcheck.support.source import Source, Span
 from tests.command import run
 from tests.forking import run_forking
 from tests.system.cli.test_cli import BROKEN, COUNTER, TOO_FAR
@@ -145,7 +145,7 @@ def test_a_search_that_breaks_off_is_an_error(trouble, code, monkeypatch):
         return search(asked, *rest, **how)
 
     Path("r.xml").write_text("older")
-    monkeypatch.setattr("modelcheck.running.search.search", check)
+    monkeypatch.setattr("modelcheck.checking.search.search", check)
     made = reports(COUNTER)
     assert (made.code, made.tests[:2]) == (code, ["small passed", "large error"])
     assert made.run["invocations"][0]["executionSuccessful"] == (code == 3)
@@ -155,7 +155,7 @@ def test_a_check_has_not_passed_if_its_larger_instances_hit_a_bug(monkeypatch):
     def grow(*_):
         raise ValueError("planted")
 
-    monkeypatch.setattr("modelcheck.running.other_sizes.grow", grow)
+    monkeypatch.setattr("modelcheck.checking.other_sizes.grow", grow)
     made = reports(COUNTER, "small", "--grow", "1")
     assert (made.code, made.tests[0]) == (70, "small error")
 

@@ -10,9 +10,9 @@ import pytest
 from attrs import evolve, frozen
 
 import modelcheck
-from modelcheck.diagnostics import Diagnostic
-from modelcheck.loading.loader import load_file
+from modelcheck.language.loading.loader import load_file
 from modelcheck.report import snippet
+from modelcheck.support.diagnostics import Diagnostic
 
 ROOT = Path(__file__).resolve().parents[4]
 PAGES = ROOT / "modelcheck" / "report" / "help" / "explain"

@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 from attrs import frozen
 
-from modelcheck.source import Span
+from modelcheck.support.source import Span
 
 from .documents import (
     GOLDEN,

@@ -12,10 +12,10 @@ from typing import get_args
 
 import pytest
 
-from modelcheck.loading.loader import format_source
+from modelcheck.core.results.outcome import PropertyKind
+from modelcheck.language.loading.loader import format_source
 from modelcheck.report.help import explanations
-from modelcheck.results.outcome import PropertyKind
-from modelcheck.source import Source
+from modelcheck.support.source import Source
 from tests.command import run
 from tests.lint import lint
 from tests.stopped_clock import without_stopped_time

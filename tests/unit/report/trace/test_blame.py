@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from modelcheck.diagnose.blame import Blame, Subexpression, blame
-from modelcheck.interpreter.frame import Frame
-from modelcheck.model.terms import (
+from modelcheck.core.interpreter.frame import Frame
+from modelcheck.core.model.terms import (
     And,
     Binder,
     Call,
@@ -24,9 +23,10 @@ from modelcheck.model.terms import (
     Universe,
     Values,
 )
-from modelcheck.model.types import BOOL, INT, Set
-from modelcheck.model.variables import Variable
-from modelcheck.source import Source, Span
+from modelcheck.core.model.types import BOOL, INT, Set
+from modelcheck.core.model.variables import Variable
+from modelcheck.report.diagnose.blame import Blame, Subexpression, blame
+from modelcheck.support.source import Source, Span
 from tests.unit.report.fenced_leader_by_hand import NODE, SERVICE, VALUE
 
 TEXT = Source("m.model", "x < y and y < 2 and x == 0 or f(n) implies m == n")

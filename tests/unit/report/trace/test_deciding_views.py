@@ -10,7 +10,7 @@ from xml.etree import ElementTree
 import pytest
 
 from modelcheck import describe
-from modelcheck.loading import loader
+from modelcheck.language.loading import loader
 from modelcheck.report.color import paint
 from modelcheck.report.trace.table import table
 from tests.command import run
@@ -114,7 +114,8 @@ def test_the_report_of_pytest_and_the_api_has_it():
 def test_an_expected_failure_that_is_not_shown_builds_no_baseline(monkeypatch):
     built = []
     monkeypatch.setattr(
-        "modelcheck.resolve.instance.undone_settings", lambda *given: built.append(given) or ()
+        "modelcheck.language.resolve.instance.undone_settings",
+        lambda *given: built.append(given) or (),
     )
     assert "XFAIL" in output("check", "unguarded") and not built
     assert "XFAIL" in output("trace", "unguarded") and built

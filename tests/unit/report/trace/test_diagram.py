@@ -7,7 +7,7 @@ from unittest.mock import Mock
 import pytest
 from attrs import evolve
 
-from modelcheck.browse.diagram import diagram_document
+from modelcheck.frontends.browse.diagram import diagram_document
 from modelcheck.report.checks import json_output
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.trace.picture import build, labels

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from textwrap import dedent
 
-from modelcheck.loading import loader
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.language.loading import loader
 from modelcheck.report.checks.words import unexpected_violations
 from modelcheck.report.trace.violation import by_trace, violation
-from modelcheck.results.outcome import Outcome
-from modelcheck.source import Source
+from modelcheck.support.source import Source
 from tests.searching import plain_search
 
 PROTOCOL = """\

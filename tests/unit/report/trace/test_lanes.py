@@ -6,14 +6,14 @@ import re
 
 from attrs import evolve
 
-from modelcheck.model.model import Action, Model
-from modelcheck.model.settings import Settings
-from modelcheck.model.terms import Binder, Universe, Values
-from modelcheck.model.types import BOOL, Bag, Map, Range, Seq, Set, Sort
-from modelcheck.model.values import State
-from modelcheck.model.variables import Owner, Variable
+from modelcheck.core.model.model import Action, Model
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.terms import Binder, Universe, Values
+from modelcheck.core.model.types import BOOL, Bag, Map, Range, Seq, Set, Sort
+from modelcheck.core.model.values import State
+from modelcheck.core.model.variables import Owner, Variable
+from modelcheck.core.results.trace import Process, Step, Trace
 from modelcheck.report.trace.table import table
-from modelcheck.results.trace import Process, Step, Trace
 from tests.unit.report.fenced_leader_by_hand import ACTIONS, MODEL, STATES, TRACE, step
 
 

@@ -8,18 +8,18 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck.browse.documents import run_document
-from modelcheck.browse.stepping import ManualStepper
-from modelcheck.loading import loader
-from modelcheck.model.model import Check
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.trace import Trace
+from modelcheck.frontends.browse.documents import run_document
+from modelcheck.frontends.browse.stepping import ManualStepper
+from modelcheck.language.loading import loader
 from modelcheck.report.trace.disabled import why_disabled
 from modelcheck.report.trace.picture.build import drawn_picture_of, picture_of
 from modelcheck.report.trace.picture.data import Finding, Picture
 from modelcheck.report.trace.picture.mermaid import mermaid
 from modelcheck.report.trace.picture.svg import svg
 from modelcheck.report.trace.table import table
-from modelcheck.results.trace import Trace
-from modelcheck.text import wrap_call
+from modelcheck.support.text import wrap_call
 from tests.command import run
 
 MODEL = Path(__file__).with_name("module_calls.model")

@@ -10,12 +10,11 @@ from xml.etree import ElementTree
 import attrs
 import pytest
 
-from modelcheck.browse.documents import run_document
-from modelcheck.browse.stepping import ManualStepper
-from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
-from modelcheck.model.limits import Limits
+from modelcheck.core.results.trace import Process
+from modelcheck.frontends.browse.documents import run_document
+from modelcheck.frontends.browse.stepping import ManualStepper
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import File
 from modelcheck.report.checks import words
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.trace.picture import data
@@ -24,7 +23,8 @@ from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.mermaid import LONGEST, mermaid
 from modelcheck.report.trace.picture.svg import svg
 from modelcheck.report.trace.table import table
-from modelcheck.results.trace import Process
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
 from tests import corpus
 from tests.command import run
 from tests.differential.native.small import model

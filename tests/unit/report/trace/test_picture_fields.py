@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from modelcheck.loading import loader
+from modelcheck.language.loading import loader
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.trace.picture.build import LONGEST_WITH_NAMES
 from modelcheck.report.trace.picture.data import Picture

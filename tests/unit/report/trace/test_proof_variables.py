@@ -7,19 +7,19 @@ import json
 import pytest
 from attrs import evolve
 
-from modelcheck.api import readable
-from modelcheck.browse.documents import run_document
-from modelcheck.diagnose.replay import follow
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
-from modelcheck.model.stopping import stopping_when
+from modelcheck.checking.simulation import run_simulation
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.frontends.api import readable
+from modelcheck.frontends.browse.documents import run_document
+from modelcheck.frontends.running.proofs import run_bounded
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import File
 from modelcheck.report.checks import json_output, recorded
+from modelcheck.report.diagnose.replay import follow
 from modelcheck.report.trace.cells import lane_names
 from modelcheck.report.trace.picture.build import picture_of
-from modelcheck.results.outcome import Outcome
-from modelcheck.running.proofs import run_bounded
-from modelcheck.running.simulation import run_simulation
-from modelcheck.source import Source
+from modelcheck.support.source import Source
+from modelcheck.support.stopping import stopping_when
 from tests.searching import plain_search
 
 TEXT = """\

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from modelcheck.model.failure import Failure
-from modelcheck.model.model import Action, Liveness, Obligation
-from modelcheck.model.statements import Guard
-from modelcheck.model.terms import Compare, Number, Read, Truth
-from modelcheck.model.types import INT
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.model import Action, Liveness, Obligation
+from modelcheck.core.model.statements import Guard
+from modelcheck.core.model.terms import Compare, Number, Read, Truth
+from modelcheck.core.model.types import INT
+from modelcheck.core.results.outcome import Outcome, PropertyResult, Stats, Verdict
+from modelcheck.core.results.trace import Trace
 from modelcheck.report.trace.violation import report, violation
-from modelcheck.results.outcome import Outcome, PropertyResult, Stats, Verdict
-from modelcheck.results.trace import Trace
-from modelcheck.source import Span
+from modelcheck.support.source import Span
 from tests.unit.report.fenced_leader_by_hand import (
     ACTIONS,
     CHECK,

@@ -19,7 +19,7 @@ import modelcheck
 from modelcheck.conformance.drive.adapters.python_values import observed_value
 from modelcheck.conformance.drive.redelivery.effects import differing_parts, name_of
 from modelcheck.conformance.drive.result import DriveResult
-from modelcheck.results.result import Status
+from modelcheck.core.results.result import Status
 
 
 def result_of(adapter: type, **options: Any) -> DriveResult:

@@ -1,0 +1,41 @@
+"""Connects the search for the causes of a failure to a file, which supplies the instances."""
+
+from __future__ import annotations
+
+from attrs import evolve
+
+from modelcheck.checking.faults.causes import CauseSearch, violations_with_faults
+from modelcheck.checking.options import CheckOptions
+from modelcheck.checking.search import search_and_explain
+from modelcheck.core.model.model import ExpectHolds
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.core.results.progress import Progress
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.language.loading import shipped
+from modelcheck.language.loading.file import File
+
+
+def cause_search(file: File, outcome: Outcome, options: CheckOptions) -> CauseSearch | None:
+    """Prepare the search for the minimal sets of faults with which a check fails.
+
+    Returns None if no unexpected violation has a fault in its trace. `options` are those with
+    which the check was searched.
+    """
+    name = outcome.check.name
+
+    def search(faults: Settings, search_options: SearchOptions, progress: Progress) -> Outcome:
+        other = file.instance(
+            name, options.settings | faults, shown=options.shown, private=options.private
+        )
+        # A scenario may need a fault that is now disabled.
+        model = evolve(other.model, scenarios=())
+        other = evolve(other, model=model, expectations=(ExpectHolds(),))
+        return search_and_explain(other, search_options, progress)
+
+    def command(violated: str, faults: Settings) -> str:
+        return options.with_settings(faults).command(shipped.called(file.path), name, violated)
+
+    if not violations_with_faults(outcome):
+        return None
+    return CauseSearch(outcome, options.search, search, command)

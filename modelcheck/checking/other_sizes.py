@@ -1,0 +1,65 @@
+"""Adds larger instances to a check that holds, and smaller ones to a check that is too large."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TypeAlias
+
+from attrs import evolve
+
+from modelcheck.checking.grow import grow
+from modelcheck.checking.options import CheckOptions
+from modelcheck.checking.smaller_instances import at_any_size, largest_that_fits
+from modelcheck.core.model.model import Check, ExpectHolds, ExpectScenario
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import Outcome, Proposal
+from modelcheck.language.loading import shipped
+from modelcheck.support.limits import Limits
+from modelcheck.support.text import command_line
+
+SearchResized: TypeAlias = Callable[[CheckOptions, Callable[[Check], Check]], Outcome]
+"""Searches the check with the sizes and limits of the options. Raises SpecError.
+
+The function that it is given replaces the expectations that are about the original sizes.
+"""
+
+_BYTES_TO_COMPILE = 64 << 20
+
+
+def with_larger(
+    first: Outcome, options: CheckOptions, seconds: float, search: SearchResized
+) -> Outcome:
+    """Search larger instances for at most `seconds`, and add their results to the outcome."""
+
+    def attempt(sizes: Settings, seconds: float) -> Outcome:
+        limits = evolve(options.limits, seconds=seconds)
+        return search(options.with_settings(sizes).with_search(limits=limits), _expecting_to_hold)
+
+    return evolve(first, larger_instances=grow(first, seconds, attempt))
+
+
+def with_smaller(
+    first: Outcome, options: CheckOptions, path: str, search: SearchResized
+) -> Outcome:
+    """Add the largest smaller instance that finishes, unless there is no memory to compile one."""
+    from modelcheck.engines.native.memory import available_memory
+
+    def attempt(sizes: Settings, limits: Limits) -> Proposal:
+        smaller = options.with_settings(sizes)
+        smaller = smaller.with_search(limits=limits, checkpoint=None, cluster=None, disk=False)
+        command = ["modelcheck", "check", shipped.called(path), first.check.name, *smaller.words]
+        return Proposal(sizes, command_line(command), search(smaller, at_any_size))
+
+    if available_memory() < _BYTES_TO_COMPILE:
+        return first
+    return evolve(first, smaller_instances=largest_that_fits(first, options.limits, attempt))
+
+
+def may_grow(outcome: Outcome) -> bool:
+    """Return true if a check holds and has sizes that `--grow` can raise."""
+    return outcome.verdict == "holds" and bool(outcome.check.growth().sizes)
+
+
+def _expecting_to_hold(check: Check) -> Check:
+    scenarios = (each for each in check.expectations if isinstance(each, ExpectScenario))
+    return evolve(check, expectations=(ExpectHolds(), *scenarios))

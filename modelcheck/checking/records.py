@@ -1,0 +1,89 @@
+"""Finds and reads the files that `record` has written, and loads the models that they name."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+from modelcheck.core.results.recorded import Recorded
+from modelcheck.language.loading import shipped
+from modelcheck.language.loading.file import File
+from modelcheck.report.checks.recorded import Unreadable, read
+from modelcheck.report.diagnose.replay import Departure
+from modelcheck.support.diagnostics import Diagnostic, SpecError
+
+_LARGEST = 100_000_000
+"""The most bytes of a record."""
+
+
+def names_records(argument: str) -> bool:
+    """Return true for a path that ends in `.json`, or a directory with such files and no model."""
+    if os.path.isfile(argument + shipped.SUFFIX):
+        return False
+    path = Path(argument)
+    if not os.path.isdir(path):
+        return path.suffix == ".json"
+    return any(path.rglob("*.json")) and not any(path.rglob(f"*{shipped.SUFFIX}"))
+
+
+def record_paths(path: Path) -> Sequence[Path]:
+    """Return a record's path, or the sorted records below a directory. Raises SpecError."""
+    found = sorted(path.rglob("*.json")) if os.path.isdir(path) else [path]
+    if not found:
+        raise _not_recorded(path, "it contains no recorded traces")
+    return found
+
+
+def read_record(path: Path) -> Recorded:
+    """Read the record at a path. Raises SpecError if it is missing or damaged."""
+    try:
+        if path.stat().st_size > _LARGEST:
+            raise Unreadable("it is too large")
+        if not path.is_file():  # a link to a device or a pipe would be read for ever
+            raise Unreadable("it is not a file")
+        return read(path.read_text("utf-8"))
+    except (Unreadable, UnicodeDecodeError) as error:
+        raise _not_recorded(path, str(error)) from None
+    except OSError as error:
+        raise _not_recorded(path, (error.strerror or type(error).__name__).lower()) from None
+
+
+def file_of(recorded: Recorded, path: Path, load: Callable[[str], File]) -> File:
+    """Load the model of the record at `path`. Raises Departure if it or the check is gone.
+
+    load  is `loader.load`, with the caller's cache
+    """
+    called = _model_path(recorded.file, path)
+    # A record may be a stranger's, and a syntax error would quote the file that it names.
+    found = shipped.look_up(called)
+    if found is not None and not shipped.leads_to_model(found):
+        raise Departure(0, f"`{recorded.file}` is not a `{shipped.SUFFIX}` file")
+    try:
+        if recorded.is_local:
+            shipped.require_on_disk(called)
+        file = load(called)
+    except SpecError as error:
+        first = error.diagnostics[0]
+        where = ""
+        if first.id == "no-such-file":
+            where = " in the record's parent directories or in the current directory"
+        raise Departure(0, first.headline + where) from None
+    if recorded.check not in list(file):
+        raise Departure(0, "the file no longer has this check")
+    return file
+
+
+def _model_path(name: str, record: Path) -> str:
+    """The file that a record names: above the record, or else where `check` would find it."""
+    for folder in Path(os.path.abspath(record)).parents:
+        for each in (folder / f"{name}{shipped.SUFFIX}", folder / name):
+            if os.path.isfile(each):
+                return str(each)
+    return name
+
+
+def _not_recorded(path: Path, reason: str) -> SpecError:
+    headline = f"cannot replay `{path.as_posix()}`: {reason}"
+    help_ = ("record traces first with `modelcheck record FILE`",)
+    return SpecError([Diagnostic("not-recorded", headline, help=help_)])

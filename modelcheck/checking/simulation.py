@@ -1,0 +1,54 @@
+"""Runs the scenarios and the random runs of a check."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from attrs import evolve
+
+from modelcheck.checking.scenarios import with_scenarios
+from modelcheck.checking.search import scenario_results
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.sample import SimulationResult
+from modelcheck.engines.native.simulation.simulate import SimulationOptions
+from modelcheck.engines.search.native import rejecting_uncompiled
+from modelcheck.engines.search.simulate import simulate
+from modelcheck.language.loading.long_chains import rejecting_long_chains
+from modelcheck.report.diagnose.empty_check import no_initial_state
+from modelcheck.report.diagnose.limit_notes import with_edge_of_runs
+from modelcheck.report.diagnose.why_not import unknown_action
+from modelcheck.support.deadline import Deadline
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import Limits
+
+
+@rejecting_long_chains()
+def run_simulation(
+    check: Check,
+    options: SimulationOptions | None = None,
+    progress: Callable[[int, int], None] | None = None,
+) -> SimulationResult:
+    """Simulate random runs of a check, which can find violations only.
+
+    The result is true only if the runs find everything that the check expects, so a check that
+    expects `holds` is at best undecided. Raises SpecError for an invalid model or an unknown action
+    in the weights. By default it makes 10,000 runs of at most 1,000 steps.
+
+    progress  called now and then with the runs and steps so far
+    """
+    options = options or SimulationOptions()
+    actions = check.model.actions
+    if unknown := dict(options.weights).keys() - {each.name for each in actions}:
+        raise SpecError(unknown_action(name, actions) for name in sorted(unknown))
+    deadline = Deadline(options.seconds)
+    scenarios = scenario_results(check, Limits(), deadline)
+    with rejecting_uncompiled():
+        sampled = simulate(check, options, deadline, progress)
+    outcome = with_edge_of_runs(sampled.outcome)
+    return evolve(sampled, outcome=with_scenarios(outcome, scenarios))
+
+
+def require_initial_state(result: SimulationResult) -> None:
+    """Raise SpecError, as a search does, if the simulation has found that no state is initial."""
+    if result.empty and (error := no_initial_state(evolve(result.outcome, complete=True))):
+        raise SpecError([error])

@@ -1,0 +1,1 @@
+"""Searches a check again with other arguments for its modules. Start at `variants.py`."""

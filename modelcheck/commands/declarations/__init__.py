@@ -1,5 +1,0 @@
-"""One module for each command: its arguments, its help text, and the options that it builds.
-
-`commands/program.py` loads a module when its command is named. `--help` and completion need only
-these modules, so each imports the command's implementation inside its function.
-"""

@@ -1,0 +1,212 @@
+"""Over-approximates, from types alone, the runtime errors an expression or update can raise.
+
+range       a number does not fit its type
+capacity    a collection has more elements than its type allows
+undefined   an expression has no value, such as `first([])`
+two-writes  two writes of one step conflict
+
+For example, passing a `0..4` for a parameter of type `0..3` may raise `range`, whether or not the
+value 4 is reachable.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from modelcheck.core.analysis.members import is_unordered, member_loops, sorts_in, types_in
+from modelcheck.core.model.model import (
+    ERROR_KINDS,
+    Action,
+    ErrorKind,
+    Model,
+    Obligation,
+    Refinement,
+)
+from modelcheck.core.model.statements import (
+    AbandonOperation,
+    Assign,
+    AtField,
+    AtKey,
+    CallOperation,
+    Change,
+    Effect,
+    Invoke,
+    Lose,
+    Place,
+    ReturnOperation,
+)
+from modelcheck.core.model.subtypes import covers, has_capacity
+from modelcheck.core.model.terms import (
+    Arithmetic,
+    At,
+    Call,
+    End,
+    Extreme,
+    Fold,
+    Function,
+    Get,
+    Item,
+    Lookup,
+    Make,
+    MapOf,
+    OperationResult,
+    Read,
+    Replace,
+    Rest,
+    The,
+)
+from modelcheck.core.model.types import INT, Bag, Int, Map, Range, Seq, Set, Type, Union
+from modelcheck.core.model.variables import Variable
+from modelcheck.core.model.visit import walk
+from modelcheck.support.identity_cache import cached_by_identity
+
+
+def errors_of(part: object) -> set[ErrorKind]:
+    """Return the kinds of runtime error that evaluating the expressions in a node may raise.
+
+    The node is an expression, a binder or a statement. Errors of storing a value are not included.
+    """
+    kinds: set[ErrorKind] = set()
+    for node in walk(part, called=False):
+        kinds.update(_own_errors(node))
+        if isinstance(node, Call):
+            kinds |= _errors_of_called(node.function)
+        elif isinstance(node, Invoke):
+            kinds |= _errors_of_called(node.effect)
+    return kinds
+
+
+@cached_by_identity
+def _errors_of_called(called: Function | Effect) -> frozenset[ErrorKind]:
+    return frozenset(errors_of(called))
+
+
+def may_fail(write: Assign | Change) -> bool:
+    """Return true if an update may raise a runtime error, ignoring conflicting writes."""
+    return bool(errors_of(write) or _write_errors(write)) or _may_be_missing(write.place)
+
+
+def errors_that_hide_each_other(model: Model) -> set[ErrorKind]:
+    """Return the error kinds that may mask one another, depending on the order of sort members.
+
+    Only the first of several errors is reported. Whether there is any error never depends on the
+    order.
+    """
+    parts = model.init, model.actions, model.properties, model.stops, model.constraint
+    competing = (kinds for node in walk(parts) for kinds in _competing_errors(node))
+    return {kind for kinds in competing if len(kinds) > 1 for kind in kinds}
+
+
+def _competing_errors(node: Any) -> Iterator[set[ErrorKind]]:
+    """Yield the sets of error kinds that a node may raise while it iterates over sort members."""
+    binders = (node.binder,) if isinstance(node, The) else getattr(node, "binders", ())
+    loops = not isinstance(node, Action | Obligation) and any(map(is_unordered, binders))
+    if loops or (isinstance(node, MapOf) and sorts_in(node.type)):
+        yield errors_of(node)
+        if any(_may_be_missing(each.place) for each in _writes(node)):
+            yield {"undefined", "two-writes"}
+    # Places are checked in the order of their first writes.
+    if isinstance(node, Action):
+        looped = {each.place.variable for loop in member_loops(node) for each in _writes(loop)}
+        writes = (each for each in _writes(node) if each.place.variable in looped)
+        yield {kind for each in writes for kind in _write_errors(each)}
+    if isinstance(node, Refinement):
+        yield from (errors_of(term) for member, term in node.mapping if member)
+    targets = [target for target, source in _conversions(node) if _misfits(target, source)]
+    if isinstance(node, Assign | Change) and _write_errors(node):
+        targets.append(node.place.type)
+    for type_ in (each for target in targets for each in types_in(target)):
+        match type_:
+            case Set(inner) | Bag(inner) | Map(_, inner) if sorts_in(type_):
+                yield _misfits(inner, None)
+
+
+def _writes(part: object) -> Iterator[Assign | Change]:
+    return (each for each in walk(part, terms=False) if isinstance(each, Assign | Change))
+
+
+def _own_errors(node: Any) -> Iterator[ErrorKind]:
+    if _may_be_undefined(node):
+        yield "undefined"
+    if isinstance(node, CallOperation | ReturnOperation | AbandonOperation):
+        yield from ERROR_KINDS
+    for target, source in _conversions(node):
+        yield from _misfits(target, source)
+
+
+def _may_be_undefined(node: Any) -> bool:
+    match node:
+        case Get():
+            return None in node.places
+        case Read(Variable(_, owner), key) | Place(Variable(_, owner), key) | Lose(owner, key):
+            return key is not None and key.type != owner.key
+        case Lookup(map_, key):
+            return not isinstance(map_.type, Map) or key.type != map_.type.key
+        case Arithmetic("div" | "mod", _, right):
+            return not (isinstance(right.type, Range) and right.type.low > 0)
+    return isinstance(node, Item | Replace | At | End | Rest | Extreme | The | OperationResult)
+
+
+def _may_be_missing(place: Place) -> bool:
+    """Return true if a key, position or field on the path to a written place may not exist."""
+    type_ = place.variable.type
+    for step in place.path:
+        match type_, step:
+            case Map(key, value), AtKey(index) if covers(key, index.type):
+                type_ = value
+            case Union(_, (_,)), AtField():
+                type_ = step.type
+            case _:
+                return True
+    return False
+
+
+def _conversions(node: Any) -> Iterator[tuple[Type, Type | None]]:
+    """Yield (required type, actual type or None) for each value that the node converts."""
+    match node:
+        case Make(variant, arguments, type=Union(_, variants)):
+            wanted = (field.type for field in variants[variant].fields)
+            yield from zip(wanted, (each.type for each in arguments), strict=True)
+        case Call(called, arguments) | Invoke(called, arguments):
+            wanted = (type_ for _, type_ in called.parameters)
+            yield from zip(wanted, (each.type for each in arguments), strict=True)
+        case Function(_, _, result, body):
+            yield result, body.type
+        case Fold(_, initial, _, body):
+            yield node.type, initial.type
+            yield node.type, body.type
+        case Replace():
+            yield node.type, None
+
+
+def _write_errors(write: Assign | Change) -> set[ErrorKind]:
+    """Return the error kinds that arise if the written value does not fit its place."""
+    target = write.place.type
+    source = write.value.type
+    # The type of a field depends on the variant.
+    if any(isinstance(step, AtField) for step in write.place.path):
+        return _misfits(write.place.variable.type, None)
+    if isinstance(write, Assign):
+        return _misfits(target, source)
+    if not isinstance(target, Set | Bag | Seq):
+        return {"range"}
+    added = source if isinstance(target, Seq) else getattr(source, "element", None)
+    kinds = _misfits(target.element, added)
+    return kinds | {"capacity"} if _is_bounded(target) else kinds
+
+
+def _misfits(target: Type, source: Type | None) -> set[ErrorKind]:
+    """Return the errors of storing a `source` as a `target`; None stands for any source type."""
+    if source is not None and covers(target, source):
+        return set()
+    return {
+        "range" if isinstance(each, Range | Int) else "capacity"
+        for each in types_in(target)
+        if _is_bounded(each)
+    }
+
+
+def _is_bounded(type_: Type) -> bool:
+    """Return true if a number or collection type has a bound, even one that a proof leaves open."""
+    return type_ != INT if isinstance(type_, Range | Int) else has_capacity(type_)

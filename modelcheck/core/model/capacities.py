@@ -1,0 +1,71 @@
+"""The bounds that the tool infers for collections without `up to` and for `int`."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from modelcheck.support.lazy_attrs import frozen
+
+SIZES: dict[str, tuple[int, ...]] = {
+    "capacity": (3, 7, 15, 31, 63, 127, 255),
+    "range": tuple(4**n for n in range(1, 25)),
+}
+"""The sizes to try in turn, by kind of bound. A range of size n is -n..n - 1."""
+
+MODERATE = {"capacity": 255, "range": 4**8}
+"""The sizes up to which a bound is raised however long the run is that exceeds it."""
+
+LONGEST_RUN = 4096
+"""A larger bound than `MODERATE` is raised only for a run of at most this many steps.
+
+Numbers in real units, such as milliseconds, get large in a few steps and take few values. A counter
+that grows without end takes a new value in step after step.
+"""
+
+AMPLE = {"capacity": 15, "range": 1024}
+"""Generous sizes, by kind of bound, for commands that take steps without a search."""
+
+
+class BoundTooLarge(Exception):
+    """An inferred bound would have to be larger than the caller of the search allows."""
+
+
+class Inferred(NamedTuple):
+    """Identifies a bound that the tool infers because the file does not write it.
+
+    kind         "range" for the numbers, "capacity" for the collections in a variable or field
+    owner, name  the variable or field
+    """
+
+    kind: str
+    owner: str
+    name: str
+
+    def after(self, size: int) -> int | None:
+        """Return the next larger size to try for this bound; None after the largest."""
+        return next((each for each in SIZES[self.kind] if each > size), None)
+
+    def holds(self, size: int, number: int) -> bool:
+        """Return true if this bound, at a size, allows a number or that many elements."""
+        return -size <= number < size if self.kind == "range" else number <= size
+
+    def size_for(self, number: int) -> int:
+        """Return the smallest size that `holds` a number, or else the largest."""
+        sizes = SIZES[self.kind]
+        return next((each for each in sizes if self.holds(each, number)), sizes[-1])
+
+
+@frozen
+class Raised:
+    """The sizes of a check's inferred bounds, and how they came about.
+
+    last      the bound that was raised last; None if none was
+    action    the action that exceeded it; "" if that is not known, None if it is not even known
+              which bound it was, because the error had no trace
+    is_guess  true if some size may be larger than a search would have made it
+    """
+
+    sizes: dict[Inferred, int]
+    last: Inferred | None = None
+    action: str | None = ""
+    is_guess: bool = False

@@ -1,0 +1,13 @@
+"""The warnings of an outcome: diagnostics that qualify its verdict, printed as notes below it."""
+
+from __future__ import annotations
+
+from modelcheck.support.diagnostics import Diagnostic, Severity
+
+
+def note(id: str, headline: str) -> Diagnostic:
+    """Create a warning for `Outcome.warnings`.
+
+    Like every diagnostic id, `id` must have a page or a summary in `report/help/explain/`.
+    """
+    return Diagnostic(id, headline, severity=Severity.WARNING)

@@ -1,0 +1,63 @@
+"""The results of checking liveness obligations, the same for every engine.
+
+The violation of one obligation is a `PropertyResult` whose `part` is that obligation.
+
+An *obligation* is one line of a liveness property. It *blocks* if a run can reach a state from
+which no actions lead to its pending goal, and it *livelocks* if a fair loop avoids the goal.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from attrs import evolve
+
+from modelcheck.core.model.model import Liveness, Refinement
+from modelcheck.core.results.outcome import PropertyResult, Verdict
+from modelcheck.core.results.reasons import AbstractLiveness, TraceTooLong
+
+
+def order(violation: PropertyResult) -> tuple[bool, bool, int, int]:
+    """Return a sort key for liveness violations: blocking before livelock, then shortest first.
+
+    The steps before the loop count first. A livelock that is too long to build comes last.
+    """
+    steps = violation.steps or 0
+    stem = steps if violation.trace is None else violation.trace.loop or 0
+    livelocks = violation.verdict is Verdict.LIVELOCKS
+    is_too_long = livelocks and isinstance(violation.reason, TraceTooLong)
+    return livelocks, is_too_long, stem, steps
+
+
+def preferred(violations: Sequence[PropertyResult]) -> PropertyResult:
+    """Return the liveness violation to report, which is the first in `order`."""
+    first = min(violations, key=order)
+    # A livelock whose shortest trace is unknown may have a shorter stem than the one that is shown.
+    if first.verdict is Verdict.LIVELOCKS and any(map(lacks_shortest_lasso, violations)):
+        return evolve(first, shortest=False)
+    return first
+
+
+def lacks_shortest_lasso(result: PropertyResult) -> bool:
+    """Return true for a livelock whose length is unknown: only its shortest trace gives that."""
+    return result.verdict is Verdict.LIVELOCKS and (result.trace is None or not result.shortest)
+
+
+def as_reported(each: Liveness, result: PropertyResult) -> PropertyResult:
+    """Leave the violated obligation out of a property's result, if it has only that one."""
+    return result if len(each.obligations) > 1 else evolve(result, part=None)
+
+
+def refined_liveness_result(
+    each: Refinement, violations: Sequence[PropertyResult]
+) -> PropertyResult:
+    """Build the result of a refinement whose safety part holds.
+
+    violations  those of the liveness properties of the abstract model
+    """
+    if not violations:
+        return PropertyResult(each.name, "refines", Verdict.HOLDS)
+    first = preferred(violations)
+    too_long = isinstance(first.reason, TraceTooLong)
+    reason = AbstractLiveness(first.name, first.verdict is Verdict.BLOCKS, too_long)
+    return evolve(first, name=each.name, kind="refines", reason=reason)

@@ -1,0 +1,676 @@
+"""The results of a check as data: verdicts, counts and traces. `report` turns them into text."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from enum import Enum
+from typing import Literal, TypeAlias
+
+from attrs import field
+
+from modelcheck.core.model.capacities import Inferred
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.model import (
+    ERROR_KINDS,
+    AlwaysPossible,
+    Check,
+    Expectation,
+    ExpectCount,
+    ExpectHolds,
+    ExpectProperty,
+    Invariant,
+    Linearizable,
+    Liveness,
+    Model,
+    Obligation,
+    Property,
+    Reachable,
+    Refinement,
+    SequentiallyConsistent,
+    StepProperty,
+    has_only_scenarios,
+)
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.terms import Term
+from modelcheck.core.model.types import Type
+from modelcheck.core.model.values import Value
+from modelcheck.core.model.view import outermost
+from modelcheck.core.results.caveats import Caveats, Gap
+from modelcheck.core.results.estimate import Estimate
+from modelcheck.core.results.public_result import PublicResult
+from modelcheck.core.results.reasons import NeedsAllInMemory, NeedsOneMachine, Reason, Stopped
+from modelcheck.core.results.result import Status
+from modelcheck.core.results.scenario import ScenarioEnd
+from modelcheck.core.results.symptom_causes import SymptomCause
+from modelcheck.core.results.trace import LoopFairness, Trace
+from modelcheck.support.diagnostics import Diagnostic, Severity
+from modelcheck.support.effort import Effort
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.limits import Stop, StopReason
+
+
+class Verdict(Enum):
+    """The verdict for one property. UNDECIDED never counts as success."""
+
+    HOLDS = "holds"
+    FAILS = "fails"
+    BLOCKS = "blocks"
+    LIVELOCKS = "livelocks"
+    UNDECIDED = "undecided"
+
+
+VIOLATED = frozenset({Verdict.FAILS, Verdict.BLOCKS, Verdict.LIVELOCKS})
+
+
+PropertyKind: TypeAlias = Literal[
+    "invariant",
+    "step",
+    "reachable",
+    "always possible",
+    "liveness",
+    "refines",
+    "linearizable",
+    "sequentially consistent",
+    "scenario",
+    "deadlock",
+    "range",
+    "capacity",
+    "undefined",
+    "two-writes",
+]
+
+
+KINDS: dict[type, PropertyKind] = {
+    Invariant: "invariant",
+    StepProperty: "step",
+    Reachable: "reachable",
+    AlwaysPossible: "always possible",
+    Liveness: "liveness",
+    Refinement: "refines",
+    Linearizable: "linearizable",
+    SequentiallyConsistent: "sequentially consistent",
+}
+"""The `PropertyResult.kind` for each class of property."""
+
+
+class Vacuity(Enum):
+    """The reasons why a line of a property can hold vacuously, or has a redundant condition."""
+
+    NOTHING_TO_CHOOSE = "empty domain"
+    """The domain of the line's quantifier was always empty."""
+    NEVER_TRIGGERED = "never triggered"
+    """The line's condition was never true."""
+    CONDITION_NOT_NEEDED = "condition not needed"
+    """The line was true everywhere even without its condition, so it could be made stronger."""
+
+
+@frozen
+class Coverage:
+    """Vacuity data for one line of a property: which of its conditions were ever true.
+
+    The conditions are defined in `core/analysis/antecedent.py`.
+
+    chosen     the domain of the line's quantifier was non-empty somewhere
+    triggered  the line's condition was true somewhere
+    needed     the line would have been false somewhere without its condition
+    """
+
+    chosen: bool
+    triggered: bool
+    needed: bool
+
+    @property
+    def vacuity(self) -> Vacuity | None:
+        """The reason why the line of the property is vacuous; None if it is not."""
+        if not self.chosen:
+            return Vacuity.NOTHING_TO_CHOOSE
+        if not self.triggered:
+            return Vacuity.NEVER_TRIGGERED
+        return None if self.needed else Vacuity.CONDITION_NOT_NEEDED
+
+    def __or__(self, other: Coverage) -> Coverage:
+        """Merge two coverages: a condition is covered if it is covered in either."""
+        return Coverage(
+            self.chosen or other.chosen,
+            self.triggered or other.triggered,
+            self.needed or other.needed,
+        )
+
+
+@frozen
+class Origin:
+    """The random run that found a trace, and the settings of the simulation that made it.
+
+    run         the number of the run, from 0
+    steps       the length of the trace before it was shortened
+    most_steps  the maximum length of a run
+    model       the model that was simulated, whose inferred bounds may differ from a search's
+    """
+
+    run: int
+    steps: int
+    seed: int
+    most_steps: int
+    model: Model = field(eq=False, repr=False)
+
+
+@frozen
+class PropertyResult:
+    """The verdict for one property, with its counterexample or witness.
+
+    steps    length of the shortest trace, of a lasso without the loop's return; None without one.
+             The trace of a blocked goal may go on after that: see `report/diagnose/blocked.py`
+    part     the violated line, of liveness the obligation; None if there is only one line
+    binding  for a liveness obligation under `forall`, the names and values chosen
+    failure  the details of a runtime error
+    reason   why it is undecided, where a runtime error happened, why a refinement fails, or why
+             there is no trace; `modelcheck.reason_text` puts it into words
+    """
+
+    name: str
+    kind: PropertyKind
+    verdict: Verdict
+    steps: int | None = None
+    trace: Trace | None = field(default=None, repr=False)
+    part: Term | Obligation | None = field(default=None, repr=False)
+    binding: tuple[tuple[str, Type, Value], ...] = ()
+    failure: Failure | None = None
+    reason: Reason | None = None
+    coverage: tuple[Coverage, ...] = ()
+    """The coverage of each line, in file order; () if there are no conditions to track."""
+    loop_fairness: tuple[LoopFairness, ...] = field(default=(), repr=False)
+    """For a livelock, why its loop is fair; filled in by `report/diagnose/fair_loop.py`."""
+    shortest: bool = True
+    """False if a trace with fewer than `steps` steps may exist, as after random runs."""
+    scenario: ScenarioEnd | None = field(default=None, repr=False)
+    """For a scenario that is decided, where and why it ends."""
+    origin: Origin | None = None
+    """For a trace that a random run found, which run that was."""
+
+    def model_of_trace(self, searched: Model) -> Model:
+        """Return the model in which the trace is a run, given the model that was searched."""
+        source = self.scenario or self.origin
+        return searched if source is None else source.model
+
+    @property
+    def has_fair_loop(self) -> bool:
+        """True if the violation is a fair run that misses a goal for ever.
+
+        That is a livelock, or a liveness property that `fails`: random runs report this, because
+        they cannot tell whether the property blocks or livelocks.
+        """
+        is_unspecific = self.kind == "liveness" and self.verdict is Verdict.FAILS
+        return is_unspecific or self.verdict is Verdict.LIVELOCKS
+
+    @property
+    def is_blocked(self) -> bool:
+        """True if the violation is a state from which the actions cannot reach a goal."""
+        is_impossible = self.kind == "always possible" and self.verdict in VIOLATED
+        return is_impossible or self.verdict is Verdict.BLOCKS
+
+    @property
+    def faults(self) -> tuple[str, ...]:
+        """The names of the faults in the trace, each once; () without a trace."""
+        steps = () if self.trace is None else self.trace.steps
+        return tuple(dict.fromkeys(step.action.name for step in steps if step.action.fault))
+
+    @property
+    def misses_a_goal(self) -> bool:
+        """True if the property is violated by not reaching a goal, which more steps could fix."""
+        if self.kind in ("reachable", "always possible"):
+            return self.verdict in VIOLATED
+        return self.verdict is Verdict.BLOCKS or self.has_fair_loop
+
+    @property
+    def stop_reasons(self) -> frozenset[StopReason]:
+        """The kinds of limit or event that left the property undecided."""
+        if isinstance(self.reason, Stopped):
+            return frozenset(stop.reason for stop in self.reason.stops)
+        lacks_memory = isinstance(self.reason, NeedsOneMachine | NeedsAllInMemory)
+        return frozenset([StopReason.MEMORY] if lacks_memory else [])
+
+    @property
+    def triggered(self) -> bool:
+        """False if no line of the property was ever triggered, so that it holds vacuously."""
+        return not self.coverage or any(line.triggered for line in self.coverage)
+
+
+def by_cause(results: Iterable[PropertyResult]) -> list[PropertyResult]:
+    """Sort property results so that likely root causes come before their consequences.
+
+    The order is: runtime errors, safety properties, deadlock, missed goals. The sort is stable.
+    """
+    return sorted(results, key=_cause)
+
+
+def first_cause(results: Iterable[PropertyResult]) -> int:
+    """Return the lowest `by_cause` rank among the violated results, as a sort key for the group."""
+    return min((_cause(each) for each in results if each.verdict in VIOLATED), default=_SAFETY)
+
+
+_ERROR, _SAFETY, _DEADLOCK, _LIVENESS = range(4)
+
+
+def _cause(result: PropertyResult) -> int:
+    if result.verdict not in VIOLATED:
+        return _SAFETY
+    if result.kind in ERROR_KINDS:
+        return _ERROR
+    if result.kind == "deadlock":
+        return _DEADLOCK
+    return _LIVENESS if result.misses_a_goal else _SAFETY
+
+
+@frozen
+class Mark:
+    """One action's `fair` mark, with a liveness property's results when it is weakened or removed.
+
+    weakened  the result with weak instead of strong fairness; None if the mark is weak
+    dropped   the result without the mark; None if not checked, because weak fairness already fails
+    """
+
+    action: str
+    strong: bool
+    weakened: PropertyResult | None
+    dropped: PropertyResult | None
+
+    @property
+    def needed(self) -> Literal["strong", "weak"] | None:
+        """The kind of fairness that the property needs for this action: "strong" or "weak".
+
+        None if it needs none, or if a limit left that undecided.
+        """
+        if self.weakened is not None and self.weakened.verdict in VIOLATED:
+            return "strong"
+        if self.dropped is not None and self.dropped.verdict in VIOLATED:
+            return "weak"
+        return None
+
+    @property
+    def undecided(self) -> Reason | None:
+        """The reason why the need for this `fair` mark is undecided; None if it is decided."""
+        for result in (self.weakened, self.dropped):
+            if result is not None and result.verdict is Verdict.UNDECIDED:
+                return result.reason
+        return None
+
+
+@frozen
+class FairnessNeeded:
+    """The fairness assumptions that a liveness property needs in order to hold.
+
+    marks        the effect of removing each `fair` mark alone, in file order
+    without_any  the result without any fairness; None if some mark is needed by itself
+    """
+
+    name: str
+    marks: tuple[Mark, ...]
+    without_any: PropertyResult | None
+
+
+@frozen
+class Machines:
+    """Statistics of the machines in a distributed search, since the cluster last started.
+
+    threads   the total over all machines
+    fullest   the name of the machine with the least free memory; it has allocated `bytes` of
+              `allowed`
+    uneven    the largest number of states on one machine, divided by its fair share
+    sent      bytes sent between machines
+    waiting   the fraction of the time that a machine has waited for the others
+    starting  seconds to connect, start the workers and compile there, including earlier starts
+              before the loss of a machine
+    """
+
+    count: int
+    threads: int
+    fullest: str
+    bytes: int
+    allowed: int
+    uneven: float
+    sent: int
+    waiting: float
+    starting: float
+
+
+@frozen
+class DiskUse:
+    """Statistics of a search that continued on disk: its file's size, and the bytes it read."""
+
+    bytes: int
+    read: int
+
+
+@frozen
+class Measured:
+    """Statistics of the native engine, for `--stats`.
+
+    threads   the number of search threads
+    compile   seconds to compile the model to machine code
+    bits      the size of a state in bits
+    words     the size of a state in 64-bit words
+    bytes     memory allocated for states and the table of visited states
+    load      the fraction of that table that is in use
+    stored    the number of states within the constraint, after symmetry reduction
+    checking  seconds to check the properties of the whole graph after the search
+    """
+
+    threads: int
+    compile: float
+    bits: int
+    words: int
+    bytes: int
+    load: float
+    stored: int
+    checking: float = 0.0
+    estimate: Estimate | None = None
+    """The estimated size of the whole search, if it ended early."""
+    machines: Machines | None = None
+    """Statistics of the cluster, if one took part."""
+    disk: DiskUse | None = None
+    """Statistics of the file of states, if the search continued on disk."""
+
+
+@frozen
+class Stats:
+    """The state counts, depth and duration of a search, as defined in docs/reference/language.md.
+
+    depth     number of states on the longest shortest path; 0 if there is no initial state
+    enabled   for each action in the order of the file, how many of its instances were enabled
+    """
+
+    distinct: int
+    generated: int
+    depth: int
+    enabled: tuple[tuple[str, int], ...]
+    seconds: float = field(default=0.0, eq=False)
+    measured: Measured | None = field(default=None, eq=False)
+    """None if the engine does not measure."""
+    at_limits: tuple[int, ...] = ()
+    """The number of expanded states in which a `limit` blocks a step: in total, then per limit."""
+    cached: bool = field(default=False, eq=False)
+    """True if the result was read from the verdict cache instead of being searched again."""
+    effort: Effort | None = field(default=None, eq=False)
+    """All the work for this outcome, including searches whose inferred bounds were too small."""
+
+    def per_second(self, count: int) -> int:
+        """Return `count` divided by the duration of the search in seconds.
+
+        Uses integer arithmetic, because a count may be too large for a float.
+        """
+        return count * 10**9 // max(1, round(self.seconds * 1e9))
+
+
+@frozen(repr=False)
+class Outcome(PublicResult):
+    """The result of a check: a verdict for each property, statistics, and unmet expectations.
+
+    It passes, and is true, if every expectation of the check is met.
+
+    complete     true if every reachable state was visited and expanded
+    limits       the limits or other events that stopped the search, empty if none
+    results      a result for each property of the model, in file order, then for deadlock and the
+                 four runtime errors, then for each scenario
+    as_expected  True, False, or None if an expectation is undecided
+    unmet_expectations
+                 the unmet expectations, root causes first; may include `holds`, which is implied if
+                 a check expects no failure
+    warnings     diagnostics that qualify the verdict
+    """
+
+    check: Check
+    stats: Stats
+    complete: bool
+    limits: tuple[Stop, ...]
+    results: tuple[PropertyResult, ...]
+    as_expected: bool | None
+    unmet_expectations: tuple[Expectation, ...] = ()
+    warnings: tuple[Diagnostic, ...] = ()
+    outside: int = 0
+    """The number of states that the constraint cut off."""
+    fairness_needed: tuple[FairnessNeeded, ...] | None = None
+    """The fairness needed by each liveness property that holds; None if not requested."""
+    larger_instances: LargerInstances | None = None
+    """The results for larger instances; None if not requested."""
+    smaller_instances: SmallerInstances | None = None
+    """The results for smaller instances; None if none was tried."""
+    exceeded: tuple[Inferred, ...] = ()
+    """The inferred bounds that were too small, so that the search must be repeated. Only an engine
+    returns such an outcome, and nothing in it is decided."""
+    causes: tuple[Causes, ...] | None = None
+    """The causes of each unexpected violation whose trace has a fault; None if not searched."""
+    symptom_causes: tuple[SymptomCause, ...] = ()
+    """The faults behind each unexpected violation in a sink of a pipeline."""
+    file_warnings: tuple[Diagnostic, ...] = ()
+    """The warnings about the file, if `modelcheck.check` has run this check alone. A vacuity error
+    among them makes the outcome fail."""
+    vacuity_gap: Gap | None = None
+    """Set if that call made vacuity an error, but a limit has prevented its analysis."""
+
+    @property
+    def verdict(self) -> Literal["holds", "violated", "undecided"]:
+        """The overall verdict of the check, regardless of its expectations."""
+        if any(f.verdict in VIOLATED for f in self.results):
+            return "violated"
+        if not self.complete or any(f.verdict is Verdict.UNDECIDED for f in self.results):
+            return "undecided"
+        return "holds"
+
+    @property
+    def caveats(self) -> Caveats:
+        """What the verdict is restricted to. An undecided property is no gap: it has a result."""
+        model = self.check.model
+        holding = {each.name for each in self.results if each.verdict is Verdict.HOLDS}
+        # A counterexample rests on no assumption, but a property that holds beside it does.
+        is_assuming = self.says_holds or any(each.name in holding for each in model.properties)
+        declared = model.assumptions if is_assuming else ()
+        gaps = () if self.vacuity_gap is None else (self.vacuity_gap,)
+        return Caveats(gaps=gaps, assumptions=(*self._restrictions(), *declared))
+
+    @property
+    def says_holds(self) -> bool:
+        """False if the result line only reports counterexamples, whatever else may hold.
+
+        That a `reachable` property fails is a claim about all runs, like `holds`.
+        """
+        reachable = {each.name for each in self.results if each.kind == "reachable"}
+        expects_holds = ExpectHolds() in self.check.expectations or any(
+            isinstance(each, ExpectProperty) and (each.verdict == "holds" or each.name in reachable)
+            for each in self.check.expectations
+        )
+        if Verdict.HOLDS in map(self.verdict_of, self.check.model.summaries):
+            return True
+        return self.verdict != "violated" or (expects_holds and self.as_expected is not False)
+
+    def results_of(self, module: str) -> list[PropertyResult]:
+        """Return the results of the properties that one `use` of the file has added."""
+        return [each for each in self.results if outermost(each.name) == module]
+
+    def verdict_of(self, module: str) -> Verdict:
+        """Return FAILS, HOLDS or UNDECIDED for all the properties that the check has of a module.
+
+        A runtime error or a deadlock hides the states behind it, and a property that is never
+        triggered says nothing. The module is then undecided, although its properties hold.
+        """
+        own = self.results_of(module)
+        if any(each.verdict in VIOLATED for each in own):
+            return Verdict.FAILS
+        errors = [each for each in self.results if each.kind in ("deadlock", *ERROR_KINDS)]
+        holds = all(each.verdict is Verdict.HOLDS and each.triggered for each in (*own, *errors))
+        return Verdict.HOLDS if own and holds else Verdict.UNDECIDED
+
+    @property
+    def failed_modules(self) -> list[str]:
+        """The modules with a `summary` that have a violated property, expected or not."""
+        modules = self.check.model.summaries
+        return [each for each in modules if self.verdict_of(each) is Verdict.FAILS]
+
+    def _restrictions(self) -> Iterator[str]:
+        model = self.check.model
+        expectations = self.check.expectations
+        if has_only_scenarios(expectations):
+            yield "no property is checked, because there is no `expect` line"
+            return
+        # Only a complete search can tell that a constraint excludes nothing.
+        if model.constraint is not None and (self.outside or not self.complete):
+            yield "runs stay within the constraint"
+        for limit, count in zip(model.limits, self.stats.at_limits[1:], strict=False):
+            if count:
+                yield f"limit {limit}"
+        yield from self.unchecked_budgets
+        if self.larger_instances and any(isinstance(each, ExpectCount) for each in expectations):
+            yield "the expected counts do not apply to larger instances"
+
+    @property
+    def unchecked_budgets(self) -> tuple[str, ...]:
+        """An assumption for each refinement that holds without its abstract protocol's budgets."""
+        holding = {each.name for each in self.results if each.verdict is Verdict.HOLDS}
+        return tuple(
+            f"{claim.abstract.name} allows any number of faults"
+            for claim in self.check.model.properties
+            if isinstance(claim, Refinement) and claim.name in holding and claim.abstract.counters
+        )
+
+    def _status_of_verdict(self) -> Status:
+        if self.larger_instances is not None and self.larger_instances.failed is not None:
+            return Status.FAIL
+        if any(each.severity is Severity.ERROR for each in self.file_warnings):
+            return Status.FAIL
+        if self.as_expected is None:
+            return Status.UNDECIDED
+        return Status.PASS if self.as_expected else Status.FAIL
+
+    @property
+    def stop_reasons(self) -> frozenset[StopReason]:
+        """The kinds of limit or event that stopped the search or a property check after it."""
+        reasons = {stop.reason for stop in self.limits}
+        for each in self.results:
+            reasons |= each.stop_reasons
+        return frozenset(reasons)
+
+    def cause_without_faults(self, name: str) -> Cause | None:
+        """Return the run without faults that the shortest trace of `name` hides, if it is known."""
+        return next((each.without_faults for each in self.causes or () if each.name == name), None)
+
+    def __getitem__(self, name: str) -> PropertyResult:
+        """Return the result for the property or kind of error `name`. Raises KeyError."""
+        for each in self.results:
+            if each.name == name:
+                return each
+        raise KeyError(name)
+
+
+@frozen
+class Cause:
+    """A set of faults with which a property is violated, each with its budget in the check.
+
+    is_minimal  true if the property is known to hold without any one of them
+    command     the command line that shows a trace with only these faults
+    outcome     a search whose violation of the property needs exactly these faults
+    """
+
+    faults: tuple[str, ...]
+    is_minimal: bool
+    command: str
+    outcome: Outcome = field(repr=False)
+
+
+@frozen
+class Causes:
+    """The smallest known sets of faults with which the property `name` is violated, smallest first.
+
+    is_complete  true if every set of faults is decided, so that there is no other cause
+    """
+
+    name: str
+    found: tuple[Cause, ...]
+    is_complete: bool
+
+    @property
+    def without_faults(self) -> Cause | None:
+        """The cause that needs no fault at all; None if there is none."""
+        return next((each for each in self.found if not each.faults), None)
+
+
+Sizes: TypeAlias = tuple[int, ...]
+
+
+@frozen
+class LargerInstances:
+    """The results of repeating a check with larger sizes (`--grow`).
+
+    start       the sorts, parameters and faults that were raised, with their values in the check
+    frontier    the maximal instances that hold, those with the most states first
+    failed      the smallest instance that fails, with its outcome
+    skipped     the instances without a verdict, each with an error message or its unfinished
+                outcome
+    left_alone  the numeric parameters that were not raised
+    """
+
+    start: Settings
+    frontier: tuple[Sizes, ...]
+    failed: tuple[Sizes, Outcome] | None
+    skipped: tuple[tuple[Sizes, str | Outcome], ...]
+    left_alone: tuple[str, ...] = ()
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        """The names of what was raised, in the order of every `Sizes`."""
+        return tuple(self.start.numbers)
+
+    def settings(self, sizes: Sizes) -> Settings:
+        """Return the overrides that select an instance, including the sizes that are unchanged."""
+        return self.start | self.start.changes_to(dict(zip(self.names, sizes, strict=True)))
+
+
+@frozen
+class Proposal:
+    """A smaller instance of a check that was too large, with the outcome of searching it.
+
+    sizes    the sizes that differ from the original check
+    command  the command line that repeats the search
+    """
+
+    sizes: Settings
+    command: str
+    outcome: Outcome
+
+
+@frozen
+class SmallerInstances:
+    """The results of trying smaller instances of a check that was too large for its limits.
+
+    tried   the number of instances searched
+    fits    the largest instance whose result was as expected
+    failed  the first instance with a violation that the check does not expect
+    """
+
+    tried: int = 0
+    fits: Proposal | None = None
+    failed: Proposal | None = None
+
+
+def declared(outcomes: Iterable[Outcome]) -> dict[str, Property]:
+    """Return the properties of these checks by name, each from the first check that keeps it."""
+    found: dict[str, Property] = {}
+    for prop in (each for outcome in outcomes for each in outcome.check.model.properties):
+        found.setdefault(prop.name, prop)
+    return found
+
+
+def violated_in(outcome: Outcome, module: str | None = None) -> frozenset[str]:
+    """Return the names of the violated properties and errors: all, or those of one module."""
+    results = outcome.results if module is None else outcome.results_of(module)
+    return frozenset(each.name for each in results if each.verdict in VIOLATED)
+
+
+def error_results(outcome: Outcome) -> list[PropertyResult]:
+    """Return the results for deadlock and for the runtime errors."""
+    return [each for each in outcome.results if each.kind in ("deadlock", *ERROR_KINDS)]
+
+
+def holding_in(outcome: Outcome) -> frozenset[str]:
+    """Return the names of the properties that hold, by the rules of `Outcome.verdict_of`."""
+    if any(each.verdict is not Verdict.HOLDS for each in error_results(outcome)):
+        return frozenset()
+    return frozenset(e.name for e in outcome.results if e.verdict is Verdict.HOLDS and e.triggered)

@@ -1,0 +1,360 @@
+"""The results of a proof: the verdict of each line, solver queries, and counterexamples.
+
+Two things have *lines*. A line of a proof is one argument, such as `A by induction using L`, and
+has a `GoalResult`. A line of a goal or lemma is one of its conjuncts, and a field `line` is the
+index of one. A *pair* is such a conjunct with an action that must preserve it, and is *open* until
+that is proved. An *instance* gives values to the sizes and parameters that the proof generalises.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from enum import Enum
+from typing import Literal, overload
+
+from attrs import field
+
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.model import Invariant, Model, StepProperty
+from modelcheck.core.model.proof import Argument, Proof
+from modelcheck.core.model.proof_scope import ChosenScope
+from modelcheck.core.model.settings import value_text
+from modelcheck.core.model.size_conditions import SizeCondition
+from modelcheck.core.model.terms import Term
+from modelcheck.core.model.variables import Variable
+from modelcheck.core.results.caveats import Caveats, Gap
+from modelcheck.core.results.outcome import PropertyResult
+from modelcheck.core.results.proof_assumptions import assumptions
+from modelcheck.core.results.public_result import PublicResult
+from modelcheck.core.results.query_subject import Subject
+from modelcheck.core.results.rank import FailedCondition
+from modelcheck.core.results.result import Status
+from modelcheck.core.results.trace import Trace
+from modelcheck.support.lazy_attrs import frozen
+
+
+class ProofVerdict(Enum):
+    """The verdict for a proof or for one of its lines. Only PROVED is success."""
+
+    PROVED = "proved"
+    VIOLATED = "violated"
+    """A reachable state or step contradicts a goal, or has a runtime error."""
+    NOT_INDUCTIVE = "not inductive"
+    """A state that the goals and lemmas allow, and a step from it that breaks one of them."""
+    UNKNOWN = "unknown"
+    CONDITIONAL = "conditional"
+    """For a line only: it is proved, but assumes another line that is not.
+
+    Every line assumes the absence of runtime errors. If a failure is to be explained, it also
+    assumes the lines above it that have failed, so that only its own open pairs are reported.
+    """
+
+
+@frozen
+class QueryResult:
+    """The result of one solver query in a proof.
+
+    about   the states or steps that the query covers
+    name    the goal or lemma that must hold afterwards
+    line    the index of its line, from 0
+    answer  "proved" (no counterexample exists), "counterexample" or "unknown"
+    reason  why the answer is "unknown"
+    """
+
+    about: Subject
+    name: str
+    line: int
+    answer: Literal["proved", "counterexample", "unknown"]
+    seconds: float = field(default=0.0, eq=False)
+    reason: str | None = None
+
+
+class Reach(Enum):
+    """The reachability of the first state of a counterexample to induction, as searches show."""
+
+    REACHABLE = "reachable"
+    NOT_IN_SCOPE = "unreachable in this instance"
+    UNKNOWN = "unknown"
+
+
+@frozen
+class Suggestion:
+    """A proved lemma that is suggested to the user to exclude a counterexample to induction.
+
+    text    a `lemma` declaration that can be pasted into the file
+    proves  true if the proof line succeeds with it; otherwise it only excludes the first state
+    conditional  true if its proof assumes earlier lines that are not proved, so it may be false
+    """
+
+    text: str
+    proves: bool
+    conditional: bool = False
+
+
+@frozen
+class Counterexample:
+    """A counterexample to a proof in a finite instance: a failed induction step, or a real run.
+
+    instance          the sizes and values of what the proof generalises: ("Node", "2")
+    model             the closed model that the trace's states belong to
+    trace             for an invariant: states that satisfy goals and lemmas, the last one excepted;
+                      if it begins in an initial state and `initial` is set, it is a run
+    name              the goal or lemma that fails
+    line              which of its lines, from 0
+    reach             whether the first state is reachable in this instance
+    witness           for a ranking function: a run to the first state, followed by the trace
+    failed_condition  for a ranking function: the condition that the trace fails
+    result            of a liveness property that is false, and of a runtime error: the details
+    action            of a runtime error in a counterexample to induction: the action that has it
+    variables         those that matter in a counterexample to induction; () stands for all
+    """
+
+    instance: tuple[tuple[str, str], ...]
+    model: Model = field(repr=False)
+    trace: Trace = field(repr=False)
+    name: str
+    line: int
+    initial: bool
+    reach: Reach
+    witness: Trace | None = field(default=None, repr=False)
+    failed_condition: FailedCondition | None = None
+    result: PropertyResult | None = None
+    action: str | None = None
+    variables: tuple[Variable, ...] = field(default=(), repr=False)
+
+    @property
+    def failure(self) -> Failure | None:
+        """The runtime error that ends the trace; None if it is a property that fails."""
+        return None if self.result is None else self.result.failure
+
+    @property
+    def part(self) -> Term:
+        """The expression of the line that fails. Only for an invariant or a `step` property."""
+        claim = self.model.property(self.name)
+        assert isinstance(claim, Invariant | StepProperty)
+        return claim.parts[self.line]
+
+
+@frozen
+class RejectedInstance:
+    """An instance that a proof claims to cover, in which a variable has no valid initial value.
+
+    instance  the sizes and values of what the proof generalises: ("SEATS", "4")
+    """
+
+    instance: tuple[tuple[str, str], ...]
+    variable: Variable
+
+
+@frozen
+class Searched:
+    """An instance in which a search has tested all goals and lemmas of a proof.
+
+    complete  whether it visited every state, for every value of the open sets and maps
+    """
+
+    instance: tuple[tuple[str, str], ...]
+    states: int
+    complete: bool
+
+
+@frozen
+class OpenLemma:
+    """The goal or candidate lemma on which inference was working when it ended.
+
+    name    that of a goal, or of a lemma of the file; None for a candidate
+    text    a candidate as source text, without a heading; None for the others
+    action  the action that is not known to preserve it; None for the initial states
+    step    None if the solver has no answer for any size, but no instance has a counterexample
+    """
+
+    name: str | None
+    text: str | None
+    action: str | None
+    step: Counterexample | None
+
+
+@frozen
+class PartialProof:
+    """The useful remains of a failed inference. No verdict rests on them.
+
+    lemma_name, lemma_text  a `lemma` declaration that is proved for any size, without the goals;
+                            None if there is none
+    """
+
+    lemma_name: str | None
+    lemma_text: str | None
+    open: OpenLemma | None
+
+
+@frozen
+class GoalResult:
+    """The result of one line of a proof, such as `A, B by induction using L`.
+
+    queries          the solver queries that were asked: one for each pair of a line of a goal or
+                     lemma and an action that can change it. Those that are proved come first
+    counterexamples  a run for each line that is false, then a step for each other pair that has one
+    unasked          the actions, or the initial states, whose queries were not all asked because
+                     the proof was stopped
+    lemma            for `pdr`: the lemma that it found; `lemma_text` is its declaration
+    reason           a message that explains UNKNOWN, if the queries do not
+    rejected         for the absence of runtime errors: an initial value that does not fit its type
+    partial          for `pdr`: what it has achieved if it has failed
+    suggestion       for the first line that is not inductive: a lemma that helps
+    suggestion_cut_off  true if the search for that lemma ended at its limit without one that
+                     completes the line
+    """
+
+    argument: Argument
+    verdict: ProofVerdict
+    queries: tuple[QueryResult, ...]
+    counterexamples: tuple[Counterexample, ...] = ()
+    unasked: tuple[str, ...] = ()
+    lemma_text: str | None = None
+    reason: str | None = None
+    rejected: RejectedInstance | None = None
+    partial: PartialProof | None = field(default=None, kw_only=True)
+    lemma: Invariant | None = field(default=None, repr=False)
+    suggestion: Suggestion | None = None
+    suggestion_cut_off: bool = False
+
+    @property
+    def is_proved(self) -> bool:
+        """True if the verdict is PROVED."""
+        return self.verdict is ProofVerdict.PROVED
+
+    @property
+    def lemma_name(self) -> str | None:
+        """The name of `lemma`, if there is one."""
+        return None if self.lemma is None else self.lemma.name
+
+    @property
+    def counterexample(self) -> Counterexample | None:
+        """The first counterexample, which is a run if any is; None if there is none."""
+        return next(iter(self.counterexamples), None)
+
+
+@frozen(repr=False)
+class ProofResult(PublicResult):
+    """The result of a whole proof, successful or not, with the result of each of its lines.
+
+    It passes, and is true, only if its verdict is PROVED and it has no gap that is not waived.
+
+    goal_results    the results of the written lines
+    runtime_errors  the result of the implicit last line, `Proof.runtime_errors`
+    alive           the smallest instance in which the axioms hold and a step can be taken; None if
+                    none was found, and then the proof is not `proved`
+    stopped         what ended the work early, as a message: a timeout, an interruption, or a
+                    false goal
+    searched        after a failure: the instances that were searched. Each violation that was found
+                    is among the counterexamples
+    size_conditions  what the types and initial values require of the open parameters, as far as it
+                    does not follow from the axioms
+    module_results  the lines of `Proof.module_lemmas` that have been proved
+    unproved_module_lines  those that were tried in vain. The other lines do not assume them
+    waivers         the names of the gaps that the user accepts
+    """
+
+    proof: Proof
+    goal_results: tuple[GoalResult, ...]
+    runtime_errors: GoalResult
+    alive: tuple[tuple[str, str], ...] | None
+    seconds: float = field(default=0.0, eq=False)
+    stopped: str | None = None
+    searched: tuple[Searched, ...] = ()
+    size_conditions: tuple[SizeCondition, ...] = ()
+    module_results: tuple[GoalResult, ...] = ()
+    unproved_module_lines: tuple[Argument, ...] = ()
+    waivers: tuple[str, ...] = ()
+
+    @property
+    def lines(self) -> tuple[GoalResult, ...]:
+        """The results of all lines: first those of modules, and last that of runtime errors."""
+        return (*self.module_results, *self.goal_results, self.runtime_errors)
+
+    @property
+    def verdict(self) -> ProofVerdict:
+        """The worst verdict of the lines. A vacuous or unfinished proof is at best unknown."""
+        verdicts = {line.verdict for line in self.lines}
+        for failed in (ProofVerdict.VIOLATED, ProofVerdict.NOT_INDUCTIVE):
+            if failed in verdicts:
+                return failed
+        is_complete = self.alive is not None and self.stopped is None
+        return (
+            ProofVerdict.PROVED
+            if is_complete and verdicts == {ProofVerdict.PROVED}
+            else ProofVerdict.UNKNOWN
+        )
+
+    @property
+    def caveats(self) -> Caveats:
+        """The gaps of `proved`, and the assumptions on which it rests. Other verdicts have none."""
+        if self.verdict is not ProofVerdict.PROVED:
+            return Caveats()
+        gaps = () if self.proof.chosen is None else tuple(_gaps(self.proof.chosen))
+        return Caveats(gaps, tuple(assumptions(self.proof, self.size_conditions)), self.waivers)
+
+    def _status_of_verdict(self) -> Status:
+        if self.verdict is ProofVerdict.UNKNOWN:
+            return Status.UNDECIDED
+        return Status.PASS if self.verdict is ProofVerdict.PROVED else Status.FAIL
+
+
+def _gaps(scope: ChosenScope) -> Iterator[Gap]:
+    """Yield what the checks ask for and the default proof does not cover."""
+    for name, reason in scope.unattempted:
+        yield Gap(name, f"`{name}`, because {reason}")
+    for budget in scope.excess_budgets:
+        yield Gap(
+            budget.fault,
+            f"`faults {budget.fault} = {value_text(budget.wanted)}` of the check `{budget.check}`, "
+            "because the proof disables this fault",
+            f"pass `--faults {budget.fault}=any`",
+        )
+    for rule in scope.restored_rules:
+        yield Gap(
+            rule,
+            f"`without {rule}` of the check `{scope.check}`, because a proof keeps all named rules",
+            f"pass `--without {rule}`",
+        )
+
+
+@frozen(repr=False)
+class ProofResults(PublicResult, Sequence[ProofResult]):
+    """The results of several proofs, as a sequence in the order of the file.
+
+    Unlike a tuple it is true only if there is a proof and all are proved.
+    """
+
+    results: tuple[ProofResult, ...]
+
+    @property
+    def caveats(self) -> Caveats:
+        """None of its own: each proof has its caveats, and they count in its status."""
+        return Caveats()
+
+    def _status_of_verdict(self) -> Status:
+        return Status.worst(result.status for result in self.results)
+
+    def __len__(self) -> int:
+        return len(self.results)
+
+    def __iter__(self) -> Iterator[ProofResult]:
+        return iter(self.results)
+
+    @overload
+    def __getitem__(self, index: int) -> ProofResult: ...
+    @overload
+    def __getitem__(self, index: slice) -> ProofResults: ...
+    def __getitem__(self, index: int | slice) -> ProofResult | ProofResults:
+        if isinstance(index, slice):
+            return ProofResults(self.results[index])
+        return self.results[index]
+
+
+class Interrupted(KeyboardInterrupt):
+    """Raised on Ctrl-C during a proof; `proof_result` holds the partial result."""
+
+    def __init__(self, proof_result: ProofResult) -> None:
+        super().__init__()
+        self.proof_result = proof_result

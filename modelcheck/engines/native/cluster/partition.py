@@ -1,0 +1,379 @@
+"""The worker of a distributed search: one machine's partition of the states, and its operations.
+
+Work proceeds in turns. In a turn, a partition inserts the states that the others have sent, and
+then works until it is done, its outboxes are full, or half a second has passed. It returns a
+report, and packets for each other partition. The transport is left to `native/cluster/exchange.py`.
+
+Each state is owned by one partition, chosen by a hash. A thread puts the successors that others own
+into its *outbox*. A *level* is the set of states at one depth, and the driver tells all partitions
+when to expand one and when to end it.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import sys
+import time
+from collections.abc import Callable, Iterable, Sequence
+from functools import cache, partial
+from hashlib import sha256
+from itertools import chain, pairwise
+from math import inf
+from pathlib import Path
+from typing import Any, TypeAlias
+
+from attrs import evolve
+
+from modelcheck.core.linearizability.numbering import with_new_history
+from modelcheck.core.model.model import Refinement
+from modelcheck.core.results.progress import NOTHING, Reports
+from modelcheck.core.results.trace import TraceOrder
+from modelcheck.engines.native.cluster.exchange import NoCluster, WorkerContext
+from modelcheck.engines.native.cluster.owners import Owners
+from modelcheck.engines.native.histories import histories_of
+from modelcheck.engines.native.kernel.abi import Struct
+from modelcheck.engines.native.lower.claims import Predicate, lower_claims
+from modelcheck.engines.native.lower.mapping import evaluated
+from modelcheck.engines.native.memory import allocate
+from modelcheck.engines.native.passes.monitor import PassMonitor
+from modelcheck.engines.native.passes.refinement import RefinementChecker, Seen
+from modelcheck.engines.native.search.checkpoint import (
+    INDEX,
+    Extent,
+    StatesFile,
+    damage,
+    read_packets,
+    reason,
+)
+from modelcheck.engines.native.search.marks import Goal, Marked, Marker
+from modelcheck.engines.native.search.packets import own_packer
+from modelcheck.engines.native.search.prepare import Prepared, prepare
+from modelcheck.engines.native.search.searcher import Counts, Searcher
+from modelcheck.engines.native.search.stepper import Stepper
+from modelcheck.engines.native.search.store import job_of
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.stopping import poll
+
+TURN_SECONDS = 0.5
+OUTBOX_WORDS = 1 << 19
+_OUTBOX_SHARE = 1 / 64
+"""The largest fraction of a partition's memory that its outboxes initially take."""
+PIECE_STATES = 1 << 18
+"""The number of states per thread that one call of `refine` checks."""
+
+Mail: TypeAlias = Sequence[Sequence[bytes]]
+"""Packets of states, indexed by the partition that sent them or that is to receive them."""
+
+
+class Code:
+    """A model's compiled search code, in a form that can be sent to cluster workers.
+
+    Unpickling compiles the model again, because the machines' processors may differ.
+    """
+
+    def __init__(self, prepared: Prepared) -> None:
+        self.prepared = prepared
+        self.is_copy = False
+        self.model = prepared.lowered.model
+        self.shape = prepared.program.shape
+        self.stepper = cache(self._stepper)
+
+    def refinement(self, name: str) -> Refinement:
+        """Return the model's refinement property with the given name."""
+        (found,) = (each for each in self.model.properties if each.name == name)
+        assert isinstance(found, Refinement)
+        return found
+
+    def _stepper(self, mappings: Sequence[str]) -> Stepper:
+        predicates = tuple(Predicate(evaluated(self.refinement(name))) for name in mappings)
+        write = partial(lower_claims, self.model, predicates, detailed=True)
+        return Stepper(self.model, self.shape, write if predicates else None)
+
+    def __getstate__(self) -> tuple[Any, ...]:
+        model = self.model
+        shape = self.shape
+        known = {} if model.history is None else histories_of(model.history).answers()
+        return model, shape.tuning, shape.symmetry, known, self._digest(), sys.getrecursionlimit()
+
+    def __setstate__(self, state: tuple[Any, ...]) -> None:
+        model, tuning, symmetry, self.answers, digest, depth = state
+        sys.setrecursionlimit(depth)
+        Code.__init__(self, prepare(with_new_history(model), tuning, symmetry))
+        assert self._digest() == digest, "a model has the same code on every machine"
+        self.is_copy = True
+
+    def _digest(self) -> bytes:
+        return sha256(self.prepared.lowered.module.text().encode()).digest()
+
+
+@frozen
+class Report:
+    """The status and counters that a cluster worker returns to the driver after a turn.
+
+    done      true if the partition has finished the work that it was given
+    full      true if its memory has run out
+    counts    the counts of this partition alone
+    inserted  its stored states, those outside the constraint included
+    hits      the events that it has seen
+    frontier  its states in the level being expanded; `expanded` of them are done
+    bytes     the memory that it has allocated
+    sent      the bytes that it has sent to all other partitions
+    busy      the seconds that it has worked
+    saved     for a level that has just ended: where it was written, or why writing failed
+    """
+
+    done: bool
+    full: bool
+    counts: Counts
+    inserted: int
+    hits: Sequence[int]
+    frontier: int
+    expanded: int
+    bytes: int
+    sent: int
+    busy: float
+    saved: Extent | str | None = None
+
+
+class ClusterPartition(Searcher):
+    """A cluster worker, which stores and expands the states that one machine owns.
+
+    Each method that takes `mail` runs one turn. Raises OutOfMemory, NoCluster, NoCheckpoint.
+
+    memory  a limit in bytes, in addition to that of `place`
+    folder  the checkpoint's folder, if there is one
+
+    The driver calls `own` before any turn. For each level it then calls `expand`, `load` or `read`
+    to set the work, `go_on` until all partitions are done, and `end_level`.
+
+    The base class has the store, the threads and `levels`. Its `_expanding` and `_absorbing` return
+    one kernel call for each thread. Its `_run` returns true once these are done, and false after a
+    pause or if memory is full, which it records in `cut`. Paused calls stay in `_work`, and resume
+    in the next turn.
+    """
+
+    def __init__(
+        self, code: Code, memory: int | None, folder: Path | None, place: WorkerContext
+    ) -> None:
+        if folder is not None and not (folder / INDEX).exists():
+            raise NoCluster(
+                f"not every machine has the directory `{folder.parent}`",
+                "for `--checkpoint`, use a directory that all machines share under the same path",
+            )
+        self.code = code
+        self.place = place
+        self.folder = folder
+        self._file = None if folder is None else StatesFile(folder)
+        history = code.model.history
+        self._histories = None if history is None else histories_of(history)
+        # A state holds only the number of its history, so all machines must number histories alike.
+        # A partition in another process asks the driver.
+        if self._histories is not None and code.is_copy:
+            self._histories.rely_on(place.ask, code.answers)
+        self._outboxes: list[Struct] = []
+        self._checkers: dict[str, RefinementChecker] = {}
+        self._work: Sequence[Callable[[], int]] = ()
+        self._turn_ends = inf
+        self._sent = 0
+        self._busy = 0.0
+        budget = place.memory if memory is None else min(memory, place.memory)
+        super().__init__(code.prepared.program, place.threads, budget)
+
+    def describe(self) -> tuple[int, int]:
+        """Return this worker's number of threads and its memory budget in bytes."""
+        return self.pool.size, self.budget
+
+    def own(self, owners: Owners) -> None:
+        """Allocate an empty store and the outboxes for the given partition of the states."""
+        self.open()
+        store = self._store
+        words = min(OUTBOX_WORDS, int(self.budget * _OUTBOX_SHARE) // 8 // self.pool.size)
+        enough = max(1, words // store.shape.words)
+        for worker in store.workers:
+            box = owners.outbox(self.place.number, store, enough, enough + 2 * store.shape.buffer)
+            store.reserve(2 * box.bytes)  # and a sorted copy
+            worker.c.outbox = box.address
+            self._outboxes.append(box)
+        self._begin_level()
+
+    # --- turns ---
+
+    def expand(self, mail: Mail) -> tuple[Report, Mail]:
+        """Start expanding this worker's states of the last level, and run one turn."""
+        self._work = self._expanding()
+        return self.go_on(mail)
+
+    def load(self, mail: Mail, packets: Iterable[bytes]) -> tuple[Report, Mail]:
+        """Start adding packed states to the next level, forwarding those that other workers own."""
+        self._work = self._absorbing(packets)
+        return self.go_on(mail)
+
+    def read(self, mail: Mail, depth: int, extents: Sequence[Extent]) -> tuple[Report, Mail]:
+        """Start adding states from the checkpoint to the next level, and run one turn."""
+        assert self.folder is not None
+        return self.load(mail, read_packets(self.folder, depth, extents))
+
+    def go_on(self, mail: Mail) -> tuple[Report, Mail]:
+        """Run one turn: insert the received states, continue the work, return states to send."""
+        began = time.monotonic()
+        if self._receive(mail):
+            self._turn_ends = time.monotonic() + TURN_SECONDS
+            if self._run(self._work):
+                self._work = ()
+            self._turn_ends = inf
+        sent = self._send()
+        return self._report(began), sent
+
+    def end_level(self, mail: Mail, save: int | None) -> tuple[Report, Mail]:
+        """Finish the current level once all workers are done.
+
+        If `save` is given, write the level to the checkpoint under that depth.
+        """
+        began = time.monotonic()
+        saved = None
+        if self._receive(mail):
+            self._place_level()
+            self.levels.end(self._store.inserted)
+            self._begin_level()
+            self.job = job_of([], 1)
+            saved = None if save is None else self._save(save)
+        return evolve(self._report(began), saved=saved), [()] * self.place.workers
+
+    def _receive(self, mail: Mail) -> bool:
+        """Insert the states that others have sent; return false if that could not be finished."""
+        return not any(mail) or self._run(self._absorbing(chain.from_iterable(mail)))
+
+    def _send(self) -> Mail:
+        mail: list[list[bytes]] = [[] for _ in range(self.place.workers)]
+        for packets in self.pool.map(self._empty, [box for box in self._outboxes if box.count]):
+            for partition, packet in packets:
+                mail[partition].append(packet)
+                self._sent += len(packet)
+        return mail
+
+    def _empty(self, box: Struct) -> list[tuple[int, bytes]]:
+        """Drain an outbox into packets, each paired with the number of the receiving partition."""
+        packer = own_packer(self.program.shape.words)
+        ends = allocate(self.place.workers)
+        states = allocate(box.count * packer.words)
+        start = ctypes.addressof(states)
+        stride = 8 * packer.words
+        self._kernel("sort_by_owner", box.address, start, ctypes.addressof(ends), len(ends))
+        return [
+            (partition, packer.pack(start + at * stride, min(packer.most, end - at)))
+            for partition, (first, end) in enumerate(pairwise([0, *ends]))
+            for at in range(first, end, packer.most)
+        ]
+
+    def _save(self, depth: int) -> Extent | str:
+        assert self._file is not None
+        try:
+            return self._file.append(depth, self._packed(len(self.levels) - 1, len(self.levels)))
+        except OSError as error:
+            return reason(error)
+
+    def _report(self, began: float) -> Report:
+        self._raise_if_broken()
+        store = self._store
+        job = self.job
+        self._busy += time.monotonic() - began
+        return Report(
+            done=not self._work,
+            full=bool(self.cut),
+            counts=self._counts(),
+            inserted=store.inserted,
+            hits=self._hits(),
+            frontier=job.total,
+            expanded=min(job.cursor, job.total),
+            bytes=store.bytes,
+            sent=self._sent,
+            busy=self._busy,
+        )
+
+    def _grow(self) -> None:
+        """Grow the store, and any outbox that the successors of a single state have filled."""
+        size = 8 * self.program.shape.words
+        for box in (each for each in self._outboxes if each.count == each.capacity):
+            self._store.reserve(2 * box.capacity * size)
+            larger = allocate(2 * box.capacity * size // 8)
+            ctypes.memmove(larger, box.states, box.capacity * size)
+            box.point("states", larger)
+            box.capacity *= 2
+        super()._grow()
+
+    def _tick(self) -> None:
+        poll()  # a partition in the driver's own process cannot be killed
+        super()._tick()
+        if time.monotonic() > self._turn_ends:
+            self._store.c.pause = 1
+
+    # --- other calls. A partition counts its levels from 0: see `driver` ---
+
+    def damage(self, depth: int, extents: Sequence[Extent]) -> str | None:
+        """Return a message if the given checkpoint extents are missing or corrupt, else None."""
+        assert self.folder is not None
+        return damage(self.folder, depth, extents)
+
+    def cut_level(self) -> None:
+        """Record that the search stopped in the middle of the current level."""
+        self._place_level()
+        self.levels.cut(self._store.inserted, min(self.job.cursor, self.job.total))
+
+    def packets(self, level: int) -> list[bytes]:
+        """Return this worker's states of one level, packed for transfer."""
+        return list(self._packed(level, level + 1))
+
+    def refine(self, name: str, level: int, steps: bool, piece: int) -> Seen | None:
+        """Check a refinement on one piece of this worker's states of a level.
+
+        Returns None if `piece` is past the last one. See `RefinementChecker.level`.
+        """
+        size = self.pool.size * PIECE_STATES
+        first = self.levels.within(level) + piece * size
+        end = min(first + size, self.levels.within(level + 1))
+        if first >= end:
+            return None
+        checker = self._checker(name)
+        with checker.passes(self._store, PassMonitor(Reports(None), NOTHING)) as passes:
+            seen = checker.level(self.levels.between(first, end), steps, passes)
+        self._raise_if_broken()
+        return seen
+
+    def mark(
+        self,
+        goal: Goal,
+        tests: Sequence[str],
+        after: Marked,
+        trace_order: TraceOrder,
+        mappings: Sequence[str],
+    ) -> Marked:
+        """Mark this worker's states of a level that lie on a shortest path to the goal.
+
+        Native tests cannot be pickled, so `tests` names the refinements from which the goal's state
+        test and step test are rebuilt; "" stands for no test. See `Elsewhere`.
+        """
+        state, step = (name and self._checker(name).goal(0) for name in tests)
+        goal = evolve(goal, state=state.state if state else None, step=step.step if step else None)
+        stepper = self.code.stepper(tuple(mappings))
+        marker = Marker(stepper, self._store, self.levels, trace_order=trace_order)
+        marked = marker.with_states(marker.mark(goal, after))
+        self._raise_if_broken()
+        return marked
+
+    def _checker(self, name: str) -> RefinementChecker:
+        if name not in self._checkers:
+            code = self.code
+            self._checkers[name] = RefinementChecker(
+                code.model, code.refinement(name), code.shape, self.pool.size
+            )
+        return self._checkers[name]
+
+    def _raise_if_broken(self) -> None:
+        if self._histories is not None:
+            self._histories.raise_if_broken()
+
+    def close(self) -> None:
+        """Stop this worker's threads and free its store."""
+        super().close()
+        if self.store is not None:
+            self.store.close()

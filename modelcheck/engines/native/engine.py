@@ -1,0 +1,698 @@
+"""The entry point of the native engine: searches a check's model and builds the results.
+
+Invariants, step properties, `reachable`, deadlock and runtime errors are checked while the search
+runs. Properties of the whole state graph, such as liveness, are left to `native/graph/`.
+
+The compiled code reports each finding as a numbered *event*. The search returns only `first_hit`:
+for each event, the depth whose expansion first saw it, or NEVER. That gives the verdict and the
+length of a shortest trace. The trace itself is rebuilt from the stored states, if it is wanted. A
+safety property without a violation holds only if `why_open`, the reason why the search is
+incomplete, is None.
+"""
+
+from __future__ import annotations
+
+import itertools
+import sys
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Sequence
+from contextlib import ExitStack, closing
+from functools import cached_property, partial
+from pathlib import Path
+from typing import TypeAlias, TypeVar
+
+from attrs import evolve
+
+from modelcheck.core.analysis.possible_errors import errors_that_hide_each_other
+from modelcheck.core.model.capacities import Inferred
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.model import (
+    ERROR_KINDS,
+    AlwaysPossible,
+    Check,
+    Claim,
+    ErrorKind,
+    Invariant,
+    Linearizable,
+    Liveness,
+    Model,
+    Property,
+    Reachable,
+    SequentiallyConsistent,
+    StepProperty,
+)
+from modelcheck.core.model.terms import Term
+from modelcheck.core.model.values import State
+from modelcheck.core.results.conclude import why_open
+from modelcheck.core.results.expectations import expects_length, foresees, matters
+from modelcheck.core.results.outcome import (
+    KINDS,
+    Coverage,
+    DiskUse,
+    Measured,
+    PropertyKind,
+    PropertyResult,
+    Stats,
+    Verdict,
+)
+from modelcheck.core.results.progress import NOTHING, Progress, Reports, Watch
+from modelcheck.core.results.reasons import (
+    IN_INIT,
+    NoTimeForTrace,
+    Reason,
+    TraceLost,
+    TraceTooLong,
+    UndecidedReason,
+    Where,
+)
+from modelcheck.core.results.trace import Trace
+from modelcheck.engines.native import record
+from modelcheck.engines.native.budget import Budget, OutOfMemory, OutOfTime
+from modelcheck.engines.native.histories import histories_of
+from modelcheck.engines.native.lower.events import Events
+from modelcheck.engines.native.lower.properties import MOST_LINES
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.native.search.breadth_first import (
+    NEVER,
+    BreadthFirstSearch,
+    Explored,
+    memory_allowed,
+)
+from modelcheck.engines.native.search.checkpoint import Checkpoint, discard
+from modelcheck.engines.native.search.initial import Combinations
+from modelcheck.engines.native.search.marks import Goal, StatesLost
+from modelcheck.engines.native.search.on_disk import DiskSearch, Undecidable
+from modelcheck.engines.native.search.prepare import Prepared, combinations, model_digest, prepare
+from modelcheck.engines.native.search.stepper import Stepper, StepRecord
+from modelcheck.engines.native.search.store import Store
+from modelcheck.engines.native.search.trace import Backtracker, ShortestPath, step_failures
+from modelcheck.engines.native.shape import KernelShape, Tuning
+from modelcheck.engines.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
+from modelcheck.engines.native.tier_up import stop_optimising
+from modelcheck.support.deadline import Deadline
+from modelcheck.support.limits import INTERRUPTION, Stop, StopReason
+from modelcheck.support.stopping import TRACE_GRACE_SECONDS, StopCondition, stopping_when
+
+T = TypeVar("T")
+
+MOST_STEPS = 200_000
+"""The length of the longest trace that is built. A longer one would take minutes, and go unread."""
+
+
+class NotCompiled(Exception):
+    """Raised when a limit stops compilation or the listing of initial values, before any search.
+
+    `limit` says which limit was reached.
+    """
+
+    def __init__(self, limit: Stop) -> None:
+        super().__init__(limit)
+        self.limit = limit
+
+
+class OrderMatters(Exception):
+    """Raised when a search must be repeated without symmetry reduction to get the right result.
+
+    The result can depend on the order of members for some runtime errors, and if the limit on
+    states is reached among the initial states.
+    """
+
+
+Answer: TypeAlias = "PropertyResult | None"
+"""The result for one property; None for a property of the whole state graph, decided later."""
+
+
+class NativeRun:
+    """A finished native search of a check's model, from which verdicts and traces are built.
+
+    The constructor compiles the model and runs the search.
+
+    deadline   covers the search, and the traces that are built after it; by default
+               `options.limits.seconds` from now
+    trace_cut  the limit that left no time for some trace, as in `Outcome.limits`; else empty
+    exceeded   the inferred bounds that were too small; if there are any, no result is of use
+
+    Raises Unsupported, NotCompiled, OrderMatters, NoCheckpoint, NoCluster.
+    """
+
+    def __init__(
+        self,
+        check: Check,
+        options: SearchOptions | None = None,
+        progress: Progress | None = None,
+        deadline: Deadline | None = None,
+    ) -> None:
+        self.options = options or SearchOptions()
+        limits = self.options.limits
+        self.check = check
+        self.model = check.model
+        self._numbers = {each.name: i for i, each in enumerate(self.model.properties)}
+        symmetry = symmetry_of(self.model) if self.options.symmetry else NO_SYMMETRY
+        # It decides from the check's expectations when the search has found enough. `met` gives it
+        # the violations that random runs beside the search have found.
+        self.watch = Watch(
+            check,
+            progress,
+            keep_going=self.options.keep_going,
+            until=self.options.until,
+            met=self.options.met,
+            stop_at_failure=self.options.stop_at_failure,
+        )
+        reports = Reports(self.watch.progress)
+        self._so_far = NOTHING
+        self.deadline = deadline or Deadline(limits.seconds)
+        # The search and the passes report their own counts. In the other phases, this is how
+        # `progress` gets the chance to end the work.
+        self._interruptible = self.deadline.interrupted_by(
+            lambda: reports.ask(lambda: self._so_far)
+        )
+        self.trace_cut: tuple[Stop, ...] = ()
+        self.prepared = self._prepare(self.options.tuning, symmetry)
+        self.events: Events = self.prepared.lowered.events
+        self._steppers = dict[bool, Stepper]()  # copies of this run share them
+        with ExitStack() as self._opened:
+            self.explored = self._explore()
+            self._so_far = self.explored.snapshot
+            self._tracing = StopCondition(self._interruptible.is_over, TRACE_GRACE_SECONDS)
+            if self.model.history is not None:
+                histories_of(self.model.history).raise_if_broken()
+            reason = why_open(self.explored.complete, self.explored.limits)
+            # If an unexpected violation has ended the search early, the reason says so.
+            self.why_open = self.watch.refined(reason)
+            # Random runs that have decided the check stop the search as an interruption would.
+            if self.watch.is_decided_by_runs and self.explored.limits == (INTERRUPTION,):
+                self.explored = evolve(self.explored, limits=())  # nothing has been cut short
+                self.why_open = UndecidedReason.DECIDED_BY_RUNS
+            # The limit on states was reached among the initial states.
+            if symmetry and self.explored.initial and self.explored.initial.c.limited:
+                raise OrderMatters
+            errors = self._errors_in(self.explored.first_hit)
+            self.exceeded = self._exceeded(errors)
+            if not self.exceeded:
+                self.check_order(errors)
+            # Traces will need the file or the cluster, so these stay open until `close`.
+            if not self.explored.is_in_memory:
+                self._opened = self._opened.pop_all()
+
+    def _prepare(self, tuning: Tuning | None, symmetry: Symmetry) -> Prepared:
+        """Compile the search within the limits. Raises NotCompiled."""
+        memory = memory_allowed(self.options.limits)
+        try:
+            with (
+                Budget(self.deadline, memory).applied(),
+                stopping_when(self._interruptible.is_over),
+            ):
+                return self.compiled(
+                    ("search", tuning, symmetry), lambda model: prepare(model, tuning, symmetry)
+                )
+        except OutOfTime:
+            raise NotCompiled(self._interruptible.reason) from None
+        except OutOfMemory:
+            raise NotCompiled(Stop(StopReason.MEMORY, memory)) from None
+
+    def compiled(self, what: Hashable, make: Callable[[Model], T]) -> T:
+        """Return the code that `make` compiles for the model, or an earlier search's, if shared.
+
+        what  identifies `make` and everything else that it depends on
+        """
+        shared = self.options.shared
+        return make(self.model) if shared is None else shared.compiled(self.model, what, make)
+
+    def combinations(self) -> Combinations:
+        """Return the candidate initial states. Raises OutOfTime."""
+        lowered = self.prepared.lowered
+        shared = self.options.shared
+        found = combinations(lowered, self.prepared.program.native)
+        # Shared code is that of a more general model, in which one variable selects this one.
+        return found if shared is None else shared.narrowed(found, lowered.layout, self.model)
+
+    def _explore(self) -> Explored:
+        """Run the search in memory, on disk or on a cluster. `_opened` closes what it opens."""
+        prepared = self.prepared
+        options = self.options
+        checkpoint = None
+        try:
+            with stopping_when(self._interruptible.is_over):
+                initial = self.combinations()
+        except OutOfTime:
+            raise NotCompiled(self._interruptible.reason) from None
+        if options.checkpoint is not None:
+            folder = options.checkpoint / f"{self.model.name}-{prepared.digest}"
+            histories = histories_of(self.model.history) if self.model.history else None
+            checkpoint = self._opened.enter_context(closing(Checkpoint(folder, histories)))
+        arguments = (
+            options.limits,
+            self._decided,
+            options.threads,
+            self.watch.report_search,
+            self.history_bytes,
+            self.deadline,
+            checkpoint,
+        )
+        search: BreadthFirstSearch
+        if options.cluster is not None:
+            from modelcheck.engines.native.cluster.driver import ClusterSearch
+
+            search = ClusterSearch(prepared, options.cluster, options.hand_over, *arguments)
+        elif options.disk is False:
+            search = BreadthFirstSearch(prepared.program, *arguments)
+        else:
+            # The option is a folder, or True to let the search choose one.
+            disk = None if options.disk is True else options.disk
+            search = DiskSearch(disk, self._undecidable_on_disk(), prepared.program, *arguments)
+        self._opened.callback(search.close)
+        explored = search.run(initial, has_failed=self.watch.has_failed)
+        # Nothing is left to resume if random runs have ended the search.
+        if checkpoint is not None and search.cut and not self.watch.is_decided_by_runs:
+            checkpoint.log_saved_levels()
+        return explored
+
+    def _undecidable_on_disk(self) -> Undecidable:
+        names = tuple(
+            each.name
+            for each in self.model.properties
+            if isinstance(each, Liveness | AlwaysPossible)
+            and (matters(self.check, each.name) or each.name in self.options.until)
+        )
+
+        def are_all_that_is_left(first_hit: Sequence[int]) -> bool:
+            return self.watch.is_enough(
+                lambda name: name in names or self._steps(name, first_hit) is not None
+            )
+
+        return Undecidable(names, are_all_that_is_left)
+
+    def close(self) -> None:
+        """Release the optimiser, and the cluster or file with states. No trace can follow."""
+        is_cut = sys.exception() is not None or INTERRUPTION in self.trace_cut
+        if is_cut or self.options.shared is None:  # shared code serves the next search too
+            stop_optimising(keep=not (is_cut or self.exceeded))
+        self._opened.close()
+
+    def _exceeded(self, errors: Collection[ErrorKind]) -> tuple[Inferred, ...]:
+        """Return the inferred bounds that a value has exceeded, given the kinds of error seen.
+
+        An inferred bound is a range or capacity that the file leaves open, and its `kind` is the
+        error that exceeding it raises. Those in `events.bounds` have an event each.
+        """
+        if INTERRUPTION in self.explored.limits:  # no other search will follow
+            return ()
+        # An event alone is not enough: a quantifier may skip the member that has the error.
+        if not any(each.kind in errors for each in self.events.bounds):
+            return ()
+        bounds = enumerate(self.events.bounds, self.events.exceeded)
+        return tuple(each for event, each in bounds if self._was_hit(event))
+
+    def check_order(self, kinds: Collection[ErrorKind]) -> None:
+        """Raise OrderMatters if symmetry reduction may have hidden other errors behind `kinds`."""
+        if self._order_matters(kinds):
+            raise OrderMatters
+
+    def _order_matters(self, kinds: Collection[ErrorKind]) -> bool:
+        symmetry = self.shape.symmetry
+        if not (kinds and symmetry):
+            return False
+        # In a history, operations take effect caller by caller.
+        return bool(symmetry.in_history) or not self._hiding_errors.isdisjoint(kinds)
+
+    @cached_property
+    def _hiding_errors(self) -> set[ErrorKind]:
+        return errors_that_hide_each_other(self.model)
+
+    def _errors_in(self, first_hit: Sequence[int]) -> list[ErrorKind]:
+        """Return the kinds of runtime error that the search has seen, also in `init`."""
+        return [
+            kind
+            for event, kind in enumerate(ERROR_KINDS, self.events.initial)
+            if first_hit[event] != NEVER or self._steps(kind, first_hit) is not None
+        ]
+
+    # --- counts ---
+
+    @property
+    def stats(self) -> Stats:
+        """The statistics of the search. The counts are lower bounds if it ended within a level."""
+        counts = self.explored.counts
+        names = [action.name for action in self.model.actions]
+        # `counts.enabled` has a count for each action, and then those of states at a `limit`.
+        enabled = tuple(zip(names, counts.enabled, strict=False))
+        return Stats(
+            distinct=counts.distinct,
+            generated=counts.generated,
+            depth=counts.depth,
+            enabled=enabled,
+            seconds=self.explored.seconds,
+            measured=self._measured(),
+            at_limits=counts.enabled[len(names) :][: self.model.limit_counts],
+        )
+
+    def _measured(self) -> Measured:
+        layout = self.prepared.lowered.layout
+        explored = self.explored
+        file = self.explored.file
+        return Measured(
+            threads=explored.threads,
+            compile=self.prepared.seconds,
+            bits=layout.bits,
+            words=layout.words,
+            bytes=explored.bytes,
+            load=explored.load,
+            stored=explored.counts.stored,
+            estimate=explored.estimate,
+            machines=explored.machines,
+            disk=None if file is None else DiskUse(file.bytes, file.bytes_read),
+        )
+
+    # --- while it runs ---
+
+    def history_bytes(self) -> int:
+        """Return the bytes used outside the state store, which is by the history tracker."""
+        history = self.model.history
+        return 0 if history is None else histories_of(history).tracker.bytes
+
+    def _decided(self, first_hit: Sequence[int]) -> bool:
+        is_over = self.watch.is_over(lambda name: self._steps(name, first_hit))
+        # A search that must be repeated without symmetry reduction is of no further use.
+        return is_over or self._order_matters(self._errors_in(first_hit))
+
+    def is_seen(self, name: str) -> bool:
+        """Return true if the search saw a violation or witness of the named property.
+
+        `name` may also be `deadlock` or a kind of runtime error.
+        """
+        return self._steps(name, self.explored.first_hit) is not None
+
+    def _steps(self, name: str, first_hit: Sequence[int]) -> int | None:
+        """Return the steps to the nearest violation or witness of `name`; None if none was seen.
+
+        A property's event is its position in the model. Each kind of runtime error has three here:
+        in `checking` a new state, in `expanding` a state (a guard or `stops when`), and in
+        `stepping` (an update or a step property). Errors in `init` are left out.
+        """
+        events = self.events
+        if name == "deadlock":
+            return _steps_to_event(first_hit[events.deadlock], 0)
+        if name in ERROR_KINDS:
+            kind = ERROR_KINDS.index(name)
+            distances = [
+                _steps_to_event(first_hit[events.checking + kind], 1),
+                _steps_to_event(first_hit[events.expanding + kind], 0),
+                _steps_to_event(first_hit[events.stepping + kind], 1),
+            ]
+            return min((steps for steps in distances if steps is not None), default=None)
+        return _steps_to_event(first_hit[self._numbers[name]], 1)
+
+    # --- results ---
+
+    def property_results(self) -> tuple[Answer, ...]:
+        """Return the result for each property in file order; None for whole-graph properties."""
+        return tuple(self._of_property(i, each) for i, each in enumerate(self.model.properties))
+
+    def _of_property(self, number: int, each: Property) -> Answer:
+        match each:
+            case Invariant() | StepProperty() | Linearizable() | SequentiallyConsistent():
+                return self._of_safety(number, each)
+            case Reachable():
+                return self._of_reachable(number, each)
+            case _:
+                return None
+
+    def _of_safety(self, number: int, each: Invariant | StepProperty | Claim) -> PropertyResult:
+        kind = KINDS[type(each)]
+        coverage = self.coverage_of(number)
+        steps = self._steps(each.name, self.explored.first_hit)
+        if steps is None:
+            reason = self._why_undecided(number)
+            verdict = Verdict.HOLDS if reason is None else Verdict.UNDECIDED
+            return PropertyResult(each.name, kind, verdict, reason=reason, coverage=coverage)
+        result = PropertyResult(each.name, kind, Verdict.FAILS, steps, coverage=coverage)
+        if self.is_foreseen(each.name, steps):
+            return result
+        is_step = isinstance(each, StepProperty)
+        goal = Goal(steps, stepping=number) if is_step else Goal(steps, checking=number)
+        result, path = self.traced(result, goal)
+        if path is None or not isinstance(each, Invariant | StepProperty):
+            return result
+        return evolve(result, part=self._broken_line(number, each.parts, path))
+
+    def _broken_line(self, number: int, parts: Sequence[Term], path: ShortestPath) -> Term | None:
+        """Return the property's first false line; None if it has one line or none is known."""
+        if len(parts) < 2:
+            return None
+        # `end` is the record of the last step, or None if a state is the violation. Either way the
+        # code reports the line counted from 1, and `stepper.check` leaves it in `hits`.
+        if path.end is None:
+            if self.in_time(lambda: self.stepper.check(path.last)) is None:
+                return None
+            line = self.stepper.hits[number]
+        else:
+            line = path.end.lines.get(number, 0)
+        if line == MOST_LINES < len(parts):
+            return None
+        return parts[line - 1] if 0 < line <= len(parts) else None
+
+    def _of_reachable(self, number: int, each: Reachable) -> PropertyResult:
+        steps = self._steps(each.name, self.explored.first_hit)
+        traced = self.options.traced
+        # `traced` names the properties whose traces are wanted. Without it, a witness gets its
+        # trace unless only those of unexpected violations are wanted.
+        is_unseen = self.options.unexpected_only if traced is None else each.name not in traced
+        if steps is not None:
+            result = PropertyResult(each.name, "reachable", Verdict.HOLDS, steps)
+            return result if is_unseen else self.traced(result, Goal(steps, checking=number))[0]
+        reason = self._why_undecided(number)
+        verdict = Verdict.FAILS if reason is None else Verdict.UNDECIDED
+        return PropertyResult(each.name, "reachable", verdict, reason=reason)
+
+    def is_foreseen(self, name: str, steps: int | None, verdict: Verdict = Verdict.FAILS) -> bool:
+        """Return true if the trace of a violation is skipped: it is expected, or not wanted."""
+        if self.options.traced is not None:
+            return name not in self.options.traced
+        return self.options.unexpected_only and foresees(self.check, name, steps, verdict)
+
+    def is_unseen(self, name: str, steps: int | None, verdict: Verdict) -> bool:
+        """Return true if nothing needs the trace to a state or loop that misses a goal."""
+        # The trace shows whether a `limit` may be the cause: see `report/diagnose/limit_notes.py`.
+        if any(self.stats.at_limits) and matters(self.check, name):
+            return False
+        # The length of a livelock is known only from its shortest trace.
+        if steps is None and expects_length(self.check, name):
+            return False
+        return self.is_foreseen(name, steps, verdict)
+
+    def _why_undecided(self, number: int) -> Reason | None:
+        """Return why a property whose event was never seen has no verdict; None if it has one.
+
+        Its event `unclear + number` says that it was undefined somewhere.
+        """
+        return (
+            UndecidedReason.NO_VALUE
+            if self._was_hit(self.events.unclear + number)
+            else self.why_open
+        )
+
+    def coverage_of(self, number: int) -> tuple[Coverage, ...]:
+        """Return, for each line of property `number`, which of its cases the search exercised."""
+        coverage = self.events.coverage_of(number, self._was_hit)
+        counts = self.explored.counts
+        # A state outside the constraint is checked too. Without any state, not even an
+        # unconditional line was evaluated.
+        if counts.distinct + counts.outside == 0:
+            return tuple(evolve(each, triggered=False) for each in coverage)
+        return coverage
+
+    def _was_hit(self, event: int) -> bool:
+        return self.explored.first_hit[event] != NEVER
+
+    def deadlock(self) -> PropertyResult:
+        """Return the verdict on deadlock, with a trace if a deadlock was found."""
+        steps = self._steps("deadlock", self.explored.first_hit)
+        if steps is None:
+            return self._absent("deadlock")
+        result = PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps)
+        if self.is_foreseen("deadlock", steps):
+            return result
+        return self.traced(result, Goal(steps, expanding=self.events.deadlock))[0]
+
+    def error(self, kind: ErrorKind) -> PropertyResult:
+        """Return the verdict on one kind of runtime error, with a trace if the error occurred."""
+        number = ERROR_KINDS.index(kind)
+        if self._was_hit(self.events.initial + number):
+            if (first := self.in_time(lambda: self._no_initial(kind))) is None:
+                return PropertyResult(kind, kind, Verdict.FAILS, 0, reason=NoTimeForTrace())
+            state, failure = first
+            trace = Trace((state,), ())
+            return PropertyResult(
+                kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason=IN_INIT
+            )
+        steps = self._steps(kind, self.explored.first_hit)
+        if steps is None:
+            return self._absent(kind)
+        untraced = PropertyResult(kind, kind, Verdict.FAILS, steps)
+        if not self.options.error_traces:
+            return untraced
+        result, path = self.traced(untraced, self.error_goal(kind, steps, self.events))
+        if path is None:
+            return result
+        if (explained := self.in_time(lambda: self.explain(kind, path))) is None:
+            return evolve(untraced, reason=NoTimeForTrace())
+        return evolve(result, failure=explained[0], reason=explained[1])
+
+    def error_goal(self, kind: ErrorKind, steps: int, events: Events) -> Goal:
+        """Build the trace goal that matches a runtime error of `kind` at depth `steps`.
+
+        events  those of the stepper that is to build the trace
+        """
+        number = ERROR_KINDS.index(kind)
+        # States at this depth count only if the search expanded them.
+        expansion = self.explored.first_hit[self.events.expanding + number]
+        expanded = _steps_to_event(expansion, 0) == steps
+        expanding = events.expanding + number if expanded else None
+        return Goal(steps, events.checking + number, expanding, events.stepping + number)
+
+    def _absent(self, kind: PropertyKind) -> PropertyResult:
+        verdict = Verdict.HOLDS if self.why_open is None else Verdict.UNDECIDED
+        return PropertyResult(kind, kind, verdict, reason=self.why_open)
+
+    # --- states ---
+
+    @property
+    def store(self) -> Store:
+        """The store of visited states. Must not be used if the search could not allocate one."""
+        store = self.explored.store
+        assert store is not None
+        return store
+
+    @property
+    def shape(self) -> KernelShape:
+        """The sizes and options for which the search's machine code was compiled."""
+        return self.prepared.program.shape
+
+    def codes(self, depth: int) -> Iterator[int]:
+        """Yield the packed states stored at one depth of the search, in arena order."""
+        for first, stop in itertools.chain.from_iterable(self.explored.batches(depth)):
+            for index in range(first, stop):
+                yield self.store.state(index)
+
+    def unpack(self, code: int) -> State:
+        """Decode a packed state into its Python values."""
+        return self.prepared.lowered.layout.unpack(code)
+
+    # --- paths ---
+
+    @property
+    def stepper(self) -> Stepper:
+        """The stepper that reports each step of an expanded state in detail."""
+        has_errors = bool(self._errors_in(self.explored.first_hit))
+        return self._stepper(lists_errors=has_errors or self.prepared.traced is None)
+
+    def _stepper(self, *, lists_errors: bool) -> Stepper:
+        """Return a stepper, made on first use. Only one that lists errors compiles the model."""
+        if lists_errors not in self._steppers:
+            make = partial(
+                Stepper, shape=self.shape, search=None if lists_errors else self.prepared
+            )
+            with Budget().applied():  # no memory limit here; `in_time` limits the time
+                made = self.compiled(("stepper", self.shape, lists_errors), make)
+            self._steppers[lists_errors] = made
+        return self._steppers[lists_errors]
+
+    def in_time(self, work: Callable[[], T]) -> T | None:
+        """Run `work` for a trace and return its result, or None if the time limit ends it.
+
+        After the limit, all such work together gets `TRACE_GRACE_SECONDS` more.
+        """
+        try:
+            with self._tracing.applied():
+                return work()
+        except OutOfTime:
+            self.trace_cut = (self._interruptible.reason,)
+            return None
+
+    def path_to(self, goal: Goal) -> ShortestPath:
+        """Build a shortest trace to a goal. Raises StatesLost, OutOfTime."""
+        # A search that was stopped in the middle of a state may lack the states that show the
+        # events of its unfinished level.
+        if self.explored.cancelled and goal.steps >= len(self.explored.levels):
+            raise OutOfTime
+        backtracker = Backtracker(self.stepper, self.explored, trace_order=self.options.trace_order)
+        return backtracker.path_to(goal)
+
+    def traced(
+        self, result: PropertyResult, goal: Goal
+    ) -> tuple[PropertyResult, ShortestPath | None]:
+        """Add to a result a shortest trace to a goal, or the reason why there is none."""
+        if goal.steps > MOST_STEPS:
+            return evolve(result, reason=TraceTooLong(goal.steps)), None
+        try:
+            path = self.in_time(lambda: self.path_to(goal))
+        except StatesLost:
+            return evolve(result, reason=TraceLost()), None
+        if path is None:
+            return evolve(result, reason=NoTimeForTrace()), None
+        return evolve(result, trace=path.trace), path
+
+    def explain(
+        self,
+        kind: ErrorKind,
+        path: ShortestPath,
+        later: Iterable[tuple[StepRecord, Where]] = (),
+        *,
+        expanded: bool = True,
+    ) -> tuple[Failure, Where | None]:
+        """Return the failure at the end of a path, and its place if the trace does not show it.
+
+        later     the errors that the checks after the search have met in the last state
+        expanded  false to leave out the errors in its guards and in `stops when`
+        """
+        own = self._errors_at_end(path, expanded=expanded)
+        for seen, where in itertools.chain(((e, self.stepper.where(e)) for e in own), later):
+            if seen.failure is not None and seen.failure.kind == kind:
+                return seen.failure, where
+        raise AssertionError("the end of the path has the failure that was seen there")
+
+    def _errors_at_end(self, path: ShortestPath, *, expanded: bool) -> Iterator[StepRecord]:
+        """Yield the records that may have a runtime error of a path's last step or state.
+
+        If `path.end`, the record of the last step, is None, the error is in the last state. If that
+        record has no failure, the step was taken, and the error is in a step property.
+        """
+        stepper = self._stepper(lists_errors=True)
+        end = path.end
+        if end is None:
+            yield from stepper.check(path.last)
+            if expanded and stepper.inside(path.last):
+                steps = stepper.steps(path.last)
+                yield from (each for each in steps if each.what in (record.GUARD, record.STOPS))
+        elif end.failure is not None:
+            yield end
+        else:
+            events = stepper.steps(path.trace.states[-2])
+            for number, seen in enumerate(events):
+                is_same = (seen.number, seen.arguments) == (end.number, end.arguments)
+                if seen.what == record.TAKEN and is_same:
+                    yield from step_failures(events, number)
+
+    def _no_initial(self, kind: ErrorKind) -> tuple[State, Failure]:
+        """Return the first candidate initial state in which `init` fails, and the failure."""
+        for code in self.combinations():
+            _, seen = self.stepper.accept(code)
+            for each in seen:
+                if each.failure is not None and each.failure.kind == kind:
+                    return self.unpack(self.stepper.code), each.failure
+        raise AssertionError("some combination has the failure that was seen")
+
+
+def discard_checkpoints(folder: Path, model: Model) -> None:
+    """Delete what searches of a model have written to a checkpoint folder, unless it is in use."""
+    for each in folder.glob(f"{model.name}-{model_digest(model)}*"):
+        discard(each)
+
+
+def _steps_to_event(expansion: int, later: int) -> int | None:
+    """Convert the level whose expansion saw an event to a number of steps; None for NEVER.
+
+    `later` is 0 for an event in the expanded states, and 1 for an event in their successors.
+    """
+    if expansion == NEVER:
+        return None
+    return max(0, expansion + later)

@@ -1,0 +1,137 @@
+"""Describes the candidate initial states, and builds the tables that the kernel enumerates.
+
+The kernel counts through the candidates like an odometer, with one *digit* for each `Choice`, and
+keeps those that satisfy `init`. With symmetry reduction it skips a candidate if exchanging two
+interchangeable members, such as two nodes, gives an earlier one. Members that are *pinned* are
+never exchanged.
+"""
+
+from __future__ import annotations
+
+import ctypes
+from collections.abc import Collection, Iterator, Sequence
+from functools import cached_property
+from itertools import accumulate, product
+from operator import contains
+from typing import NamedTuple
+
+from modelcheck.core.analysis.members import Member
+from modelcheck.engines.native.kernel.abi import Struct, struct
+from modelcheck.engines.native.memory import Words, allocate, state_words
+from modelcheck.engines.native.shape import KernelShape
+from modelcheck.support.lazy_attrs import frozen
+
+_WORD = 64
+
+
+@frozen
+class Choice:
+    """A bit field of the packed state, with the initial values that it may take.
+
+    offset  the position of its lowest bit, counted from the lowest bit of the first word
+    width   its number of bits, at least 1 and possibly more than 64
+    values  the packed values, each below 2 ** width
+    """
+
+    offset: int
+    width: int
+    values: Sequence[int]
+
+
+class Comparison(NamedTuple):
+    """Compares one choice of a candidate with the same choice after two members are exchanged.
+
+    choice, other  the positions of that choice, and of the one whose value moves there
+    renamed        the position that each value of `other` gets; None if values do not change
+    """
+
+    choice: int
+    other: int
+    renamed: tuple[int, ...] | None
+
+
+class Transposition(NamedTuple):
+    """An exchange of two members. The first unequal comparison says which candidate is earlier."""
+
+    members: tuple[Member, Member]
+    comparisons: tuple[Comparison, ...]
+
+
+@frozen
+class Combinations:
+    """The candidate initial states: the Cartesian product of the variables' initial values.
+
+    The first choice varies slowest.
+
+    base            a packed state, for the bits that no choice covers
+    transpositions  symmetries of the initial states: see `initial_order.py`
+    """
+
+    base: int
+    choices: tuple[Choice, ...] = ()
+    transpositions: tuple[Transposition, ...] = ()
+
+    def __iter__(self) -> Iterator[int]:
+        """Yield the candidates, packed."""
+        for values in product(*(choice.values for choice in self.choices)):
+            yield self._with(values)
+
+    def __contains__(self, code: int) -> bool:
+        """Return true if a packed state is a candidate, without listing them."""
+        values = [code >> each.offset & (1 << each.width) - 1 for each in self.choices]
+        return all(map(contains, self._value_sets, values)) and self._with(values) == code
+
+    @cached_property
+    def _value_sets(self) -> list[frozenset[int]]:
+        return [frozenset(each.values) for each in self.choices]
+
+    def _with(self, values: Sequence[int]) -> int:
+        code = self.base
+        for choice, value in zip(self.choices, values, strict=True):
+            code = code & ~((1 << choice.width) - 1 << choice.offset) | value << choice.offset
+        return code
+
+
+class InitialTables:
+    """The kernel's `Initial` struct, from which it enumerates candidate initial states.
+
+    Costs time and memory in proportion to the number of values.
+
+    Raises OutOfMemory.
+    """
+
+    def __init__(self, combinations: Combinations, shape: KernelShape, most_inside: int) -> None:
+        self._choices = choices = [_choice(each) for each in combinations.choices]
+        self.c = struct("Initial", count=len(choices), most_inside=most_inside)
+        self.c.done = any(not each.count for each in choices)
+        self.c.allocate("choices", len(choices))[:] = [each.address for each in choices]
+        self.c.allocate("digits", len(choices))
+        self.c.allocate("saved_digits", len(choices))
+        self.c.allocate("base", shape.words + 1)[:] = state_words(combinations.base, shape.words)[:]
+        self.c.allocate("state", shape.words + 1)
+        self.bytes = sum(each.bytes for each in (self.c, *choices))
+        self._tables = dict[tuple[int, ...], Words]()
+
+    def skip_images(self, all_: Sequence[Transposition], pinned: Collection[Member]) -> None:
+        """Skip the candidates that a transposition of unpinned members turns into earlier ones."""
+        lists = [each.comparisons for each in all_ if set(each.members).isdisjoint(pinned)]
+        words = list[int]()
+        for choice, other, renamed in (each for list_ in lists for each in list_):
+            words += (choice, other, 0 if renamed is None else self._address(renamed))
+        self.c.transpositions = len(lists)
+        self.c.allocate("comparisons", len(words))[:] = words
+        self.c.allocate("starts", len(lists) + 1)[:] = [*accumulate(map(len, lists), initial=0)]
+
+    def _address(self, table: tuple[int, ...]) -> int:
+        if table not in self._tables:
+            self._tables[table] = allocate(len(table))
+            self._tables[table][:] = list(table)
+        return ctypes.addressof(self._tables[table])
+
+
+def _choice(choice: Choice) -> Struct:
+    made = struct("Choice", offset=choice.offset, width=choice.width, count=len(choice.values))
+    size = 8 * -(-choice.width // _WORD)
+    data = b"".join(value.to_bytes(size, "little") for value in choice.values)
+    ctypes.memmove(made.allocate("values", len(data) // 8), data, len(data))
+    return made

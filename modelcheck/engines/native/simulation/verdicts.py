@@ -1,0 +1,298 @@
+"""Converts the events that a simulation has met to verdicts with shortened traces.
+
+An *event* is a numbered finding. The violation of a property has the property's position as its
+number, and each kind of runtime error has one event for each phase in which it can occur. The runs
+that led to an event are repeated to get a path, which is shortened and then confirmed.
+
+Random runs are not exhaustive. So a property without an event is undecided, and only a `reachable`
+can be found to hold.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import partial
+
+from attrs import evolve
+
+from modelcheck.core.model.model import (
+    ERROR_KINDS,
+    AlwaysPossible,
+    Liveness,
+    Model,
+    Property,
+    Reachable,
+    Refinement,
+)
+from modelcheck.core.results.expectations import check_expectations, is_listed, matters
+from modelcheck.core.results.notes import note
+from modelcheck.core.results.outcome import (
+    KINDS,
+    Origin,
+    Outcome,
+    PropertyKind,
+    PropertyResult,
+    Stats,
+    Verdict,
+)
+from modelcheck.core.results.reasons import NotInRuns, Stopped, UndecidedReason
+from modelcheck.core.results.sample import SimulationResult
+from modelcheck.engines.native.simulation.lasso import LassoShortener, RunGraph, lasso_of
+from modelcheck.engines.native.simulation.replay import NO_EVENT
+from modelcheck.engines.native.simulation.run_trace import path_of, trace_of, with_trace
+from modelcheck.engines.native.simulation.shorten import PackedPath, Shortener
+from modelcheck.engines.native.simulation.simulate import Occurrence, Simulation
+from modelcheck.engines.native.threads import in_cancellable_thread
+from modelcheck.support.diagnostics import Diagnostic, listing
+from modelcheck.support.limits import INTERRUPTION, Stop
+from modelcheck.support.stopping import (
+    NOTE_GRACE_SECONDS,
+    TRACE_GRACE_SECONDS,
+    OutOfTime,
+    StopCondition,
+    stopping_when,
+)
+
+
+class Verdicts:
+    """The verdicts of a simulation that is finished or paused. Traces are built on demand.
+
+    confirm  checks a result's trace with another engine, and raises an exception if it is wrong.
+             A violation for whose confirmation no time is left is not reported
+    """
+
+    def __init__(
+        self, simulation: Simulation, confirm: Callable[[Model, PropertyResult], PropertyResult]
+    ) -> None:
+        self._confirm = partial(confirm, simulation.check.model)
+        self._simulation = simulation
+        self._check = simulation.check
+        self._model = simulation.check.model
+        self._tally = simulation.tally()
+        end = simulation.end
+        self._met = {
+            event: each
+            for event, each in sorted(simulation.met.items())
+            if end is None or each.place <= end.place
+        }
+        self._out_of_time = simulation.out_of_time
+        self._tracing = StopCondition(simulation.is_over, TRACE_GRACE_SECONDS)
+
+    @property
+    def violated(self) -> list[str]:
+        """The names of the properties and errors that a run has violated, before confirmation."""
+        goals = {each.name for each in self._model.properties if isinstance(each, Reachable)}
+        names = dict.fromkeys(map(self._simulation.name_of, self._met))
+        return [name for name in names if name not in goals]
+
+    def of(self, name: str) -> PropertyResult:
+        """Return the result for a property, `deadlock` or a kind of runtime error."""
+        events = self._simulation.events
+        if name == "deadlock":
+            return self._of_events(name, "deadlock", [events.deadlock])
+        for number, kind in enumerate(ERROR_KINDS):
+            if name == kind:
+                firsts = (events.initial, events.checking, events.expanding, events.stepping)
+                return self._of_events(name, kind, [first + number for first in firsts])
+        number = [each.name for each in self._model.properties].index(name)
+        return self._of_property(number, self._model.properties[number])
+
+    def result(self) -> SimulationResult:
+        """Build the simulation's result, with a verdict for every property and runtime error."""
+        simulation = self._simulation
+        tally = self._tally
+        names = [*(each.name for each in self._model.properties), "deadlock", *ERROR_KINDS]
+        results = tuple(map(self.of, names))
+        actions = [action.name for action in self._model.actions]
+        enabled = tuple(zip(actions, tally.enabled, strict=True))
+        # Initial states and steps. A restart begins in a state of an earlier run instead.
+        generated = max(0, tally.runs - tally.restarts) + sum(tally.enabled)
+        stats = Stats(0, generated, 0, enabled, simulation.seconds)
+        as_expected, unmet = check_expectations(self._check, results, stats, complete=False)
+        outcome = Outcome(
+            self._check,
+            stats,
+            complete=False,
+            limits=self._limits(),
+            results=results,
+            as_expected=as_expected,
+            unmet_expectations=unmet,
+            warnings=self._warnings(),
+        )
+        options = simulation.options
+        return SimulationResult(
+            outcome,
+            options.seed,
+            options.wanted,
+            options.steps,
+            runs=tally.runs,
+            steps=tally.steps,
+            longest=tally.longest,
+            lost=tally.lost,
+            restarts=tally.restarts,
+            outgrown=tally.outgrown,
+            taken=tuple(zip(actions, tally.taken, strict=True)),
+            weights=options.weights,
+            empty=simulation.empty,
+            interrupted=simulation.interrupted,
+        )
+
+    def _limits(self) -> tuple[Stop, ...]:
+        simulation = self._simulation
+        limits = [simulation.deadline.reason] if self._out_of_time else []
+        return tuple(dict.fromkeys([*limits, INTERRUPTION] if simulation.interrupted else limits))
+
+    def _warnings(self) -> tuple[Diagnostic, ...]:
+        warnings = []
+        tally = self._tally
+        if tally.lost:
+            headline = "found no combination of initial values that satisfies `init`"
+            warnings.append(note("no-initial-state", f"{_runs(tally.lost)} {headline}"))
+        if tally.outgrown:
+            names = listing(sorted({f"{each.owner}.{each.name}" for each in tally.exceeded}), "or")
+            headline = f"{_runs(tally.outgrown)} ended where {names} grew too large"
+            warnings.append(note("keeps-growing", f"{headline}; lower `--steps`"))
+        if self._model.constraint is not None:
+            warnings.append(note("within-constraint", "the runs stay within the constraint"))
+        return tuple(warnings)
+
+    # --- results ---
+
+    def _of_property(self, number: int, each: Property) -> PropertyResult:
+        kind = KINDS[type(each)]
+        # `claims` has the liveness properties that the runs check.
+        is_checked = number in self._simulation.walks.claims
+        if isinstance(each, AlwaysPossible | Liveness | Refinement) and not is_checked:
+            reason = (
+                UndecidedReason.NOT_SIMULATED
+                if kind == "liveness"
+                else UndecidedReason.BEYOND_SIMULATION
+            )
+            return PropertyResult(each.name, kind, Verdict.UNDECIDED, reason=reason)
+        met = self._met.get(number)
+        if met is None:
+            hits = self._tally.hits
+            coverage = self._simulation.events.coverage_of(number, lambda event: bool(hits[event]))
+            if isinstance(each, Reachable):
+                return self._not_found(each.name, kind)
+            return evolve(self._not_found(each.name, kind), coverage=coverage)
+        if isinstance(each, Liveness):
+            try:
+                with self._tracing.applied():
+                    return self._of_liveness(number, each, met)
+            except OutOfTime:
+                return self._unconfirmed(each.name, kind)
+        return self._of_events(each.name, kind, [number])
+
+    def _not_found(self, name: str, kind: PropertyKind) -> PropertyResult:
+        reason = NotInRuns(self._tally.runs, is_goal=kind == "reachable")
+        return PropertyResult(name, kind, Verdict.UNDECIDED, reason=reason)
+
+    def _of_events(self, name: str, kind: PropertyKind, events: Sequence[int]) -> PropertyResult:
+        """Return the result for a property or error that any one of `events` decides.
+
+        The earliest of them counts. An event of a step needs one step more than `met.steps`, which
+        lead to the state before it. Every violation is confirmed, but its trace is shortened and
+        kept only if it `matters`, that is, can make the check fail.
+        """
+        seen = [(self._met[event].place, event) for event in events if event in self._met]
+        if not seen:
+            return self._not_found(name, kind)
+        event = min(seen)[1]
+        met = self._met[event]
+        is_step = self._simulation.events.is_of_step(event)
+        verdict = Verdict.HOLDS if kind == "reachable" else Verdict.FAILS
+        result = PropertyResult(name, kind, verdict, met.steps + is_step, shortest=False)
+        # A witness gets a trace only if an `expect` line names its property.
+        if kind == "reachable" and not is_listed(self._check, name):
+            return result
+        is_shown = matters(self._check, name)
+        try:
+            with self._tracing.applied():
+                path = self._path(event, met, shortened=is_shown)
+                traced = with_trace(result, self._simulation.replayer(), event, path)
+                traced = self._confirm(
+                    evolve(traced, origin=self._origin(met, met.steps + is_step))
+                )
+        except OutOfTime:
+            return self._unconfirmed(name, kind)
+        return traced if is_shown else result
+
+    def _unconfirmed(self, name: str, kind: PropertyKind) -> PropertyResult:
+        """Return the result for a finding whose trace the time limit or an interruption has cut."""
+        self._out_of_time = not self._simulation.interrupted
+        return PropertyResult(name, kind, Verdict.UNDECIDED, reason=Stopped(self._limits()))
+
+    def _of_liveness(self, number: int, each: Liveness, met: Occurrence) -> PropertyResult:
+        """Return the result for a liveness violation that the kernel reports. Raises OutOfTime.
+
+        The event names only the property. So each of its *claims* (a line with values for its bound
+        variables) is tried, until one has a *lasso*: a path that ends in a fair loop which violates
+        the claim. `lasso.loop` is the position at which the loop begins.
+        """
+        simulation = self._simulation
+        graph = RunGraph(simulation.walks, simulation.replayer(), simulation.bounds)
+        path = path_of(graph.replayer, simulation.path(met))
+        claims = simulation.walks.claims[number]
+        lassos = ((claim, lasso_of(graph, claim, path)) for claim in claims)
+        violations = ((claim, lasso) for claim, lasso in lassos if lasso)
+        claim, lasso = next(violations, (claims[0], None))
+        if lasso is None:  # two states had the same fingerprint
+            return self._not_found(each.name, "liveness")
+        starts = simulation.some_starts()
+        shortener = LassoShortener(
+            graph.replayer, NO_EVENT, path, starts, graph=graph, claim=claim, lasso=lasso
+        )
+        self._shorten(shortener)
+        lasso = shortener.lasso
+        trace = evolve(trace_of(graph.replayer, lasso.path), loop=lasso.loop)
+        # One run cannot show whether the property blocks somewhere, or only livelocks.
+        result = PropertyResult(
+            each.name,
+            "liveness",
+            Verdict.FAILS,
+            max(lasso.loop, len(lasso.path) - 1),  # not the step that closes the loop
+            trace,
+            claim.obligation if len(each.obligations) > 1 else None,
+            claim.binding,
+            shortest=False,
+            origin=self._origin(met, met.steps),
+        )
+        return self._confirm(result)
+
+    # --- traces ---
+
+    def _origin(self, met: Occurrence, steps: int) -> Origin:
+        options = self._simulation.options
+        return Origin(met.run, steps, options.seed, options.steps, self._model)
+
+    def _path(self, event: int, met: Occurrence, *, shortened: bool) -> PackedPath:
+        """Return the path to an event. Raises OutOfTime."""
+        simulation = self._simulation
+        if not met.legs:  # a runtime error in `init`
+            return PackedPath((met.state,), ())
+        path = path_of(simulation.replayer(), simulation.path(met), without_loops=True)
+        if not shortened:
+            return path
+        shortener = Shortener(simulation.replayer(), event, path, simulation.some_starts())
+        self._shorten(shortener)
+        # The shorter path may end in the overflow of an inferred bound, which is the same event.
+        is_real = not simulation.bounds.exceeded(event, shortener.path.states[-1])
+        return shortener.path if is_real else path
+
+    def _shorten(self, shortener: Shortener) -> None:
+        """Let a shortener work until it is done, interrupted or out of time."""
+        simulation = self._simulation
+        try:
+            if not simulation.interrupted:
+                # Shortening stops first, which leaves time to build a trace from its result.
+                with stopping_when(simulation.is_over, NOTE_GRACE_SECONDS):
+                    in_cancellable_thread(shortener.shorten)
+        except OutOfTime:
+            self._out_of_time = True
+        except KeyboardInterrupt:
+            simulation.interrupted = True
+
+
+def _runs(count: int) -> str:
+    return "1 run" if count == 1 else f"{count:,} runs"

@@ -1,0 +1,386 @@
+"""Drives the random runs of one thread: see `kernel/walk.c`.
+
+The kernel makes the runs, and keeps all their state in a struct of `Walker`. It returns to Python
+when it sees a new *event* (a numbered finding, such as a violation), and can then be resumed.
+
+A run starts in a random initial state, found by drawing *candidates* (combinations of initial
+values) until one satisfies `init`. Or it *restarts* from a pool of rarely seen states that earlier
+runs of its series have reached. Its steps depend only on its start, the seed and its number. So no
+path is stored, and `retrace` repeats the runs when one is needed.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import time
+from array import array
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from modelcheck.core.model.capacities import Inferred
+from modelcheck.engines.native.kernel.abi import C, KernelStatus, Struct, struct
+from modelcheck.engines.native.memory import Words, as_bytes, state_words
+from modelcheck.engines.native.simulation.walks import Walks
+from modelcheck.engines.native.threads import stoppable
+from modelcheck.support.lazy_attrs import frozen
+
+SERIES = 2048
+"""The number of consecutive runs that share a pool of rare states, and so need one thread."""
+
+TRIES = 1 << 16
+"""The number of candidates that a run draws before it requests a list of initial states."""
+
+MOST_LISTED = 1 << 24
+"""The largest number of candidates that are enumerated to list the initial states."""
+
+TRIES_BEFORE_REPAIR = 1 << 10
+"""With more candidates, a run draws this many, and then repairs the last in up to TRIES steps."""
+
+LIGHTEST = 0.01
+HEAVIEST = 100
+"""The range of an action's weight, apart from 0. The kernel counts in units of the lightest."""
+
+_WORD_BYTES = 8
+_SCANNED_AT_ONCE = 1 << 14
+_MOST_RARE_STATES = 1 << 10
+_MOST_POOL_WORDS = 1 << 18
+_CLAIM_KINDS = {
+    "leads to": C.LEADS_TO,
+    "always eventually": C.ALWAYS_EVENTUALLY,
+    "eventually": C.EVENTUALLY,
+    "eventually always": C.EVENTUALLY_ALWAYS,
+}
+
+
+class Leg(NamedTuple):
+    """One run's share of a path: it ends when the path has `steps` steps, and the next restarts."""
+
+    run: int
+    steps: int
+
+
+@frozen
+class Tally:
+    """The accumulated counts of a set of random runs.
+
+    lost      the number of runs that found no initial state
+    restarts  the number of runs that began in a rare state of an earlier run
+    outgrown  the number of runs that ended because a value exceeded the largest inferred bound
+    exceeded  those bounds
+    enabled   for each action, the number of its enabled instances
+    taken     for each action, the number of its steps
+    hits      a byte for each event, not 0 if it was seen
+    """
+
+    runs: int
+    steps: int
+    longest: int
+    lost: int
+    restarts: int
+    outgrown: int
+    exceeded: frozenset[Inferred]
+    enabled: tuple[int, ...]
+    taken: tuple[int, ...]
+    hits: bytes
+
+    def __add__(self, other: Tally) -> Tally:
+        return Tally(
+            runs=self.runs + other.runs,
+            steps=self.steps + other.steps,
+            longest=max(self.longest, other.longest),
+            lost=self.lost + other.lost,
+            restarts=self.restarts + other.restarts,
+            outgrown=self.outgrown + other.outgrown,
+            exceeded=self.exceeded | other.exceeded,
+            enabled=tuple(a + b for a, b in zip(self.enabled, other.enabled, strict=True)),
+            taken=tuple(a + b for a, b in zip(self.taken, other.taken, strict=True)),
+            hits=bytes(a | b for a, b in zip(self.hits, other.hits, strict=True)),
+        )
+
+
+def empty_tally(walks: Walks) -> Tally:
+    """Return the tally of zero runs, with all counts at zero."""
+    zeros = (0,) * len(walks.program.model.actions)
+    return Tally(
+        runs=0,
+        steps=0,
+        longest=0,
+        lost=0,
+        restarts=0,
+        outgrown=0,
+        exceeded=frozenset(),
+        enabled=zeros,
+        taken=zeros,
+        hits=bytes(walks.shape.hits),
+    )
+
+
+class Walker:
+    """Executes a series of random runs in one thread, and counts their steps and events.
+
+    `walks` has the compiled model and the liveness *claims* by their event. A claim is one line of
+    a property with values for its bound variables. `walks.total` is the number of candidates.
+
+    In the kernel's struct `c`, `source` is the current state. `step` counts from an initial state,
+    also across restarts. `stage` says how far the work on that state has got, and is `BEFORE` until
+    a run has begun. `starts_count` is -1 until `use_starts` is called.
+
+    weights  the weights of actions by name; the others have 1
+    """
+
+    def __init__(
+        self, walks: Walks, seed: int, most_steps: int, weights: Mapping[str, float] | None = None
+    ) -> None:
+        assert walks.tables is not None
+        self.walks = walks
+        self.shape = shape = walks.shape
+        self.most_steps = most_steps
+        self.c = c = struct("Walk", seed=seed, starts_count=-1)
+        c.initial = walks.tables.c.address
+        if walks.total > MOST_LISTED:
+            c.tries = TRIES_BEFORE_REPAIR
+            c.repairs = TRIES
+        else:
+            c.tries = TRIES if walks.combinations.choices else 1
+        self.known = as_bytes(c.allocate("known", shape.hit_words))
+        self.hits, self._counts = shape.allocate_reports(c)
+        for state in ("source", "previous", "chosen", "free", "outside"):
+            c.allocate(state, shape.words + 1)
+        actions = walks.program.model.actions
+        c.action_count = len(actions)
+        given = [round((weights or {}).get(each.name, 1) / LIGHTEST) for each in actions]
+        c.allocate("given_weights", len(actions))[:] = given
+        c.allocate("is_fault", len(actions))[:] = [each.fault for each in actions]
+        c.allocate("weights", len(actions))
+        self._taken = c.allocate("taken", len(actions))
+        # `goal` and `premise` are positions among the predicates. The status has a byte per claim.
+        self._claims = [
+            struct(
+                "RunClaim",
+                kind=_CLAIM_KINDS[claim.obligation.kind],
+                event=event,
+                goal=claim.goal,
+                premise=claim.goal if claim.premise is None else claim.premise,
+            )
+            for event, claims in walks.claims.items()
+            for claim in claims
+        ]
+        c.status_words = -(-len(self._claims) // _WORD_BYTES)
+        c.allocate("status", c.status_words)
+        self._loops = self._new_loops() if self._claims else None
+        self._pool = self._new_pool()
+        self._starts = array("q")
+        self.last_seconds = 0.0
+        """The processor time of the last call of `walk`."""
+        self._outgrown = 0
+        self._exceeded = frozenset[Inferred]()
+        self._polls = walks.program.module.polls
+
+    def _new_loops(self) -> Struct:
+        """Allocate and attach the tables with which the kernel finds fair loops in a run.
+
+        They are a chained hash table of the fingerprints of the run's states, and a hash table of
+        the fair actions with their arguments, which is at most half full. Lengths are in words.
+        """
+        loops = struct("Loops", claim_count=len(self._claims))
+        loops.allocate("claims", len(self._claims))[:] = [each.address for each in self._claims]
+        loops.status = self.c.status
+        loops.allocate("truths", len(self.walks.predicates) // _WORD_BYTES + 1)
+        loops.allocate("fingerprints", self.most_steps + 1)
+        loops.allocate("earlier", self.most_steps + 1)
+        loops.bucket_mask = (2 << self.most_steps.bit_length()) - 1
+        loops.allocate("buckets", loops.bucket_mask + 1)
+        loops.allocate("instances", C.INSTANCE_SLOTS * struct("RunInstance").bytes // _WORD_BYTES)
+        loops.allocate("used", C.INSTANCE_SLOTS // 2)
+        self.c.loops = loops.address
+        return loops
+
+    def _new_pool(self) -> Struct:
+        """Allocate and attach the pool of rare states.
+
+        An entry has a header, the state, and the status of the claims there. Only the bits of a
+        state under the mask `relevant` count towards its rarity.
+        """
+        c = self.c
+        program = self.walks.program
+        pool = struct("Pool", entry_words=C.RARE_HEADER_WORDS + self.shape.words + c.status_words)
+        pool.capacity = max(1, min(_MOST_RARE_STATES, _MOST_POOL_WORDS // pool.entry_words))
+        pool.allocate("entries", pool.capacity * pool.entry_words)
+        self._features = pool.allocate("counts", C.FEATURE_SLOTS // 2)
+        self._parents = c.allocate("parents", 2 * SERIES)
+        relevant = (1 << 8 * _WORD_BYTES * self.shape.words) - 1
+        if program.model.history is not None:
+            # The number of a history depends on which thread met it first.
+            entry = program.layout.entries[program.model.history_position]
+            relevant ^= (1 << entry.bits) - 1 << entry.offset
+        c.point("relevant", state_words(relevant, self.shape.words))
+        c.pool = pool.address
+        return pool
+
+    # --- runs ---
+
+    def begin(self, first: int, last: int) -> None:
+        """Reset the counts, and start on the series of the runs in `range(first, last)`."""
+        assert last - first <= SERIES
+        c = self.c
+        c.run = c.first = first
+        c.last = last
+        c.most_steps = self.most_steps
+        c.stage = C.BEFORE
+        c.step = c.abandon = 0
+        c.steps = c.runs = c.longest = c.lost = c.restarts = 0
+        self._outgrown = 0
+        self._exceeded = frozenset()
+        self._pool.size = 0
+        self.hits[:] = bytes(len(self.hits))
+        for counts in (self._counts, self._taken, self._features):
+            ctypes.memset(counts, 0, ctypes.sizeof(counts))
+
+    def walk(self) -> KernelStatus:
+        """Continue the random runs, without the GIL, until they finish or need attention.
+
+        Raises OutOfTime.
+        """
+        function = stoppable(self.walks.code.native.function("walk", 1), polls=self._polls)
+        began = time.thread_time()
+        try:
+            return KernelStatus(function(self.c.address))
+        finally:
+            self.last_seconds = time.thread_time() - began
+
+    def stop(self, wanted: bool = True) -> None:
+        """Ask `walk` to return soon, or withdraw that request if `wanted` is false."""
+        self.c.stop = int(wanted)
+
+    def abandon(self, exceeded: Iterable[Inferred]) -> None:
+        """End the current run, because one of its values has exceeded these inferred bounds."""
+        self.c.abandon = 1
+        self._outgrown += 1
+        self._exceeded |= frozenset(exceeded)
+
+    @property
+    def place(self) -> tuple[int, int, int]:
+        """The walker's current run, step and stage, as a tuple that sorts in simulation order."""
+        return self.c.run, self.c.step, self.c.stage
+
+    @property
+    def state(self) -> bytes:
+        """The walker's current state, packed."""
+        return ctypes.string_at(self.c.source, self.shape.words * _WORD_BYTES)
+
+    @property
+    def outside(self) -> tuple[int, bytes]:
+        """The position and packed state of the last checked successor outside the constraint."""
+        state = ctypes.string_at(self.c.outside, self.shape.words * _WORD_BYTES)
+        return self.c.outside_position, state
+
+    @property
+    def legs(self) -> tuple[Leg, ...]:
+        """The runs that lead from an initial state to the current state, in order."""
+        legs = [Leg(self.c.run, self.c.step)]
+        while True:
+            # Each run has two words: the run from which it restarted (negative if none), and the
+            # step.
+            at = 2 * (legs[-1].run - self.c.first)
+            if self._parents[at] < 0:
+                return tuple(reversed(legs))
+            legs.append(Leg(*self._parents[at : at + 2]))
+
+    def tally(self, *, with_current: bool = False) -> Tally:
+        """Return the counts since `begin`. An unfinished run is counted only `with_current`."""
+        c = self.c
+        return Tally(
+            runs=c.runs + (with_current and c.stage != C.BEFORE),
+            steps=c.steps,
+            longest=max(c.longest, c.step),
+            lost=c.lost,
+            restarts=c.restarts,
+            outgrown=self._outgrown,
+            exceeded=self._exceeded,
+            enabled=tuple(self._counts[: c.action_count]),
+            taken=tuple(self._taken[:]),
+            hits=bytes(self.hits),
+        )
+
+    # --- events ---
+
+    def new_events(self) -> list[int]:
+        """Return the events that were seen and are not ignored."""
+        events = range(self.shape.hits)
+        return [event for event in events if self.hits[event] and not self.known[event]]
+
+    def ignore(self, events: Iterable[int]) -> None:
+        """Stop the given events from making `walk` return."""
+        for event in events:
+            self.known[event] = 255
+
+    # --- initial states ---
+
+    def list_starts(self) -> Iterator[array[int]]:
+        """Enumerate the candidates that satisfy `init`, yielding all numbers so far per batch."""
+        function = stoppable(self.walks.code.native.function("starts", 4), polls=self._polls)
+        out = (ctypes.c_int64 * (_SCANNED_AT_ONCE + 1))()
+        starts = array("q")
+        total = self.walks.total
+        for first in range(0, total, _SCANNED_AT_ONCE):
+            count = min(_SCANNED_AT_ONCE, total - first)
+            found = function(self.c.address, first, count, ctypes.addressof(out))
+            starts.extend(out[:found])
+            yield starts
+
+    def initial_state(self, number: int) -> bytes:
+        """Return the packed initial state for a number that `list_starts` has yielded."""
+        out = ctypes.c_int64()
+        function = stoppable(self.walks.code.native.function("starts", 4), polls=self._polls)
+        function(self.c.address, number, 1, ctypes.addressof(out))
+        return self.state
+
+    def use_starts(self, starts: array[int]) -> None:
+        """Set the initial states to fall back on when random draws fail `init`.
+
+        If the list is empty, such a run is counted as lost.
+        """
+        self._starts = starts
+        self.c.starts = starts.buffer_info()[0]
+        self.c.starts_count = len(starts)
+
+    # --- one run again ---
+
+    def states_of(self, run: int) -> list[bytes]:
+        """Execute one random run and return its packed states; [] if it finds no initial state."""
+        self.use_starts(array("q"))
+        log = self.retrace([Leg(run, self.most_steps)])
+        return [] if self.c.lost else [state for _, state in log]
+
+    def retrace(self, legs: Sequence[Leg]) -> list[tuple[int, bytes]]:
+        """Repeat the runs that lead to a state, and return the log of the path.
+
+        Each entry has the position of the chosen step among the previous state's successors, and
+        the packed state. The first entry is for the initial state.
+        """
+        c = self.c
+        words = self.shape.words + 1
+        log = c.allocate("log", (legs[-1].steps + 1) * words)
+        self.ignore(range(self.shape.hits))
+        step = 0
+        for number, leg in enumerate(legs):
+            self.begin(leg.run, leg.run + 1)
+            # A later leg starts in the state where the one before ended, and not from the pool.
+            c.continues = int(number > 0)
+            c.step = step
+            c.most_steps = leg.steps
+            while self.walk() is not KernelStatus.DONE:
+                pass
+            step = c.step
+        c.log = c.continues = 0
+        return read_log(log, words, step + 1)
+
+
+def read_log(log: Words, words: int, count: int) -> list[tuple[int, bytes]]:
+    """Decode the first `count` entries of a walk's log into (number, packed state) pairs.
+
+    Each entry takes `words` words.
+    """
+    data = as_bytes(log)
+    starts = range(0, count * words, words)
+    return [(log[at], bytes(data[8 * (at + 1) : 8 * (at + words)])) for at in starts]

@@ -1,0 +1,71 @@
+"""Compiles a model for random runs, together with the liveness claims that the runs check."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable
+from functools import partial
+
+from attrs import evolve, field
+
+from modelcheck.core.model.model import Liveness, Model
+from modelcheck.engines.native.graph.claims import BoundObligation, Choices, claims_of
+from modelcheck.engines.native.lower.claims import Predicate, lower_walks
+from modelcheck.engines.native.lower.program import Program
+from modelcheck.engines.native.search.initial import Combinations, InitialTables
+from modelcheck.engines.native.search.prepare import AT_ONCE, combinations, shape_of
+from modelcheck.engines.native.shape import KernelShape
+from modelcheck.engines.native.tier_up import TieredCode
+from modelcheck.support.lazy_attrs import frozen
+
+
+@frozen(eq=False)
+class Walks:
+    """A model compiled for random runs, with its candidate initial states.
+
+    claims      the liveness claims that runs check, by the position of their property in the model.
+                That is also the event that reports their violation
+    predicates  the state predicates that the claims refer to
+    code        all its versions make the same runs
+    tables      the kernel's tables of initial values; None if some variable has none
+    """
+
+    program: Program
+    shape: KernelShape
+    claims: dict[int, tuple[BoundObligation, ...]]
+    predicates: tuple[Predicate, ...]
+    combinations: Combinations = field(repr=False)
+    tables: InitialTables | None = field(repr=False)
+    code: TieredCode = field(repr=False)
+
+    @property
+    def total(self) -> int:
+        """The number of candidate initial states, before `init` filters them."""
+        return math.prod(len(choice.values) for choice in self.combinations.choices)
+
+
+def _any_property(name: str) -> bool:
+    return True
+
+
+def compile_walks(
+    model: Model, choices: Choices | None = None, is_wanted: Callable[[str], bool] = _any_property
+) -> Walks:
+    """Compile a model for random runs, without optimisation. Raises Unsupported, OutOfMemory.
+
+    choices  if given, the runs check the liveness properties whose names `is_wanted` accepts
+    """
+    predicates: list[Predicate] = []
+    claims = {
+        number: claims_of(each, model, choices, predicates)
+        for number, each in enumerate(model.properties)
+        if choices is not None and isinstance(each, Liveness) and is_wanted(each.name)
+    }
+    write = partial(lower_walks, model, tuple(predicates))
+    program = write(AT_ONCE)
+    shape = evolve(shape_of(program), actions=len(model.actions) + model.limit_counts)
+    code = TieredCode("walk", shape, program.module, write)
+    first = combinations(program, code.native)
+    empty = any(not choice.values for choice in first.choices)
+    tables = None if empty else InitialTables(first, shape, 0)
+    return Walks(program, shape, claims, tuple(predicates), first, tables, code)

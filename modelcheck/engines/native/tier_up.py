@@ -1,0 +1,287 @@
+"""Tier-up: code that runs for long is replaced by optimised code, and nothing waits for that.
+
+Searches, passes, traces and random runs all begin with unoptimised code, and have one rule. The
+optimiser starts in the background once the time for which the code has run, plus half of the
+estimated remaining time, is as long as optimising will take. The caller switches between two calls
+of the kernel: all state is in memory that both versions share. If the work ends first, the compiler
+finishes for the next run: see `handover.py`.
+
+Small code passes through a middle tier, with the same IR as the last but only a few of its passes.
+"""
+
+from __future__ import annotations
+
+import atexit
+import time
+from collections.abc import Callable, Mapping, Sequence
+from concurrent.futures import Future
+from ctypes import c_uint64
+from threading import Thread, get_ident
+from typing import NamedTuple
+
+from modelcheck.engines.native.background_compile import compile_ir, optimise_ir
+from modelcheck.engines.native.budget import Budget, OutOfTime
+from modelcheck.engines.native.handover import Handover, new_handover
+from modelcheck.engines.native.ir import Module
+from modelcheck.engines.native.jit import LIGHT, Native, cache_key
+from modelcheck.engines.native.link import text_for_kernel, with_kernel
+from modelcheck.engines.native.lower import lending
+from modelcheck.engines.native.lower.program import Program
+from modelcheck.engines.native.memory import available_memory
+from modelcheck.engines.native.shape import KernelShape
+from modelcheck.support.cache import cached, is_cached
+from modelcheck.support.callbacks import do_nothing
+
+FOR_LONG_SEARCHES = 2
+"""The LLVM optimisation level. In measurements, level 3 compiled longer and ran no faster."""
+
+_KERNEL_SECONDS = 0.7
+_LINES_PER_SECOND = 3_000
+"""The optimiser's measured time for the kernel, and its speed in lines of the unoptimised IR."""
+
+_LIGHT_SHARE = 0.3
+_MOST_LIGHT_LINES = 10_000
+"""The middle tier's share of that time. For more lines it saves too little to be worth a step."""
+
+_PATIENCE_AFTER_LIGHT = 3
+"""The last tier gains little over the middle one, so the code must first run for this many times
+its cost. That does not apply to a middle tier from the cache, since such work is being repeated,
+nor under symmetry reduction, where the middle tier took up to half as long again as the last."""
+
+_TRUSTED = 30
+"""Early estimates are poor, so the remaining time counts as at most this times the time so far."""
+
+_LEAST_BYTES = 1 << 26
+"""The free memory needed to start the compiler without starving the search."""
+
+
+class _Source(NamedTuple):
+    """The input of both optimised tiers, as `compile_ir` takes it."""
+
+    text: str
+    parts: tuple[str, ...]
+    addresses: str
+
+
+class TieredCode:
+    """A model's machine code, linked with the kernel file `part`.c. Raises as `compile_ir`.
+
+    module  the model's IR, which is compiled at `level`
+    write   lowers the model again for a higher level; None if the code is never replaced
+    constants  those of the kernel file that are not in `shape`
+    first   the code to begin with, if `module` has been compiled already
+    native  the best code so far. Earlier code stays loaded, because it may still be called
+    lent_step  the address of the function that `native` lends to passes; 0 if it lends none
+    spent   the processor seconds for which the code has run, in all searches that share it
+    """
+
+    def __init__(
+        self,
+        part: str,
+        shape: KernelShape,
+        module: Module,
+        write: Callable[[int], Program] | None,
+        level: int = 0,
+        constants: Mapping[str, int] | None = None,
+        first: Native | None = None,
+    ) -> None:
+        constants = constants or {}
+        self.shape = shape
+        self.lent_step = c_uint64()
+        self.first = first or with_kernel(part, module, shape, level, **constants)
+        self._loaded = list[Native]()
+        self._use(self.first)
+        text = module.text()
+        self.spent = 0.0
+        self._part = part
+        self._write = write
+        self._constants = constants
+        self._lines = text.count("\n")
+        self._job: _Job | None = None
+        self._source: _Source | None = None
+        self._has_switched = False
+        self._levels = list[int]()  # those that are still to come
+        if write is not None and level == 0:
+            self._levels = [LIGHT] if self._lines <= _MOST_LIGHT_LINES else []
+            self._levels.append(FOR_LONG_SEARCHES)
+        self._was_long = ["optimised", part, text]  # a hint: avoids lowering again in vain
+        if not self.is_final and is_cached(self._was_long):
+            self._use_cached()
+
+    @property
+    def is_final(self) -> bool:
+        """True if `native` will not be replaced."""
+        return not self._levels
+
+    @property
+    def cost(self) -> float:
+        """The estimated processor seconds of the next optimisation."""
+        full = _KERNEL_SECONDS + self._lines / _LINES_PER_SECOND
+        return full * _LIGHT_SHARE if LIGHT in self._levels else full
+
+    @property
+    def is_optimising(self) -> bool:
+        """True from the start of an optimisation until `advance` has taken its result."""
+        return self._job is not None
+
+    def is_due(self, remaining: float = 0.0) -> bool:
+        """Return true if the optimiser should start, with `remaining` seconds of work expected.
+
+        At a cost of 2 s, it is due after 2 s without an estimate, or after 0.5 s if 3 s remain.
+        """
+        if self.is_final or self.is_optimising:
+            return False
+        if self._has_switched and not self.shape.symmetry:
+            return self.spent >= _PATIENCE_AFTER_LIGHT * self.cost
+        return self.spent + min(remaining, _TRUSTED * self.spent) / 2 >= self.cost
+
+    def advance(self, memory: int, remaining: float = 0.0) -> bool:
+        """Start the optimiser if it is due, or take its code; return true if `native` has changed.
+
+        memory  the bytes that the compiler may use
+        """
+        if self.is_due(remaining):
+            if available_memory() < _LEAST_BYTES:
+                self._levels = []
+            else:
+                self._job = _Job(self._optimised, memory)
+        if self._job is None or not self._job.result.done():
+            return False
+        job = self._job
+        self._job = None
+        job.stop(keep=False)
+        if isinstance(job.result.exception(), OutOfTime):  # it was stopped, and may start again
+            self.spent = 0.0
+            return False
+        if job.result.exception() is not None:  # without memory, thread or process, the code stays
+            self._levels = []
+            return False
+        self._use(job.result.result())
+        del self._levels[0]
+        self._has_switched = True
+        return True
+
+    def _use(self, native: Native) -> None:
+        self._loaded.append(native)
+        self.native = native
+        self.lent_step.value = native.address(lending.NAME)
+
+    def _use_cached(self) -> None:
+        """Switch to the best code that an earlier run has left, if there is any."""
+        text, parts, addresses = self._lowered_again()
+        for level in reversed(self._levels):
+            if is_cached(cache_key(text, level, parts)):
+                self._use(compile_ir(text, level, parts, addresses))
+                self._levels = [each for each in self._levels if each > level]
+                return
+
+    def _lowered_again(self) -> _Source:
+        assert self._write is not None
+        if self._source is None:
+            module = self._write(FOR_LONG_SEARCHES).module
+            text = text_for_kernel(module, self.shape, **self._constants)
+            self._source = _Source(text, (self._part, *module.parts), module.addresses)
+        return self._source
+
+    def _optimised(self, memory: int, handover: Handover | None) -> Native:
+        text, parts, addresses = self._lowered_again()
+        cached(self._was_long, bytes)  # before compiling, which may outlast this process
+        return optimise_ir(text, self._levels[0], parts, addresses, memory, handover)
+
+
+class TierUp:
+    """Times one piece of work, and has the code that it runs optimised, in the order of `codes`.
+
+    memory     the bytes that the compiler may use
+    on_switch  called when one of the codes has changed
+    """
+
+    def __init__(
+        self, memory: int, codes: Sequence[TieredCode], on_switch: Callable[[], object] = do_nothing
+    ) -> None:
+        self._memory = memory
+        self._codes = codes
+        self._on_switch = on_switch
+        self._began = self._charged = time.process_time()
+
+    def charge(self) -> None:
+        """Add the processor time since the last call to the time for which the codes have run."""
+        now = time.process_time()
+        for code in self._codes:
+            code.spent += now - self._charged
+        self._charged = now
+
+    def tick(self, factor: float = 1.0) -> None:
+        """Apply the rule. Call this often while the work goes on.
+
+        factor  the estimated size of the whole work, divided by that of the work so far
+        """
+        self.charge()
+        # One at a time, and no code gets a second optimisation while another lacks its first.
+        waiting = (each for each in self._codes if not each.is_final)
+        code = min(
+            waiting, key=lambda e: (not e.is_optimising, e.native is not e.first), default=None
+        )
+        remaining = (self._charged - self._began) * (factor - 1)
+        if code is not None and code.advance(self._memory, remaining):
+            self._on_switch()
+
+
+class _Job:
+    """An optimisation in the background: a thread lowers the model, and waits for the compiler."""
+
+    def __init__(self, work: Callable[[int, Handover | None], Native], memory: int) -> None:
+        self.owner = get_ident()
+        self.result = Future[Native]()
+        self._budget = Budget()
+        self._handover = new_handover()
+        # A daemon, because Python would otherwise wait for it before it calls `_stop_at_exit`.
+        self.thread = Thread(target=self._run, args=(work, memory), name="compile", daemon=True)
+        _JOBS.add(self)
+        try:
+            self.thread.start()
+        except (RuntimeError, MemoryError) as error:
+            self.result.set_exception(error)
+
+    def _run(self, work: Callable[[int, Handover | None], Native], memory: int) -> None:
+        try:
+            with self._budget.applied():
+                self.result.set_result(work(memory, self._handover))
+        except Exception as error:
+            self.result.set_exception(error)
+
+    def stop(self, *, keep: bool) -> None:
+        """Stop waiting for the compiler, and let it finish alone or kill it."""
+        if self._budget.deadline.has_expired:
+            return
+        if self._handover is not None and keep:
+            self._handover.give()
+        self._budget.deadline.cancel()
+        self.result.add_done_callback(self._forget)
+
+    def _forget(self, _: object) -> None:
+        _JOBS.discard(self)
+        if self._handover is not None:
+            self._handover.close()
+
+
+_JOBS = set[_Job]()
+
+
+def stop_optimising(*, keep: bool) -> None:
+    """Stop waiting for the optimisations that this thread has started, because its work has ended.
+
+    keep  let their compilers finish for the next run; otherwise they are killed
+    """
+    for job in _JOBS.copy():
+        if job.owner == get_ident():
+            job.stop(keep=keep)
+
+
+@atexit.register
+def _stop_at_exit() -> None:
+    """The process must not end while a thread is inside LLVM."""
+    for job in _JOBS.copy():
+        job.stop(keep=False)
+        if job.thread.is_alive():
+            job.thread.join()

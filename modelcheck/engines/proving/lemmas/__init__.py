@@ -1,0 +1,143 @@
+"""Automatic lemma discovery: proofs `by pdr`, and suggestions after a failed induction.
+
+Nothing here is trusted: a lemma counts only after `engines/solver/engine.py` has proved it by
+induction.
+
+Start at `search.py`. `atoms.py` and `clauses.py` define what a candidate is, and `vocabulary.py`
+lists its kinds. `samples.py` collects reachable states, `rows.py` evaluates candidates in them, and
+`separate.py` finds one that excludes a bad state. `any_size.py` has the solver prove the result.
+
+A name such as `token_bucket` is that of a protocol in the proof benchmarks.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from itertools import count, islice, takewhile
+
+from attrs import evolve
+
+from modelcheck.core.model.model import Invariant
+from modelcheck.core.model.proof import Argument, Proof
+from modelcheck.core.model.terms import Term
+from modelcheck.core.results.proof import GoalResult, ProofVerdict, Suggestion
+from modelcheck.engines.proving.lemmas.instance import Violated
+from modelcheck.engines.proving.lemmas.partial import partial_proof
+from modelcheck.engines.proving.lemmas.search import LemmaSearch
+from modelcheck.engines.proving.lemmas.sizes import Sizes
+from modelcheck.engines.proving.lemmas.text import declaration
+from modelcheck.engines.solver.counterexample import Example
+from modelcheck.engines.solver.formulas.symbols import Unsupported
+from modelcheck.engines.solver.queries import SolverEffort
+from modelcheck.engines.solver.task import Task
+from modelcheck.support.stopping import OutOfTime, WorkLimit
+
+__all__ = ["prove_by_pdr", "suggest_lemma"]
+
+SUGGESTION_WORK = 1_500_000
+"""The work for lemmas that complete a proof, in the units of `WorkLimit`: about 20 processor
+seconds. The fallback search gets a third as much again."""
+
+_SALVAGE_SHARE = 0.15
+_SALVAGE_SECONDS = 10.0
+"""The part of the time of `by pdr` that is kept for the report of a failure, and its maximum."""
+
+_NO_INSTANCE = (
+    "the search for lemmas needs a small instance, and the file allows none; "
+    "`modelcheck check` shows the errors of an instance"
+)
+_VIOLATED = "a run of a small instance violates a goal or a lemma"
+_NEEDS_BUDGET = (
+    "a goal or a lemma fails if each fault may happen once more than its budget allows, and no "
+    "lemma can read a budget; state the assumption as a guard of the fault, such as "
+    "`when forall n in Node: n.up`"
+)
+
+
+def prove_by_pdr(
+    task: Task, argument: Argument, known: tuple[Invariant, ...]
+) -> tuple[GoalResult, Sizes | None]:
+    """Prove an argument `by pdr`: search for a strengthening lemma, then use it in an induction.
+
+    Also return the sizes of an instance in which a run has broken a goal or a lemma, if one has.
+
+    known  invariants that earlier arguments have proved
+    """
+    proof = task.proof
+    options = task.options
+    before = takewhile(lambda each: each != argument, proof.arguments)
+    name = _unused("Found", proof, sum(each.method == "pdr" for each in before))
+    unknown = GoalResult(argument, ProofVerdict.UNKNOWN, ())
+    allowed = options.within(options.pdr_seconds)
+    seconds = allowed.deadline.remaining() or 0.0
+    limited = allowed.within(seconds - min(_SALVAGE_SHARE * seconds, _SALVAGE_SECONDS))
+    search = LemmaSearch(evolve(task, options=limited), argument, known)
+    try:
+        with limited.stopping():
+            result = search.prove(name)
+        # The search has a solver for each finite instance that it could use.
+        reason = "no lemmas were found that prove it" if search.solvers else _NO_INSTANCE
+    except Violated as violated:
+        reason = _NEEDS_BUDGET if violated.beyond_budgets else _VIOLATED
+        return evolve(unknown, reason=reason), violated.sizes
+    except OutOfTime:
+        result = None
+        reason = "no lemmas were found in time; allow more with `--seconds`"
+    except Unsupported as unsupported:
+        return evolve(unknown, reason=unsupported.reason), None
+    if result is None:
+        task.on_progress("looking for lemmas: proving those that are inductive")
+        partial = partial_proof(search, name, allowed.within(_SALVAGE_SECONDS))
+        return evolve(unknown, reason=reason, partial=partial), None
+    # There is no lemma if the goals turned out to be inductive by themselves.
+    text = None if result.lemma is None else declaration(result.lemma, proof)
+    return evolve(result, argument=argument, lemma_text=text), None
+
+
+def suggest_lemma(
+    task: Task, argument: Argument, known: tuple[Invariant, ...], example: Example
+) -> tuple[Suggestion | None, bool]:
+    """Find a lemma that completes a failed induction, or at least excludes its counterexample.
+
+    Either is proved for any size, assuming the `known` invariants. Return the lemma or None,
+    and whether the search for the first kind was cut off. It is bounded by its work, so that the
+    load of the machine does not change the suggestion.
+    """
+    name = _unused("Suggested", task.proof)
+
+    def suggestion(lines: Sequence[Term], proves: bool) -> Suggestion:
+        return Suggestion(declaration(Invariant(name, tuple(lines)), task.proof), proves)
+
+    options = evolve(task.options, effort=SolverEffort.LITTLE)
+    task = evolve(task, options=options, certificate=None)
+    whole = LemmaSearch(task, argument, known)
+    is_cut_off = False
+    try:
+        with WorkLimit(options.deadline.is_over, SUGGESTION_WORK).applied():
+            result = whole.prove(name)
+        if result is not None and result.lemma is not None:
+            # A rank is checked only later.
+            return suggestion(result.lemma.parts, not argument.rankings), False
+    except OutOfTime:
+        is_cut_off = True
+    except (Violated, Unsupported):
+        return None, False
+
+    def search(*lemmas: Invariant) -> LemmaSearch:
+        return LemmaSearch(task, Argument((), lemmas, "induction"), known, whole)
+
+    limit = WorkLimit(options.deadline.is_over, SUGGESTION_WORK // 3)
+    with suppress(Violated, OutOfTime, Unsupported), limit.applied():
+        # The fallback leaves the goals aside. It takes a candidate that excludes the first state of
+        # the counterexample, and proves that alone, with further lemmas if it needs them.
+        for line in search().against(example):
+            if (result := search(Invariant("#first", (line,))).prove(name)) is not None:
+                lines = [line, *(result.lemma.parts if result.lemma else ())]
+                return suggestion(lines, proves=False), is_cut_off
+    return None, is_cut_off
+
+
+def _unused(stem: str, proof: Proof, skipped: int = 0) -> str:
+    names = (f"{stem}{number if number > 1 else ''}" for number in count(1))
+    return next(islice((each for each in names if each not in proof.names), skipped, None))

@@ -1,0 +1,583 @@
+"""Generates the quantified elements of candidate lemmas, and the operands read from them.
+
+In `forall n in Node, m in sent: m.term <= n.term`, the *elements* are `n` and `m`, and the
+*operands* are `m.term` and `n.term`. The domains that an element can have (a type, a set in the
+state, the indices of a sequence) are numbered, and that number is its *kind*. A *place* is the pair
+of an element's position among the quantifiers and its kind. An operand's `uses` has a bit for the
+position of each element that it mentions.
+
+Operands are grown from *roots*: variables, parameters, `let`s and the elements themselves. Each
+gives its components (fields, the item of an option, a length), and may be a key into a *holder*, a
+map or a sequence. The result of a lookup is `indirect` and is not used as a key again, which keeps
+the operands few. A *pattern* is an expression of the file with holes, which operands fill.
+
+An operand's `guards` are the conditions under which it is defined. It is `static` if it reads only
+variables that never change, and one with a greater `weight` is tried later. A variable's
+`owner.key` is the type of the members of its `each` group, or None if it has only one copy.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterable, Iterator, Sequence
+from itertools import combinations, islice, product
+
+from attrs import evolve
+
+from modelcheck.core.model.proof import Proof
+from modelcheck.core.model.subtypes import agree
+from modelcheck.core.model.terms import (
+    At,
+    Binder,
+    Call,
+    Domain,
+    Get,
+    Interval,
+    IsPresent,
+    IsVariant,
+    Item,
+    Lookup,
+    Make,
+    Name,
+    Next,
+    Number,
+    OperationResult,
+    Or,
+    Parameter,
+    Read,
+    Size,
+    Term,
+    Universe,
+    Values,
+    literal,
+)
+from modelcheck.core.model.types import (
+    BOOL,
+    INT,
+    Bag,
+    Int,
+    Map,
+    Option,
+    Range,
+    Seq,
+    Set,
+    Sort,
+    Type,
+    Union,
+    origin_of,
+)
+from modelcheck.core.model.variables import Variable
+from modelcheck.core.model.visit import dependencies, walk
+from modelcheck.engines.proving.lemmas.atoms import (
+    INNER,
+    Operand,
+    Place,
+    constructed_type,
+    guards_of,
+)
+from modelcheck.engines.proving.lemmas.patterns import Pattern, key_types, patterns, within
+from modelcheck.engines.proving.lemmas.slices import variables_read
+from modelcheck.engines.proving.lemmas.units import Units
+from modelcheck.support.stopping import poll
+
+_MOST_ARGUMENTS = 40
+"""The most argument lists tried for one record or `let`, per choice of elements."""
+
+_MOST_FILLINGS = 8
+"""The same for a pattern."""
+
+_MOST_MEMBERS = 4096
+"""The size of the largest range that a `forall` may range over."""
+
+_MOST_NAMED = 2
+"""Up to this size, a lemma names the values of an enum instead of quantifying over them."""
+
+
+class Operands:
+    """The kinds of elements of a proof, and their operands, which are generated on demand.
+
+    static       the variables that never change, as bits
+    with_limits  whether numbers are compared with the bounds in `limit` lines
+    kinds        the numbers of the kinds of elements
+    named        the values of small enums that serve as keys or set elements
+    """
+
+    def __init__(self, proof: Proof, static: int = 0, *, with_limits: bool = False) -> None:
+        self.proof = proof
+        self.model = proof.model
+        self.units = Units(proof, with_limits=with_limits)
+        self.patterns = patterns(proof)
+        self._constructed = [e.term.type for e in self.patterns if isinstance(e.term, Make)]
+        self._static = static
+        self.lets = [each for each in proof.lets if _is_useful(each.body)]
+        self._operands: dict[tuple[Place, ...], list[Operand]] = {}
+        self._basic: dict[tuple[Place, ...], list[Operand]] = {}
+        """The operands that come from no pattern. Only these fill the holes of patterns."""
+        members = _member_types(proof)
+        self._members = [each for each in members if not self._is_named(each)]
+        self.named = [
+            value for each in members if self._is_named(each) for value in self._values(each)
+        ]
+        self._elements = [self._elements_at(position) for position in range(INNER + 1)]
+        self.kinds = range(len(self._elements[0]))
+
+    # --- elements ---
+
+    def binders(self, place: Place) -> tuple[Binder, ...]:
+        """Return the binders that quantify over one element of a clause.
+
+        There is one binder, or one for a member or a message and a second for an item of it.
+        """
+        position, kind = place
+        return self._elements[position][kind]
+
+    def domain_reads(self, kind: int) -> int:
+        """Return the variables that hold the elements of a kind, as bits; 0 for a whole type."""
+        return variables_read(self.binders((0, kind)))
+
+    def names(self, places: Iterable[Place]) -> tuple[str, ...]:
+        """Return the names by which operands refer to these elements."""
+        return tuple(binder.name for place in places for binder in self.binders(place))
+
+    def _elements_at(self, position: int) -> list[tuple[Binder, ...]]:
+        """List the binders of each kind of element, with the names for this position."""
+        found: list[tuple[Binder, ...]] = []
+        self.operands(())  # fills `_basic[()]`
+        holders: list[tuple[tuple[Binder, ...], Iterable[Operand]]] = [((), self._basic[()])]
+        for type_ in self._members:
+            domain = domain_of(type_)
+            assert domain is not None
+            binder = Binder(f"#{position}", domain, type=type_)
+            found.append((binder,))
+            owner = Operand(Name(binder.name, type=type_), indirect=False)
+            holders.append(((binder,), self._lookups(owner, self._basic[()])))
+        # Collections of the state, and those of each member, as in `observed_remove_set`.
+        for outer, operands in holders:
+            found += self._held(position, outer, operands)
+        # A message may carry a set or a log of its own, as in `merge_queue`.
+        for (binder,) in [each for each in found if len(each) == 1 and variables_read(each)]:
+            message = Operand(Name(binder.name, type=binder.type), indirect=False)
+            found += self._held(position, (binder,), _parts(message))
+        return found
+
+    def _held(
+        self, position: int, outer: tuple[Binder, ...], operands: Iterable[Operand]
+    ) -> Iterator[tuple[Binder, ...]]:
+        """Yield the elements of those operands that are collections, each after `outer`.
+
+        They are the records or numbers in a set (`timed_lease`), and the positions in a sequence
+        (`send_window`).
+        """
+        name = f"#{position}{'+' * len(outer)}"
+        for each in operands:
+            match each.type:
+                case _ if each.guards or each.static:
+                    pass
+                case Set(element) | Bag(element) if self._has_no_universe(element):
+                    yield *outer, Binder(name, Values(each.term), type=element)
+                case Seq():
+                    positions = Interval(literal(1), Size(each.term, type=INT))
+                    yield *outer, Binder(name, positions, type=INT)
+
+    def _has_no_universe(self, type_: Type) -> bool:
+        """Return true if a lemma reaches the type's values only through sets that hold them."""
+        return (is_record(type_) or type_ == INT) and type_ not in self._members
+
+    # --- operands ---
+
+    def operands(self, places: tuple[Place, ...]) -> list[Operand]:
+        """Return the operands that depend on exactly these quantified elements."""
+        if places not in self._operands:
+            below = [each for some in proper_subsets(places) for each in self.operands(some)]
+            found = [part for root in self._roots(places) for part in self._nameable_parts(root)]
+            looked_up: set[tuple[Operand, Operand | None]] = set()
+            for _ in range(2):  # an entry can be a map again, and a local can be a key
+                found += self._entries(places, [*self.named, *below, *found], looked_up)
+            found = _distinct(found)
+            self._basic[places] = list(found)
+            for pattern in self.patterns:
+                if isinstance(pattern.term, Make):
+                    found += self.filled(pattern, places)
+            for _ in range(2):  # the keys that the file constructs, such as `Order(id)`
+                pool = [*below, *found]
+                found += self._entries(places, pool, looked_up, constructed=True)
+            self._operands[places] = _distinct(found)
+        return self._operands[places]
+
+    def pool(self, places: tuple[Place, ...]) -> list[Operand]:
+        """Return the operands that depend on no other elements than these."""
+        return [each for some in (*proper_subsets(places), places) for each in self.operands(some)]
+
+    def filled(self, pattern: Pattern, places: tuple[Place, ...]) -> Iterator[Operand]:
+        """Yield instances of the pattern that depend on exactly these elements."""
+        uses = position_mask(places)
+        basic = (each for some in (*proper_subsets(places), places) for each in self._basic[some])
+        usable = sorted((each for each in basic if not each.static), key=lambda each: each.indirect)
+        choices = [
+            [*(each for each in usable if self._fits(each, hole)), *self._values(hole.type)]
+            for hole in pattern.holes
+        ]
+        is_made = isinstance(pattern.term, Make)
+        for chosen in _covering(choices, uses)[:_MOST_FILLINGS]:
+            values = [each.term for each in chosen]
+            if len(set(chosen)) < len(chosen) or not pattern.accepts(values):
+                continue
+            term, guards = pattern.filled(values)
+            reads = (each for each in walk(term, called=False) if isinstance(each, Read))
+            if all(self._denotes(each.index, each.variable) for each in reads if each.index):
+                indirect = not is_made or any(each.indirect for each in chosen)
+                guards = guards_of(chosen) + guards
+                yield Operand(term, guards, uses, weight=pattern.weight, indirect=indirect)
+
+    def arguments(
+        self, types: Sequence[Type], pool: Sequence[Operand], uses: int, used: int = 0
+    ) -> list[tuple[Operand, ...]]:
+        """List argument lists of these types, taken from the pool and from the values of enums.
+
+        uses  the elements that the whole expression must mention, as bits
+        used  those that it mentions apart from the arguments
+        """
+        choices = [[*(e for e in pool if _is_key(e.type, t)), *self._values(t)] for t in types]
+        return _covering(choices, uses, used)[:_MOST_ARGUMENTS]
+
+    def _values(self, type_: Type) -> list[Operand]:
+        """List the values of an enum that the file can write; none for other types."""
+        variants = enumerate(type_.variants if isinstance(type_, Union) and type_.is_enum else ())
+        visible = (index for index, each in variants if self.proof.can_name(each.name, type_))
+        return [Operand(Make(index, (), type=type_), indirect=False) for index in visible]
+
+    def _is_named(self, type_: Type) -> bool:
+        """Return true for a small enum of which a lemma can write every value."""
+        if not isinstance(type_, Union) or len(type_.variants) > _MOST_NAMED:
+            return False
+        values = self._values(type_)
+        if any(each.owner.key == type_ for each in self.model.variables):
+            values = [each for each in values if not self._is_shared_variant(each.term)]
+        return len(values) == len(type_.variants)
+
+    def _is_shared_variant(self, term: Term) -> bool:
+        """Return true for a constructor that several types have. It is ambiguous before a dot."""
+        if not (isinstance(term, Make) and isinstance(term.type, Union)):
+            return False
+        variant = term.type.variants[term.variant]
+        return sum(name == variant.name for name, _ in self.proof.origins) > 1
+
+    def _fits(self, operand: Operand, hole: Term) -> bool:
+        """Return true if the operand may replace `hole`, a subexpression of a pattern."""
+        if isinstance(operand.term, Parameter):
+            return False  # a hole is something that varies, and `log[LENGTH]` is seldom defined
+        if is_number(operand.type) and is_number(hole.type):
+            return self.units.related(operand.term, hole)
+        return _is_key(operand.type, hole.type) and not is_process(operand.type)
+
+    def _entries(
+        self,
+        places: tuple[Place, ...],
+        pool: list[Operand],
+        done: set[tuple[Operand, Operand | None]],
+        *,
+        constructed: bool = False,
+    ) -> list[Operand]:
+        """Look operands up in each other, and return the results that depend on all the places.
+
+        done         the keys and holders that were tried before; updated
+        constructed  whether only keys that a pattern has constructed are wanted
+        """
+        holders = [each for each in pool if isinstance(each.type, Map | Seq)]
+        found: list[Operand] = []
+        uses = position_mask(places)
+        for key in pool:
+            if key.indirect or key.static or (constructed and not isinstance(key.term, Make)):
+                continue
+            poll()
+            # The holder None stands for the key's own variables and `let`s: `n.term`, `f(n)`.
+            own = key.uses == uses and (key, None) not in done
+            # `type_key` names an operand's type, and then that of its keys or items. This is only a
+            # quick filter, which any number passes because it may index a sequence.
+            key_type = key.type_key[0]
+            untried_holders = [
+                each
+                for each in holders
+                if each.uses | key.uses == uses
+                and key_type in (each.type_key[1], "number")
+                and (key, each) not in done
+            ]
+            done.update((key, each) for each in (None, *untried_holders))
+            for each in self._lookups(key, untried_holders, own):
+                found += self._nameable_parts(each)
+        return found
+
+    def _nameable_parts(self, operand: Operand) -> Iterator[Operand]:
+        """Yield the operand and its components, except locals that no expression can denote.
+
+        `h.k` denotes a variable of `h` if there is one of that name. It can be ambiguous if several
+        processes of `h` have such a local.
+        """
+        hidden: set[str] = set()
+        if isinstance(operand.term, Name) and operand.type in self._constructed:
+            return iter([operand])  # `k.id` would only lead back to the keys `Order(id)`
+        if isinstance(operand.term, Read) and operand.term.variable.is_process:
+            process = operand.term.variable
+            for each in self.model.variables:
+                if each.owner != process.owner or each == process:
+                    continue
+                if each.is_process and isinstance(each.type, Union):
+                    hidden |= {
+                        field.name for variant in each.type.variants for field in variant.fields
+                    }
+                else:
+                    hidden.add(each.name)
+        return _parts(operand, hidden)
+
+    def _is_static(self, part: object) -> bool:
+        reads = variables_read(part) if self._static else 0
+        return bool(reads) and not reads & ~self._static
+
+    def _roots(self, places: tuple[Place, ...]) -> Iterator[Operand]:
+        """Yield the operands from which the others for exactly these elements are grown.
+
+        For no element these are the single variables, the open parameters, and calls of `let`s on
+        enum values. For one, they are its bound names and, for an index, the item there. Operands
+        of several elements have no roots: they come from lookups and patterns.
+        """
+        if not places:
+            for variable in self.model.variables:
+                if variable.owner.key is None:
+                    read = Read(variable, None, type=variable.type)
+                    yield Operand(read, static=self._is_static(read))
+            yield from (Operand(Parameter(name, type=BOOL)) for name in self.proof.truths)
+            # That a number has reached the end of its type seldom matters, and a parameter that is
+            # only added to numbers, such as a duration, is seldom compared with one.
+            ends = dependencies(tuple(each.type for each in self.model.variables))
+            for each in self.proof.numbers:
+                yield Operand(each, weight=each.name in ends or each not in self.units.compared)
+            for let in self.lets:
+                argument_lists = product(*(self._values(type_) for _, type_ in let.parameters))
+                for arguments in islice(argument_lists, _MOST_ARGUMENTS):
+                    call = Call(let, tuple(each.term for each in arguments), type=let.result)
+                    yield Operand(call, static=self._is_static(call))
+        elif len(places) == 1:
+            for binder in self.binders(places[0]):
+                name = Name(binder.name, type=binder.type)
+                self.units.declare(name, binder)
+                element = Operand(name, (), position_mask(places), indirect=False)
+                yield element
+                match binder.domain:
+                    case Interval(_, Size(sequence)) if isinstance(sequence.type, Seq):
+                        yield evolve(element, term=At(sequence, name, type=sequence.type.element))
+
+    def _lookups(
+        self, key: Operand, holders: Iterable[Operand], own: bool = True
+    ) -> Iterator[Operand]:
+        """Yield the holders' entries at the key; if `own`, also the key's variables and `let`s.
+
+        The key is not `indirect`. A lemma says `forall n: holder == n implies n.token > 0`, and
+        needs no `holder.token`.
+        """
+        if isinstance(key.type, Set | Bag | Seq | Map):
+            return
+        if own:
+            result = evolve(key, indirect=True)
+            for variable in self.model.variables:
+                group = variable.owner.key
+                if group and _is_key(key.type, group) and self._denotes(key.term, variable):
+                    read = Read(variable, key.term, type=variable.type)
+                    static = bool(self._static >> variable.position & 1)
+                    yield evolve(result, term=read, static=static)
+            for let in self.lets:
+                if len(let.parameters) == 1 and _is_key(key.type, let.parameters[0][1]):
+                    yield evolve(result, term=Call(let, (key.term,), type=let.result))
+        for each in holders:
+            entry: Term
+            guards: tuple[Term, ...]
+            if isinstance(each.type, Map) and _is_key(key.type, each.type.key):
+                entry = Lookup(each.term, key.term, type=each.type.value)
+                guards = ()
+            elif isinstance(each.type, Seq) and self._is_position(key, each):
+                entry = At(each.term, key.term, type=each.type.element)
+                guards = within(key.term, each.term)
+            else:
+                continue
+            guards = guards_of((each, key)) + guards
+            yield Operand(entry, guards, each.uses | key.uses, static=each.static)
+
+    def _is_position(self, key: Operand, sequence: Operand) -> bool:
+        """Return true if the number is worth trying as an index into the sequence."""
+        if not is_number(key.type) or sequence.static:
+            return False
+        return self.units.related(key.term, Size(sequence.term, type=INT))
+
+    def _denotes(self, member: Term, variable: Variable) -> bool:
+        """Return true if the text `member.name` means this variable of an `each` group.
+
+        A value whose declared type has a group belongs only to that one. Any other, such as a plain
+        number, belongs to every group of a compatible type, so the name must then be unambiguous.
+        """
+        assert variable.owner.key is not None
+        if self._is_shared_variant(member):
+            return False
+        origin = None if isinstance(member, Number) else origin_of(member.type)
+        if origin == origin_of(variable.owner.key):
+            return True
+        groups = [(each.name, each.owner.key) for each in self.model.variables if each.owner.key]
+        if origin is not None and any(origin == origin_of(key) for _, key in groups):
+            return False
+        return sum(name == variable.name and agree(member.type, key) for name, key in groups) == 1
+
+
+def _parts(operand: Operand, hidden: Container[str] = ()) -> Iterator[Operand]:
+    """Yield the operand and its components: option items, lengths, and fields not in `hidden`."""
+    yield operand
+    term = operand.term
+    guards = operand.guards
+    match operand.type:
+        case Option(item):
+            present = (*guards, IsPresent(term))
+            yield from _parts(evolve(operand, term=Item(term, type=item), guards=present))
+        case Union(_, variants) as union if not union.is_fresh:
+            for field in dict.fromkeys(each for variant in variants for each in variant.fields):
+                if field.name in hidden:
+                    continue
+                part = evolve(operand, term=Get(term, field.name, type=field.type))
+                tests = [
+                    IsVariant(term, n)
+                    for n, variant in enumerate(variants)
+                    if field in variant.fields
+                ]
+                if len(tests) == len(variants):
+                    yield from _parts(part)
+                elif union.is_process:
+                    # A local is one variable wherever it is stored, and as direct as a field.
+                    stored = tests[0] if len(tests) == 1 else Or(tuple(tests))
+                    yield from _parts(evolve(part, guards=(*guards, stored), indirect=False))
+                else:
+                    for test in tests:
+                        yield from _parts(evolve(part, guards=(*guards, test)))
+        case Seq():
+            yield evolve(operand, term=Size(term, type=INT), indirect=True)
+
+
+def _covering(
+    choices: Sequence[Sequence[Operand]], uses: int, used: int = 0
+) -> list[tuple[Operand, ...]]:
+    """List ways to take one operand from each list, those with few indirect operands first.
+
+    Together with the elements in the mask `used`, they must mention exactly those in `uses`.
+    """
+
+    def complete(chosen: tuple[Operand, ...]) -> bool:
+        mentioned = used
+        for each in chosen:
+            mentioned |= each.uses
+        return mentioned == uses
+
+    found = filter(complete, islice(product(*choices), 50 * _MOST_ARGUMENTS))
+    return sorted(found, key=lambda chosen: sum(each.indirect for each in chosen))
+
+
+def proper_subsets(places: tuple[Place, ...]) -> Iterator[tuple[Place, ...]]:
+    """Yield the proper subsets of some elements, the smallest first."""
+    return (some for size in range(len(places)) for some in combinations(places, size))
+
+
+def position_mask(places: Iterable[Place]) -> int:
+    """Return the positions of some elements as bits."""
+    return sum(1 << position for position, _ in places)
+
+
+def _distinct(operands: Iterable[Operand]) -> list[Operand]:
+    """Keep the first operand for each expression; for a field, one for each variant."""
+    first: dict[object, Operand] = {}
+    for each in operands:
+        variants = (guard for guard in each.guards if isinstance(guard, IsVariant))
+        first.setdefault((each.term, constructed_type(each.term), *variants), each)
+    return list(first.values())
+
+
+def _is_useful(body: Term) -> bool:
+    """Return false for a `let` that speaks of a step, or only gives a variable another name."""
+    is_alias = isinstance(body, Read) and body.index is None
+    return not is_alias and not any(isinstance(each, Next | OperationResult) for each in walk(body))
+
+
+# --- types -----------------------------------------------------------------------------
+
+
+def _member_types(proof: Proof) -> list[Type]:
+    """List the sorts, and the finite types used as keys, set elements or `let` arguments."""
+    found: list[Type] = []
+    keys = key_types(proof)
+
+    def visit(type_: Type | None, key: bool) -> None:
+        match type_:
+            case Sort():
+                found.append(type_)
+            case Range(low, high) if high - low >= _MOST_MEMBERS:
+                pass
+            case Range() | Int() if key and None not in (type_.low, type_.high):
+                found.append(type_)
+            case Union(_, variants):
+                if (key and type_.is_enum) or type_ in keys:
+                    found.append(type_)
+                for field in (field for variant in variants for field in variant.fields):
+                    visit(field.type, key=False)
+            case Option(inner) | Seq(inner):
+                visit(inner, key=False)
+            case Set(element) | Bag(element):
+                visit(element, key=True)
+            case Map(index, value):
+                visit(index, key=True)
+                visit(value, key=False)
+
+    for variable in proof.model.variables:
+        visit(variable.owner.key, key=True)
+        visit(variable.type, key=False)
+    for let in proof.lets:
+        for _, type_ in let.parameters:
+            visit(type_, key=True)
+    groups = {origin_of(each.owner.key) for each in proof.model.variables if each.owner.key}
+
+    def identity(type_: Type) -> object:
+        # Equal types from different declarations can have different variables.
+        origin = origin_of(type_)
+        return type_, origin if origin in groups else None, _range_name(type_)
+
+    return list({identity(each): each for each in found}.values())
+
+
+def _range_name(type_: Type) -> str | None:
+    declared = type_.declared if isinstance(type_, Int | Range) else None
+    return None if declared is None else declared.name
+
+
+def domain_of(type_: Type) -> Domain | None:
+    """Return the domain of a binder over all values of a type; None for unbounded numbers."""
+    match type_:
+        case Range(low, high):
+            return Interval(literal(low), literal(high))
+        case Int(low, high):
+            return None if low is None or high is None else Interval(low, high)
+        case _:
+            return Values(Universe(type_, type=Set(type_)))
+
+
+def _is_key(type_: Type, key: Type) -> bool:
+    """Return true if values of the type can be used where the type `key` is expected."""
+    if isinstance(key, Int) and key == INT:
+        return is_number(type_)
+    # Equal ranges that are declared under different names are kept apart.
+    return type_ == key and len({_range_name(type_), _range_name(key)} - {None}) < 2
+
+
+def is_number(type_: Type) -> bool:
+    """Return true for `int` and for ranges."""
+    return isinstance(type_, Int | Range)
+
+
+def is_record(type_: Type) -> bool:
+    """Return true for a union that has fields."""
+    return isinstance(type_, Union) and not type_.is_enum
+
+
+def is_process(type_: Type) -> bool:
+    """Return true for the whole state of a process, which no expression denotes."""
+    return isinstance(type_, Union) and type_.is_process

@@ -1,0 +1,202 @@
+"""Salvages a failed search for lemmas, so that the user can continue the proof by hand.
+
+The result has two parts. The *proved lemmas* are those candidates that are inductive for any size
+without assuming the goals. The *open lemma* is the goal or candidate at which the search was stuck,
+with a step that breaks it if one is known: a counterexample to induction (`Cti`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from random import Random
+from textwrap import dedent
+
+from attrs import evolve
+
+from modelcheck.core.analysis.reachable import reachable
+from modelcheck.core.model.model import Invariant
+from modelcheck.core.model.proof import Argument, Goal, NoRuntimeErrors
+from modelcheck.core.results.proof import Counterexample, OpenLemma, PartialProof, Reach
+from modelcheck.core.results.query_subject import InductiveStep
+from modelcheck.core.results.trace import Trace
+from modelcheck.engines.proving.lemmas.clauses import Clause
+from modelcheck.engines.proving.lemmas.search import LemmaSearch
+from modelcheck.engines.proving.lemmas.solver import Cti, Solver
+from modelcheck.engines.proving.lemmas.text import declaration
+from modelcheck.engines.proving.relevance import variables_of_step
+from modelcheck.engines.proving.solver_trace import first_false_line
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.engines.solver.formulas.symbols import Unsupported
+from modelcheck.engines.solver.queries import ProofOptions, ask
+from modelcheck.support.stopping import OutOfTime
+
+_MOST_CANDIDATES = 30
+"""An inductive subset is sought among so many relevant candidates, and so many cheap ones."""
+
+_DONORS = 30
+"""The number of reachable states whose values show which variables of a counterexample matter."""
+
+_QUERY_WORK = 2_000_000
+"""The work of Z3 after which a candidate counts as not proved."""
+
+
+def partial_proof(search: LemmaSearch, name: str, options: ProofOptions) -> PartialProof | None:
+    """Return what a search that has ended without a proof has achieved; None if nothing.
+
+    name  for the lemma that is proved
+
+    What does not finish by the deadline of the options is left out.
+    """
+    stuck = search.stuck
+    if stuck is None:
+        return None
+    open_lemma = None
+    proved: list[Clause] = []
+    with suppress(OutOfTime, Unsupported), options.stopping():
+        # The open lemma comes first, because it takes no time. The lemmas may change it.
+        open_lemma = _open(search)
+        proved = _for_any_size(search, _inductive(search, options), options)
+        # A counterexample that the proved lemmas rule out would mislead the user.
+        if isinstance(stuck, Cti) and _excludes(search, proved, stuck):
+            open_lemma = None
+            search.stuck = _another_cti(search, proved, stuck, options)
+            open_lemma = _open(search)
+    if not proved:
+        return PartialProof(None, None, open_lemma)
+    lines = tuple(search.lemma_of[each].parts[0] for each in proved)
+    return PartialProof(name, declaration(Invariant(name, lines), search.task.proof), open_lemma)
+
+
+# --- proved lemmas ---------------------------------------------------------------------
+
+
+def _inductive(search: LemmaSearch, options: ProofOptions) -> list[Clause]:
+    """Return the relevant candidates that are inductive in the first instance, and their support.
+
+    This is Houdini: drop a candidate that some step breaks although all are assumed, until there is
+    none. The goals are not assumed, because they are not proved.
+    """
+    relevant = _relevant(search)
+    cheap = search.candidates[:_MOST_CANDIDATES]
+    pool = list(dict.fromkeys((*relevant[:_MOST_CANDIDATES], *cheap)))
+    solver = Solver(search.solvers[0].instance, (), search.known, options)
+    needs: dict[Clause, list[Clause]] = {}
+    while (clause := next((each for each in pool if each not in needs), None)) is not None:
+        # The indices of the assumptions that suffice, or None if a step breaks the clause.
+        core = solver.core(search.lemma_of[clause], [search.lemma_of[each] for each in pool])
+        if core is None:
+            pool.remove(clause)
+            needs = {each: some for each, some in needs.items() if clause not in some}
+        else:
+            needs[clause] = [pool[index] for index in core]
+    kept = reachable((each for each in relevant if each in needs), needs.__getitem__)
+    return [each for each in search.candidates if each in kept]
+
+
+def _relevant(search: LemmaSearch) -> list[Clause]:
+    """List the candidates that the goals need so far, and those made for the open claims."""
+    wanted = [each for each in search.wanted() if isinstance(each, Clause)]
+    claims = {id(each) for each in (*search.goals, *(search.lemma_of[e] for e in wanted))}
+    for clause in (each for each in search.candidates if each in search.excluded):
+        # The claim that a step broke, and the state before that step, which the clause excludes.
+        made_for, state = search.excluded[clause]
+        # Two candidates that were made for one state are often the same in other words.
+        if id(made_for) in claims and all(map(state.allows, wanted)):
+            wanted.append(clause)
+    return wanted
+
+
+def _for_any_size(
+    search: LemmaSearch, clauses: list[Clause], options: ProofOptions
+) -> list[Clause]:
+    """Remove candidates until the solver proves every query of the induction for the rest."""
+    while clauses:
+        named = {f"#{number}": each for number, each in enumerate(clauses)}
+        lemmas = tuple(evolve(search.lemma_of[each], name=name) for name, each in named.items())
+        failed: set[str] = set()
+        induction = search.task.induction(Argument((), lemmas, "induction"), search.known)
+        for query in induction.queries():
+            options.check_time()
+            limited = evolve(options, work=_QUERY_WORK)
+            if query.name not in failed and ask(query, limited).status != "unsat":
+                failed.add(query.name)
+        if not failed:
+            break
+        clauses = [each for name, each in named.items() if name not in failed]
+    return clauses
+
+
+# --- the open lemma --------------------------------------------------------------------
+
+
+def _excludes(search: LemmaSearch, clauses: Iterable[Clause], cti: Cti) -> bool:
+    """Return true if a clause is false before the step; false if an initial state is at fault."""
+    if cti.before is None:
+        return False
+    return not all(map(search.rows(cti.instance, cti.before).allows, clauses))
+
+
+def _another_cti(
+    search: LemmaSearch, proved: Sequence[Clause], old: Cti, options: ProofOptions
+) -> Cti | None:
+    """Find a counterexample that the proved lemmas allow: to the same claim, or else to a goal."""
+    lemmas = [search.lemma_of[each] for each in proved]
+    for instance in dict.fromkeys((old.instance, *(each.instance for each in search.solvers))):
+        solver = Solver(instance, search.goals, search.known, options)
+        for goal in (old.goal, *search.goals):
+            own = [goal] if isinstance(goal, Invariant) else []
+            if solver.core(goal, [*lemmas, *own]) is None:
+                return solver.cti()
+    return None
+
+
+def _open(search: LemmaSearch) -> OpenLemma | None:
+    """Describe where the search is stuck: at a counterexample, or at a query that is not proved."""
+    match search.stuck:
+        case Cti(goal, _, _, action) as cti if not isinstance(goal, NoRuntimeErrors):
+            step = _sliced_step(search, cti)
+            return None if step is None else OpenLemma(*_named(search, goal), action, step)
+        # The lemmas were inductive in the small instances, but this query for any size has failed.
+        case goal, query if not isinstance(goal, NoRuntimeErrors):
+            action = query.about.action if isinstance(query.about, InductiveStep) else None
+            return OpenLemma(*_named(search, goal), action, None)
+        case _:
+            return None
+
+
+def _sliced_step(search: LemmaSearch, cti: Cti) -> Counterexample | None:
+    """Replay a counterexample; None if it is no step, or the interpreter does not confirm it."""
+    before = cti.before
+    model = cti.instance.proof.model
+    if before is None or cti.action is None:
+        return None
+    semantics = Semantics(model)
+    goal = cti.instance.instantiated(cti.goal)
+    for each in semantics.steps_of(cti.action, before):
+        states = before, cti.after
+        line = first_false_line(semantics, goal, states, each) if each.after == cti.after else None
+        if line is not None:
+            sampled = search.samples.states(cti.instance.sizes)
+            donors = Random(0).sample(sampled, min(len(sampled), _DONORS))
+            variables = variables_of_step(model, before, each.step, goal.parts[line], donors)
+            shown_sizes = search.task.proof.shown(cti.instance.sizes)
+            trace = Trace(states, (each.step,))
+            return Counterexample(
+                shown_sizes,
+                model,
+                trace,
+                goal.name,
+                line,
+                initial=False,
+                reach=Reach.UNKNOWN,
+                variables=variables,
+            )
+    return None
+
+
+def _named(search: LemmaSearch, goal: Goal) -> tuple[str | None, str | None]:
+    """Return (name, None) for a goal, and (None, source text) for a candidate."""
+    if goal.name or not isinstance(goal, Invariant):
+        return goal.name, None
+    return None, dedent(declaration(goal, search.task.proof).partition("\n")[2])

@@ -1,0 +1,228 @@
+"""Finds the shortest clauses that exclude one state and hold in all allowed states.
+
+The *allowed* states are the sampled reachable ones, and any that the search assumes. A *shape*
+lists the atoms (atomic conditions) about some quantified elements, such as two nodes. A *row* has
+their truth values, a bit each, for one state and one choice of the elements. A *part* is a mask
+that selects some atoms. A clause costs 1 for each element, and 1 plus its weight for each atom.
+
+Such a clause is the negation of a part of a row of the bad state, and no row of an allowed
+state may have that part. So the part must hit the difference to each allowed row: a hitting set.
+Allowed rows are too many to be listed. Each candidate is tried on all states at once, and where it
+fails the nearest row is added to those that must be hit (implicit hitting sets: Moreno-Centeno and
+Karp, 2013).
+
+For example, the bad row 0b011 differs from the allowed rows 0b001 and 0b110 in 0b010 and 0b101.
+The part 0b011 hits both differences, and gives the clause "not both of the first two atoms".
+
+The *weight* of an atom, from 0 to `HEAVIEST`, says how unusual it is: 0 for a plain comparison,
+more for an `exists` or a count. A shape of weight w has all atoms up to that weight. The *kind* of
+an element is a number that stands for its domain, such as `Node` or a set of messages.
+`Clause(shape, part, values)` forbids that the atoms in `part` have the truth values `values`.
+"""
+
+from __future__ import annotations
+
+from bisect import insort
+from collections.abc import Iterator
+from heapq import nsmallest
+from itertools import combinations
+
+from modelcheck.core.model.terms import Compare, Lookup, Read
+from modelcheck.engines.proving.lemmas.atoms import HEAVIEST, MOST_ELEMENTS, Atom
+from modelcheck.engines.proving.lemmas.clauses import Clause, ClauseShape, set_bits
+from modelcheck.engines.proving.lemmas.operands import is_number
+from modelcheck.engines.proving.lemmas.rows import Rows, Sample
+from modelcheck.engines.proving.lemmas.vocabulary import Vocabulary
+from modelcheck.support.stopping import poll
+
+_MOST_LITERALS = 4
+"""The maximum cost of a clause's literals, beyond the weight of its shape."""
+
+_NEAREST = 30
+"""The number of nearest known allowed rows with which the hitting-set search starts."""
+
+_MOST_WORK = 5000
+"""The number of atoms tried for one row and length before the search gives up."""
+
+_ALTERNATIVES = 4
+"""The maximum number of clauses of one length to find for one row."""
+
+ALL_VARIABLES = -1
+"""The bit mask that has every variable."""
+
+
+class Separator:
+    """Searches for clauses that exclude a bad state but hold in all allowed states.
+
+    samples  reachable states. The list is not copied, so samples that are added later count too
+    assumed  states that must be allowed too, whether or not they are reachable
+    """
+
+    def __init__(self, vocabulary: Vocabulary, samples: list[Sample]) -> None:
+        self.vocabulary = vocabulary
+        self.samples = samples
+        self.assumed: list[Rows] = []
+        self._shapes: dict[tuple[tuple[int, ...], int], ClauseShape] = {}
+        self._failed_budget: dict[tuple[ClauseShape, int, int], int] = {}
+        """For a shape, a row and the usable atoms, the cost up to which there is no clause."""
+
+    def clauses(
+        self, bad: Rows, cost: int, weight: int, variables: int = ALL_VARIABLES
+    ) -> Iterator[Clause]:
+        """Yield clauses of this cost that exclude the bad state, from atoms up to this weight.
+
+        variables  those that a clause may read, as bits
+
+        The search assumes that no cheaper clause excludes the state.
+        """
+        kinds = self.vocabulary.kinds
+        elements = [(kind, each) for kind in kinds for _, each in bad.elements(kind)]
+        for size in range(MOST_ELEMENTS + 1):
+            # What is left for the atoms. It must pay for at least one atom of this weight.
+            literals = cost - size
+            if not 1 <= literals - weight <= _MOST_LITERALS or size + weight > MOST_ELEMENTS + 1:
+                continue
+            for chosen in combinations(elements, size):
+                poll()
+                shape = self._shape(tuple(kind for kind, _ in chosen), weight)
+                # `up_to_weight[w]` is the mask of the atoms of weight at most w, so this is all.
+                among = shape.up_to_weight[HEAVIEST]
+                if variables != ALL_VARIABLES and not (among := shape.reading_only(variables)):
+                    continue
+                row = bad.row(shape, tuple(each for _, each in chosen))
+                key = shape, row & among, among
+                if self._failed_budget.get(key, 0) < literals:
+                    parts = self._parts(shape, row, among, literals)
+                    if parts is None:
+                        # The largest budget there is, so this row is never tried again.
+                        self._failed_budget[key] = HEAVIEST + _MOST_LITERALS
+                    elif not parts:
+                        self._failed_budget[key] = literals
+                    yield from (Clause(shape, part, row & part) for part in parts or ())
+
+    def seeds(self) -> Iterator[Clause]:
+        """Yield the clauses of one literal that hold in all samples and are seldom a coincidence.
+
+        They rule out one value of one variable, or a negative number, or they are linear laws.
+
+        A *law* is an equation or inequality guessed from the samples; its atom has `seed` set
+        unless it is a last resort. These clauses are the first candidates of a search for lemmas.
+        """
+        vocabulary = self.vocabulary
+        # The kinds that range over a whole type, and not over a collection in the state.
+        members = [e for e in vocabulary.kinds if not vocabulary.domain_reads(e)]
+        for kinds in ((), *((each,) for each in members)):
+            laws = vocabulary.laws.about(tuple(enumerate(kinds)))
+            shape = self._shape(kinds, max((e.weight for e in laws if e.seed), default=0))
+            for number, (atom, block) in enumerate(shape.atoms):
+                # `block.positions` are the elements that the atom mentions: it must mention all.
+                if len(block.positions) == len(kinds) and (atom.seed or _is_simple(atom)):
+                    both = (Clause(shape, 1 << number, truth << number) for truth in (0, 1))
+                    yield from (e for e in both if all(s.allows(e) for s in self.samples))
+
+    def _shape(self, kinds: tuple[int, ...], weight: int) -> ClauseShape:
+        if (kinds, weight) not in self._shapes:
+            self._shapes[kinds, weight] = ClauseShape(self.vocabulary, kinds, weight)
+        return self._shapes[kinds, weight]
+
+    def _parts(self, shape: ClauseShape, row: int, among: int, literals: int) -> list[int] | None:
+        """Find subsets of the row, costing at most `literals`, that no allowed row contains.
+
+        among  the atoms that may be used
+
+        Return None if no subset of any cost will do, and [] if none was found within the budget.
+
+        The shape keeps what is learnt for later calls: `shape.allowed` gains the allowed rows that
+        refute a subset, and `shape.conclusion_only` the atoms that can be undefined.
+        """
+        # An atom that is true in the row would be a premise of the clause.
+        usable = among & ~(row & shape.conclusion_only)
+        # Rows are bit masks of true atoms. A subset tells the bad row from an allowed one exactly
+        # if it has an atom in which they differ, that is, if it hits their XOR.
+        known = [(row ^ each) & usable for each in shape.allowed]
+        # With no allowed row known, `[usable]` only demands that the subset is not empty.
+        differences = nsmallest(_NEAREST, known, key=int.bit_count) or [usable]
+        found: list[int] = []
+        work = iter(range(_MOST_WORK))
+
+        def hitting(left: list[int], budget: int, barred: int) -> Iterator[int]:
+            """Yield the hitting sets of the differences in `left`, whose first is the smallest.
+
+            They cost at most `budget`, and have none of the atoms in `barred`.
+            """
+            if not left:
+                yield 0
+                return
+            # Every hitting set has an atom of `left[0]`, so branching on these loses none.
+            choice = left[0] & ~barred & shape.up_to_weight[min(budget - 1, HEAVIEST)]
+            if budget == 1:  # the last atom must hit all remaining differences
+                for each in left:
+                    choice &= each
+                    if not choice:
+                        return
+            for number in set_bits(choice):
+                bit = 1 << number
+                rest = budget - 1 - shape.atoms[number][0].weight
+                if next(work, None) is None:
+                    return
+                if rest:
+                    others = [each for each in left if not each & bit]
+                    yield from (bit | more for more in hitting(others, rest, barred))
+                elif all(each & bit for each in left):
+                    yield bit
+                # This branch has covered the sets with this atom.
+                barred |= bit
+
+        # `differences` has only some of the constraints. If they have no solution, neither have
+        # all; but a solution must still be tested against the rest. One that fails adds a
+        # constraint or bars an atom, so it is not proposed again. An empty difference sorts first,
+        # and means that the usable atoms cannot tell the bad row from an allowed one.
+        while differences[0] and len(found) < _ALTERNATIVES:
+            poll()
+            parts = hitting(differences, literals, row & shape.conclusion_only)
+            part = next((each for each in parts if each not in found), None)
+            if part is None:
+                return found
+            missed = min((d for d in known if not d & part), key=int.bit_count, default=None)
+            if missed is None and (other := self._allowed_row(shape, row, part)) is not None:
+                shape.allowed.add(other)
+                missed = (row ^ other) & usable
+            if missed is not None:
+                insort(differences, missed, key=int.bit_count)
+            elif undefined := self._undefined_atoms(shape, row & part):
+                shape.conclusion_only |= undefined
+            else:
+                found.append(part)
+        return found or None
+
+    def _allowed_row(self, shape: ClauseShape, row: int, part: int) -> int | None:
+        """Find a row of an allowed state that has this part of the bad state's row."""
+        for states in (*self.samples, *self.assumed):
+            if (other := states.nearest(shape, row, part)) is not None:
+                return other
+        return None
+
+    def _undefined_atoms(self, shape: ClauseShape, atoms: int) -> int:
+        """Return those of the atoms that are undefined in some reachable state, despite guards."""
+        found = 0
+        for number in set_bits(atoms):
+            atom, block = shape.atoms[number]
+            operands = block.family.operands_of(atom)
+            # `partial` has the operands whose evaluation has failed in the sample so far.
+            if any(not sample.partial.isdisjoint(operands) for sample in self.samples):
+                found |= 1 << number
+        return found
+
+
+def _is_simple(atom: Atom) -> bool:
+    """Return true for a test of one variable. Of a number that changes, only the sign counts.
+
+    `atom.parts` are its guards and then its condition, so one part means no guard. `operand.reads`
+    is a mask of variables. The only `<=` whose sole operand is a variable `x` is `0 <= x`.
+    """
+    if atom.weight or len(atom.operands) != 1 or len(atom.parts) != 1:
+        return False
+    (operand,) = atom.operands
+    is_entry = isinstance(operand.term, Read | Lookup) and operand.reads.bit_count() == 1
+    is_sign = isinstance(atom.term, Compare) and atom.term.operator == "<="
+    return is_entry and (operand.static or is_sign or not is_number(operand.type))

@@ -1,0 +1,184 @@
+"""Proves liveness by a ranking function (`by rank`), and explains a failed proof.
+
+The *conditions* of such a proof say that, until the goal is reached, fairness keeps forcing steps
+that lower the rank, and other steps do not undo that. `STUCK` is the one that fails if a state has
+no such step to rely on. A `Breach` is the reference engine's account of a failed condition.
+
+Where a condition is not proved, the search says whether the property is false in a small instance.
+If not, the solver gives a state that fails the condition. The reference engine confirms that, and
+looks for a reachable state that fails it too.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from itertools import starmap
+
+from attrs import evolve
+
+from modelcheck.core.model.model import Invariant
+from modelcheck.core.model.proof import Proof
+from modelcheck.core.model.rank import RankObligation
+from modelcheck.core.results.proof import Counterexample, GoalResult, ProofVerdict, Reach
+from modelcheck.core.results.trace import Step, Trace
+from modelcheck.engines.proving.proof_search import (
+    as_counterexample,
+    first_finding,
+    is_searchable,
+    search_instance,
+)
+from modelcheck.engines.reference.rank import Breach, RankChecker
+from modelcheck.engines.reference.search import explore
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.engines.reference.shortest import shortest_path, trace_of
+from modelcheck.engines.reference.targets import Targets, TraceTarget
+from modelcheck.engines.solver.counterexample import scopes
+from modelcheck.engines.solver.engine import open_result
+from modelcheck.engines.solver.formulas.symbols import Unsupported
+from modelcheck.engines.solver.instances import searchable
+from modelcheck.engines.solver.rank.prover import STUCK, Example, Prover
+from modelcheck.engines.solver.task import Task
+from modelcheck.support.limits import Limits
+
+_REFERENCE_STATES = 3_000
+"""The reference engine searches this many states faster than the model can be compiled."""
+
+
+def by_rank(task: Task, lemmas: GoalResult, known: Sequence[Invariant]) -> GoalResult:
+    """Prove the liveness goals of a proof line by ranking functions, given its proved lemmas.
+
+    Raises AssertionError if the reference engine does not confirm the solver's counterexample.
+    """
+    result = lemmas
+    assumed = tuple(dict.fromkeys((*known, *lemmas.argument.lemmas)))
+    for ranking in lemmas.argument.rankings:
+        prover = Prover(task, ranking, assumed)
+        try:
+            failed: RankObligation | str | None = prover.failed_condition()
+        except Unsupported as unsupported:
+            failed = unsupported.reason
+        result = evolve(result, queries=(*result.queries, *starmap(task.proved, prover.proved())))
+        if failed is not None:
+            task.on_progress(f"{ranking.name}: searching small instances")
+            violated = _violated(task, ranking.name, scopes(task.proof, task.instances))
+            if violated is None and isinstance(failed, RankObligation):
+                # The solver's counterexample may need an instance that is not among the small ones.
+                violated = _violated(task, ranking.name, _instance_of(prover.example(failed)))
+            if violated is not None:
+                return evolve(result, verdict=ProofVerdict.VIOLATED, counterexamples=(violated,))
+            return _explained(result, prover, failed)
+    return result
+
+
+def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
+    if example is None:
+        return []
+    return [(dict(example.sizes), searchable(example.proof, example.state) or example.proof)]
+
+
+# --- a condition that fails --------------------------------------------------------------
+
+
+def _explained(result: GoalResult, prover: Prover, failed: RankObligation | str) -> GoalResult:
+    """Add to the result why the proof has failed, with a counterexample if one is found.
+
+    failed  the condition that is not proved, or a message if the solver could not be asked
+    """
+    if isinstance(failed, str):
+        return evolve(result, verdict=ProofVerdict.UNKNOWN, reason=failed)
+    (query, answer) = prover.answers[failed]
+    example = prover.example(failed)
+    queried = evolve(
+        result, queries=(*result.queries, open_result(query, answer, is_refuted=bool(example)))
+    )
+    if example is None:
+        reason = f"the solver could not decide {query.about}"
+        if answer.status == "sat":
+            reason = f"no finite instance confirms the solver's answer on {query.about}"
+        return evolve(queried, verdict=ProofVerdict.UNKNOWN, reason=reason)
+    breach, counterexample = _confirmed(prover, example, failed)
+    if failed == STUCK and breach.helpers:
+        # A fair step does lower the rank: what is wrong is that one cannot rely on it.
+        fair = breach.helpers[0]
+        # This is the condition that the action fails, which is explained instead, or a message.
+        why = prover.unreliable[fair]
+        doubted = f"the proof cannot rely on `{fair}`: {why}"
+        return _explained(result, prover, doubted if isinstance(why, str) else why)
+    return evolve(queried, verdict=ProofVerdict.NOT_INDUCTIVE, counterexamples=(counterexample,))
+
+
+def _confirmed(
+    prover: Prover, example: Example, condition: RankObligation
+) -> tuple[Breach, Counterexample]:
+    """Confirm the solver's example in the reference engine, preferring a reachable one."""
+    instance = searchable(example.proof, example.state) or example.proof
+    model = evolve(instance.model, properties=())
+    ranking = example.ranking
+    semantics = Semantics(model)
+    checker = RankChecker(semantics, ranking, prover.reliable)
+    state = example.state
+    deadline = prover.task.options.deadline
+    breach = checker.breach(condition, state)
+    lines = (line for each in example.assumed for line in each.parts)
+    assert all(semantics.evaluate(line, state) for line in lines), "a lemma holds for the solver"
+    assert breach is not None, f"the rank of `{ranking.name}` fails for the solver only"
+    run = explore(semantics, Limits(states=_REFERENCE_STATES), lambda _: False, deadline=deadline)
+    # `capacities` are bounds that only this instance has, so they may hide reachable states.
+    is_exhaustive = run.complete and not instance.capacities
+    reach = Reach.NOT_IN_SCOPE if is_exhaustive else Reach.UNKNOWN
+    path = None
+    # Such a condition is about initial states only, so no deeper state can be a witness.
+    initial = condition.kind == "uncovered" and ranking.demands[condition.demand].initial
+    for number, (reached, depth) in enumerate(zip(run.graph.states, run.graph.depths, strict=True)):
+        if (initial and depth > 0) or deadline.has_expired:
+            reach = Reach.UNKNOWN
+            break
+        if (nearest := checker.breach(condition, reached)) is not None:
+            targets = Targets(depth, [TraceTarget(number)])
+            path = trace_of(run.graph, shortest_path(run.graph, targets), model.actions)
+            reach = Reach.REACHABLE
+            breach = nearest
+            state = reached
+            break
+    trace = _ended(Trace((state,), ()), breach)
+    return breach, Counterexample(
+        prover.task.proof.shown(example.sizes),
+        instance.model,
+        trace,
+        ranking.name,
+        ranking.line,
+        initial=False,
+        reach=reach,
+        witness=path and _ended(path, breach),
+        failed_condition=breach.failed_condition,
+    )
+
+
+def _ended(trace: Trace, breach: Breach) -> Trace:
+    """Append to the trace the step that violates the condition, if there is one."""
+    step = breach.step
+    if step is None or step.after is None:
+        return trace
+    last = Step(step.action, step.arguments, step.process, step.result)
+    return Trace((*trace.states, step.after), (*trace.steps, last))
+
+
+# --- a property that is false ------------------------------------------------------------
+
+
+def _violated(
+    task: Task, name: str, among: Iterable[tuple[dict[str, int], Proof]]
+) -> Counterexample | None:
+    """Search the instances for a liveness violation, up to the first that is too large."""
+    for sizes, instance in among:
+        # No search can check a liveness property whose `forall` ranges over an open set.
+        if task.options.deadline.has_expired or not is_searchable(instance, name):
+            break
+        outcome = search_instance(instance, [name], task.options)
+        if outcome is None:
+            break
+        if (result := first_finding(outcome, [name])) is not None:
+            return as_counterexample(task.proof.shown(sizes), outcome.check.model, result)
+        if not outcome.complete:
+            break
+    return None

@@ -1,0 +1,83 @@
+"""Cuts a counterexample to induction down to the variables that matter.
+
+The solver gives every variable some value, and most of them are noise. A variable matters if the
+broken line reads it, or if another value of it disables the step or changes what the step does to
+the line. This is finer than the static slice, which has all that a module's guards read.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from itertools import islice
+from random import Random
+
+from modelcheck.core.analysis.dependencies import read_in
+from modelcheck.core.interpreter.frame import Failed
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.values import State, Value, cardinality, is_finite, values_of
+from modelcheck.core.model.variables import Variable
+from modelcheck.core.results.proof import Counterexample
+from modelcheck.core.results.trace import Step
+from modelcheck.engines.reference.replay import selector
+from modelcheck.engines.reference.semantics import Semantics
+
+_MOST_LISTED = 1024
+_MOST_TRIED = 8
+"""The size of a type from whose values some are drawn, and how many are."""
+
+
+def variables_that_matter(counterexample: Counterexample) -> tuple[Variable, ...]:
+    """Return the variables that explain a counterexample to induction; () if it needs all."""
+    if len(counterexample.trace.steps) != 1:
+        return ()
+    line = None if counterexample.failure else counterexample.part
+    return variables_of_step(
+        counterexample.model, counterexample.trace.states[0], counterexample.trace.steps[0], line
+    )
+
+
+def variables_of_step(
+    model: Model, before: State, step: Step, line: object, reachable: Iterable[State] = ()
+) -> tuple[Variable, ...]:
+    """Return the variables that a line reads, and those that decide what the step does to them.
+
+    reachable  some states, whose values are tried besides initial and random ones
+
+    Cost: the interpreter takes the step about ten times for each variable that its action reads.
+    """
+    semantics = Semantics(model)
+    read = sorted(read_in(line))
+    select = selector(step.action, step.arguments)
+
+    def effect(state: State) -> object:
+        for each in semantics.steps_of(step.action.name, state, select):
+            if each.arguments == step.arguments:
+                return each.failure if each.after is None else [each.after[at] for at in read]
+        return None
+
+    def matters(variable: Variable) -> bool:
+        at = variable.position
+        values = dict.fromkeys((*(each[at] for each in donors), *_some_values(variable)))
+        others = [(*before[:at], each, *before[at + 1 :]) for each in values if each != before[at]]
+        return not others or any(effect(each) != original for each in others)
+
+    original = effect(before)
+    taken = semantics.steps_of(step.action.name, before, select)
+    donors = [*reachable, *(each.after for each in taken if each.after is not None)]
+    with suppress(Failed):
+        donors += islice(semantics.combinations(), 1)
+    in_action = read_in(step.action)
+    return tuple(
+        each
+        for each in model.variables
+        if each.position in read or (each.position in in_action and matters(each))
+    )
+
+
+def _some_values(variable: Variable) -> Iterator[Value]:
+    type_ = variable.whole_type
+    if is_finite(type_) and cardinality(type_) <= _MOST_LISTED:
+        values = values_of(type_)
+        yield from (*values[:1], *values[-1:])
+        yield from Random(0).sample(values, min(len(values), _MOST_TRIED))

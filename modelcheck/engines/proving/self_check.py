@@ -1,0 +1,150 @@
+"""The self-check of a proof: before it says `proved`, it is compared with small instances.
+
+A proof trusts the encoding of the language in formulas. The search shares none of that code, so a
+violation or a runtime error in a small instance exposes a bug of ours before a user relies on it.
+
+A proof also trusts that its model behaves like the model of a check, although the two are built
+differently: a proof has no history of operations, for example. So the model that `check` builds is
+searched. The proof's own instance is searched too where that model cannot stand in for it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from attrs import evolve
+
+from modelcheck.core.analysis.fingerprint import digest
+from modelcheck.core.model.model import Model, is_lemma
+from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, CheckModels, Instances, Proof
+from modelcheck.core.results.outcome import Outcome, PropertyResult
+from modelcheck.engines.proving.proof_search import (
+    first_finding,
+    is_searchable,
+    search_instance,
+    search_model,
+)
+from modelcheck.engines.proving.solver_trace import Disagreement
+from modelcheck.engines.solver import engine
+from modelcheck.engines.solver.counterexample import SMALL, scopes
+from modelcheck.engines.solver.memory import Memory
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.task import Task
+from modelcheck.support.limits import Limits
+
+BUDGET = Limits(states=10_000)
+"""For each instance. It counts states, so the outcome does not depend on the machine."""
+
+
+def self_check(
+    task: Task, alive: Mapping[str, int], check_models: CheckModels, module_lemmas: Sequence[str]
+) -> None:
+    """Raise Disagreement if a small instance contradicts a proof whose lines all went through.
+
+    alive          the sizes of an instance that is known to have an initial state
+    module_lemmas  the names of those that were proved although no line names them
+
+    Cost: one short query, and searches of the smallest instance and of the one of size 2. Returns
+    early at the deadline of the options.
+
+    If `--watch` has done this before and only lemmas were edited since, the searches would show
+    nothing new about the goals. The lemmas then get one search that needs no compilation.
+    """
+    proof = task.proof
+    options = task.options
+    task.on_progress("checking the proof against small instances")
+    if engine.refutes_initial_state(proof, alive, options):
+        raise Disagreement(f"the solver rejects the initial states of {_named(proof, alive)}")
+    memory = options.memory or Memory()
+    # Only a memory that `is_kept` across edits, as by `--watch`, can meet this proof again.
+    subject = _subject(proof) if memory.is_kept else None
+    smallest = list(_smallest(proof, task.instances))
+    is_repeated = subject in memory.done
+    for sizes, instance in smallest[-1:] if is_repeated else smallest:
+        claims = [*_claim_names(instance), *module_lemmas]
+        if is_repeated:
+            lemmas = [name for name in claims if is_lemma(instance.model.property(name))]
+            # With None for the limits, only the reference engine searches.
+            found = _finding(search_instance(instance, lemmas, options, None), lemmas)
+        else:
+            found = _violations(instance, check_models(sizes), claims, options)
+        for result in found:
+            what = f"`{result.name}` {result.verdict.value}"
+            if result.failure is not None:
+                what = f"a step has the runtime error `{result.kind}`"
+            raise Disagreement(f"the solver proves it, but {what} in {_named(proof, sizes)}")
+    if subject is not None and not options.deadline.is_over():
+        memory.done.add(subject)
+
+
+def _subject(proof: Proof) -> str:
+    """Return a digest of what a proof claims, apart from its lemmas."""
+    claims = (proof.model.property(name) for name in _claim_names(proof))
+    goals = tuple(each for each in claims if not is_lemma(each))
+    return digest((evolve(proof.model, properties=goals), proof.axioms, proof.general))
+
+
+def _violations(
+    instance: Proof, checked: Model | None, claims: Sequence[str], options: ProofOptions
+) -> Iterator[PropertyResult]:
+    """Yield what contradicts the proof in the model of a check, and then in the proof's own.
+
+    `checked` is the model that `check` builds at the sizes of `instance`, if there is one.
+    """
+    is_covered = False
+    if checked is not None:
+        declared = {each.name for each in checked.properties}  # without the lemmas for proofs only
+        names = [name for name in claims if name in declared]
+        if checked.history is None:  # a proof assumes that the history has no runtime errors
+            names.insert(0, NO_RUNTIME_ERRORS.name)
+        outcome = search_model(checked, names, options, BUDGET)
+        yield from _finding(outcome, names)
+        is_covered = (
+            outcome is not None
+            and declared.issuperset(claims)
+            and _stands_in_for(checked, instance)
+        )
+    if not is_covered:
+        searchable = [name for name in claims if is_searchable(instance, name)]
+        names = [NO_RUNTIME_ERRORS.name, *searchable]
+        yield from _finding(search_instance(instance, names, options, BUDGET), names)
+
+
+def _finding(outcome: Outcome | None, names: Sequence[str]) -> Iterator[PropertyResult]:
+    if outcome is not None and (result := first_finding(outcome, names)) is not None:
+        yield result
+
+
+def _stands_in_for(checked: Model, instance: Proof) -> bool:
+    """Return true if a search of the check's model sees all that one of the instance would.
+
+    It does not update `proof` variables, it has one value of each open set or map, and a history
+    can use up the budget within a few steps.
+    """
+    has_proof_variables = any(each.for_proofs for each in instance.model.variables)
+    return not (has_proof_variables or instance.fixed or checked.history is not None)
+
+
+def _smallest(proof: Proof, instances: Instances) -> Iterator[tuple[dict[str, int], Proof]]:
+    """Yield the first and last small instance for each setting of the Boolean parameters."""
+    by_truths: dict[tuple[int, ...], list[tuple[dict[str, int], Proof]]] = {}
+    for sizes, instance in scopes(proof, instances, SMALL):
+        truths = tuple(sizes[name] for name in proof.truths)
+        by_truths.setdefault(truths, []).append((sizes, instance))
+    for alike in by_truths.values():
+        yield alike[0]
+        if len(alike) > 1:
+            yield alike[-1]
+
+
+def _claim_names(instance: Proof) -> list[str]:
+    """The names of all goals and lemmas."""
+    names: list[str] = []
+    for argument in instance.arguments:
+        names += [*argument.names, *(each.name for each in argument.lemmas)]
+    return list(dict.fromkeys(names))
+
+
+def _named(proof: Proof, sizes: Mapping[str, int]) -> str:
+    values = ", ".join(f"{name} = {value}" for name, value in proof.shown(sizes))
+    return f"the instance {values}" if values else "the only instance"

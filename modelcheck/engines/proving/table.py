@@ -1,0 +1,381 @@
+"""Runs the queries of one entry of a `proof` block by induction, and keeps a table of the answers.
+
+There is a query for each line (conjunct) of a goal or lemma, in the initial states and for each
+action. One that is not proved is *open*. An open query may also be:
+
+    refuted  the solver has a counterexample for any size, which may be spurious
+    broken   a finite instance has a counterexample to induction, which may be unreachable
+    false    a run from an initial state violates its line
+
+The solver proves a true query quickly or not at all, and seldom shows that one is false. A small
+instance shows that at once. So the work is done in rounds, and `prove.py` reports the table as soon
+as the second has shown that the proof fails:
+
+1. `SolverEffort.LITTLE`: every query is asked with little work.
+2. `SolverEffort.MORE`: the open ones get counterexamples from small instances, or a little more
+   work.
+3. `SolverEffort.REST`: what has no answer gets larger instances and the solver's other strategies.
+4. `SolverEffort.ALL`: the rest gets several times as much work.
+
+Every limit here counts work, not time. The shared solver gets its queries in one order, however
+many threads make the other attempts, because its answers depend on what it was asked before.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from contextlib import closing
+from itertools import groupby
+from math import inf
+
+from attrs import Factory, evolve, field
+
+from modelcheck.core.model.proof import Argument
+from modelcheck.core.results.proof import Counterexample, GoalResult, ProofVerdict, QueryResult
+from modelcheck.core.results.query_subject import BaseCase, InductiveStep, Subject
+from modelcheck.engines.proving.hints import StrategyHints
+from modelcheck.engines.proving.relevance import variables_that_matter
+from modelcheck.engines.proving.solver_trace import Disagreement, replayed
+from modelcheck.engines.proving.violations import Violations
+from modelcheck.engines.solver.counterexample import (
+    BRIEF_WORK,
+    FULL_WORK,
+    Example,
+    Examples,
+    solvers_sizes,
+)
+from modelcheck.engines.solver.engine import open_result
+from modelcheck.engines.solver.formulas.symbols import Unsupported
+from modelcheck.engines.solver.induction import Induction
+from modelcheck.engines.solver.memory import Memory
+from modelcheck.engines.solver.queries import (
+    STALLED,
+    TIME_UP,
+    Answer,
+    ProofOptions,
+    Query,
+    SolverEffort,
+    ask,
+    ask_all,
+)
+from modelcheck.engines.solver.steps import SLOTS
+from modelcheck.engines.solver.task import Task
+from modelcheck.support.lazy_attrs import define
+
+_GLANCE_WORK = BRIEF_WORK // 15
+"""The work for small instances before the solver gets more: all of them only in a small model."""
+
+_SHORTCUT_WORK = 300_000
+"""Z3's work for an early attempt to derive a line of a `lemma` from earlier proof lines."""
+
+
+@define(eq=False)
+class Table:
+    """The queries of one line of a proof, with what is known about each at any time.
+
+    The rounds raise OutOfTime at the deadline, and pass on what `Violations` raises.
+
+    argument     the line as it is written. That of `induction` lacks the known lemmas
+    open_queries the queries that are not proved, with the solver's last answer
+    broken       those of them that have a counterexample to induction
+
+    A query's `name` and `line` identify the conjunct, and `about` is the base case or the action.
+    It asks for a violation, so the answer "unsat" proves it. Each value of `broken` is the solver's
+    example together with its confirmed replay. `violations.found`, which all tables share, has a
+    run for each false (name, line).
+    """
+
+    task: Task
+    argument: Argument
+    induction: Induction
+    violations: Violations
+    hints: StrategyHints
+    proved: list[QueryResult] = Factory(list)
+    open_queries: dict[Query, Answer] = Factory(dict)
+    broken: dict[Query, tuple[Example, Counterexample]] = Factory(dict)
+    _asking: Subject | None = field(default=BaseCase(), init=False)
+    """The subject of the latest query of the first round; None once all have been asked."""
+    _unsupported: str | None = field(default=None, init=False)
+    _done: set[tuple[str, int]] = field(factory=set, init=False)
+    """The lines that follow from others, and so need no induction."""
+    _derived: set[str] = field(factory=set, init=False)
+    """The invariants that were derived from the other goals and lemmas of this table."""
+    _tried: set[tuple[str, SolverEffort]] = field(factory=set, init=False)
+    _listed: Examples = field(init=False)
+    """Finds counterexamples quickly, by giving large sets only a few elements."""
+    _exact: Examples = field(init=False)
+    _rounds: set[SolverEffort] = field(factory=set, init=False)
+
+    def __attrs_post_init__(self) -> None:
+        self._listed = Examples(self.induction, self.task.instances, SLOTS)
+        self._exact = Examples(self.induction, self.task.instances)
+
+    @property
+    def is_proved(self) -> bool:
+        """True if every query was asked and proved."""
+        return self._asking is None and not self.open_queries
+
+    @property
+    def fails(self) -> bool:
+        """True if the line is known not to go through, however much time the solver gets."""
+        return bool(self.broken) or any(map(self._is_false, self.open_queries))
+
+    @property
+    def awaits_second_round(self) -> bool:
+        """True if the first round has left queries open, and nothing has been done about them."""
+        return bool(self.open_queries) and not self._rounds
+
+    def result(self) -> GoalResult:
+        """Return what the solver has shown so far. A line `by rank` needs more than this table."""
+        if self._unsupported is not None:
+            return GoalResult(self.argument, ProofVerdict.UNKNOWN, (), reason=self._unsupported)
+        steps = [met for query, (_, met) in self.broken.items() if not self._is_false(query)]
+        verdict = ProofVerdict.NOT_INDUCTIVE if steps else ProofVerdict.UNKNOWN
+        if self.is_proved and not self.argument.rankings:
+            verdict = ProofVerdict.PROVED
+        rest = (self._open_result(query, answer) for query, answer in self.open_queries.items())
+        met = tuple(evolve(each, reach=self.violations.reach(each)) for each in steps)
+        return GoalResult(self.argument, verdict, (*self.proved, *rest), met, self._unasked())
+
+    def _open_result(self, query: Query, answer: Answer) -> QueryResult:
+        # Before that round, the solver's reason for "unknown" would sound more final than it is.
+        if SolverEffort.REST not in self._rounds and answer.reason not in (None, TIME_UP, STALLED):
+            answer = evolve(answer, reason="the solver has had only a short try")
+        return open_result(query, answer, is_refuted=query in self.broken or self._is_false(query))
+
+    def _unasked(self) -> tuple[str, ...]:
+        """Name the actions, and the base case, that the first round has not finished."""
+        names = [each.name for each in self.task.proof.model.actions]
+        if isinstance(self._asking, InductiveStep):
+            return tuple(names[names.index(self._asking.action) :])
+        return () if self._asking is None else (str(BaseCase()), *names)
+
+    # --- the rounds ---
+
+    def fill(self) -> None:
+        """Ask every query with little work."""
+        goals = {each.name for each in self.argument.goals}
+        try:
+            self._try_consequences()
+            # The queries are built lazily, so the lines that `_derive` adds to `_done` get no more.
+            every = self.induction.queries(self._done)
+            for is_goal, queries in groupby(every, lambda each: each.name in goals):
+                if is_goal:
+                    for query in queries:
+                        self._ask_about_goal(query)
+                else:
+                    list(self._unproved(queries, self._options_for(SolverEffort.LITTLE)))
+        except Unsupported as unsupported:
+            self._unsupported = unsupported.reason
+            self.open_queries.clear()  # later rounds would meet the same construct
+        else:
+            self.task.options.check_time()
+            self._asking = None
+
+    def _ask_about_goal(self, query: Query) -> None:
+        """Ask a query. If it is hard, try to derive its goal, which spares the other queries."""
+        if self._is_proved_with(query, SolverEffort.LEAST):
+            return
+        options = self._options_for(SolverEffort.LITTLE)
+        if any(each.name == query.name and each.lemma for each in self.induction.invariants):
+            options = evolve(options, work=_SHORTCUT_WORK)  # lemmas seldom follow from earlier ones
+        self._derive_from_known(query.name, {query.line}, options)
+        if query in self.open_queries and not self._is_proved_with(query, SolverEffort.LITTLE):
+            self._derive(query.name, SolverEffort.LITTLE)
+
+    def go_on(self, effort: SolverEffort, proof_fails: bool = False) -> None:
+        """Do the round that has this effort, unless it is done.
+
+        proof_fails  whether another line is known to fail
+        """
+        if effort not in self._rounds:
+            self._rounds.add(effort)
+            if effort is SolverEffort.MORE:
+                self._examine(proof_fails)
+            elif effort is SolverEffort.REST:
+                self._retry()
+            else:
+                self._finish()
+
+    def _examine(self, proof_fails: bool) -> None:
+        """Decide the open queries as far as that takes little more work.
+
+        The solver needs seconds to give up on a false query, and the instances of a large model
+        need seconds to find nothing wrong with a true one. So the solver's turn comes after the
+        cheapest instances; or before them, once more work has proved another query.
+        """
+        has_helped = False
+        for query in self._undecided():
+            is_hopeful = not (proof_fails or self.fails or self._is_refuted(query))
+            if is_hopeful and not has_helped and self._find_small_example(query, _GLANCE_WORK):
+                continue
+            if is_hopeful and self._is_proved_with(query, SolverEffort.MORE):
+                has_helped = True
+            elif self._find_small_example(query, inf):
+                continue
+            elif self._is_refuted(query):
+                self._find_example(query, BRIEF_WORK)
+            elif is_hopeful:
+                self._derive(query.name, SolverEffort.LITTLE)
+
+    def _retry(self) -> None:
+        """Try larger instances and the remaining strategies on the queries without an answer."""
+        for query in self._undecided():
+            self._find_example(query, inf if self._is_refuted(query) else BRIEF_WORK)
+        for query in self._unproved(self._unanswered(), self._options_for(SolverEffort.REST)):
+            self.violations.search_briefly()  # this is how the solver answers for a false goal
+            self._derive(query.name, SolverEffort.REST)
+
+    def _finish(self) -> None:
+        """Give the queries without an answer all strategies and the most work."""
+        for query in self._unproved(self._unanswered(), self._options_for(SolverEffort.ALL)):
+            if self._find_example(query, FULL_WORK):
+                return
+            self._derive(query.name, SolverEffort.ALL)
+
+    def _try_consequences(self) -> None:
+        """Try briefly to derive each line from earlier proof lines, which saves its induction.
+
+        That seldom succeeds. So only the shared solver is asked, an invariant is given up at its
+        first line that does not follow, and a failure is not repeated after an edit of those lines.
+        """
+        memory = self.task.options.memory or Memory()
+        premises = tuple(each.name for each in self.induction.known)
+        for invariant in self.induction.invariants:
+            for query in self.induction.consequence_queries([invariant]):
+                # The last assertion says that the line fails, so it identifies the line's formula.
+                attempt = premises, memory.addresses(query.assertions[-1:])
+                if attempt in memory.done:
+                    break
+                answer = ask(query, self._options_for(SolverEffort.LEAST))
+                self._keep_consequence(query, answer)
+                if answer.status != "unsat":
+                    if answer.reason != TIME_UP:
+                        memory.done.add(attempt)
+                    break
+
+    # --- the solver ---
+
+    def _unproved(self, queries: Iterable[Query], options: ProofOptions) -> Iterator[Query]:
+        """Ask the queries, record the answers, and yield the queries that are still open."""
+        with closing(ask_all(queries, options)) as answers:
+            for query, answer in answers:
+                if self._asking is not None:
+                    self._asking = query.about
+                if (query.name, query.line) in self._done:
+                    continue
+                if answer.status == "unsat":
+                    self._keep(query, answer)
+                else:
+                    self.hints.record(query, answer)
+                    self.open_queries[query] = answer
+                self.task.options.check_time()
+                counts = f"{len(self.proved)} queries proved, {len(self.open_queries)} open"
+                self.task.on_progress(f"{counts}, at {query.about}")
+                if query in self.open_queries:
+                    yield query
+
+    def _is_proved_with(self, query: Query, effort: SolverEffort) -> bool:
+        return not list(self._unproved([query], evolve(self._options_for(effort), threads=1)))
+
+    def _options_for(self, effort: SolverEffort) -> ProofOptions:
+        return evolve(self.task.options, effort=effort, hint=self.hints.strategy_for)
+
+    def _keep(self, query: Query, answer: Answer) -> None:
+        self.hints.record(query, answer)
+        self.open_queries.pop(query, None)
+        self.proved.append(self.task.proved(query, answer))
+
+    def _keep_consequence(self, query: Query, answer: Answer) -> None:
+        """If a line follows from other invariants, record that in place of its open queries."""
+        if answer.status == "unsat":
+            self._keep(query, answer)
+            self._done.add((query.name, query.line))
+            for each in [e for e in self.open_queries if (e.name, e.line) in self._done]:
+                del self.open_queries[each]
+
+    def _derive(self, name: str, effort: SolverEffort) -> None:
+        """Try to derive the undecided lines of an invariant from other invariants."""
+        own = [each for each in self.open_queries if each.name == name]
+        if (name, effort) in self._tried or any(e in self.broken or self._is_false(e) for e in own):
+            return
+        self._tried.add((name, effort))
+        options = self._options_for(effort)
+        if effort is SolverEffort.REST:
+            # The first strategies may not have been tried on these queries.
+            options = evolve(options, effort=SolverEffort.USUAL)
+        self._derive_from_known(name, {each.line for each in own}, options)
+        if any(each in self.open_queries for each in own):
+            self._derive_from_lemmas(name, options)
+
+    def _derive_from_known(self, name: str, lines: set[int], options: ProofOptions) -> None:
+        """Try to derive these lines of an invariant from earlier proof lines."""
+        invariants = [each for each in self.induction.invariants if each.name == name]
+        queries = (e for e in self.induction.consequence_queries(invariants) if e.line in lines)
+        for query, answer in ask_all(queries, options):
+            self._keep_consequence(query, answer)
+
+    def _derive_from_lemmas(self, name: str, options: ProofOptions) -> None:
+        """Try to derive all lines of an invariant from the other goals and lemmas of this table."""
+        answered = []
+        for query in self.induction.derivation_queries(name, self._derived):
+            answer = ask(query, options)
+            if answer.status != "unsat":
+                return
+            answered.append((query, answer))
+        for query, answer in answered:
+            self._keep_consequence(query, answer)
+            self._derived.add(name)
+
+    # --- counterexamples ---
+
+    def _find_small_example(self, query: Query, work: float) -> bool:
+        """Look quickly for a counterexample in the smallest instances; true if there is one."""
+        self.task.on_progress(f"looking for a counterexample to {query.name} ({query.about})")
+        try:
+            return self._record(query, self._listed.small(query, self.task.options, work))
+        except Disagreement:  # a listed set may be too short for a value that a line computes
+            return False
+
+    def _find_example(self, query: Query, work: float) -> bool:
+        """Look for a counterexample in any instance that can be begun within the work."""
+        self.task.on_progress(f"looking for a counterexample to {query.name} ({query.about})")
+        return self._record(query, self._exact.find(query, self.task.options, work))
+
+    def _record(self, query: Query, example: Example | None) -> bool:
+        """Confirm and keep a counterexample; false if there is none. Raises Disagreement."""
+        if example is None:
+            return False
+        confirmed = replayed(self.task.proof, example)
+        # An example that begins in an initial state is a real run, so its line is false.
+        if confirmed.initial:
+            self.violations.add([confirmed])
+        else:
+            self.broken[query] = (
+                example,
+                evolve(confirmed, variables=variables_that_matter(confirmed)),
+            )
+        self.violations.search_briefly(example)
+        return True
+
+    def suspected_sizes(self) -> dict[str, int] | None:
+        """Return the sizes of a counterexample of the solver that no instance has confirmed."""
+        query = next(filter(self._is_refuted, self._undecided()), None)
+        return None if query is None else solvers_sizes(self.task.proof, query, self.task.options)
+
+    def _is_refuted(self, query: Query) -> bool:
+        """Return true if the solver has a counterexample for any size, which may be spurious."""
+        return self.open_queries[query].status == "sat"
+
+    def _is_false(self, query: Query) -> bool:
+        return (query.name, query.line) in self.violations.found
+
+    def _undecided(self) -> Iterator[Query]:
+        """Yield the open queries that have no counterexample by the time that it is their turn."""
+        for query in list(self.open_queries):
+            self.task.options.check_time()
+            if query in self.open_queries and not (query in self.broken or self._is_false(query)):
+                yield query
+
+    def _unanswered(self) -> Iterator[Query]:
+        return (each for each in self._undecided() if not self._is_refuted(each))

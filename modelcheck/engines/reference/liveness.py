@@ -1,0 +1,197 @@
+"""Checks liveness under fairness on the complete graph.
+
+This is the slow and obvious algorithm. For every obligation and every choice of its bound
+variables, it first tests whether the obligation *blocks*: the goal is pending, and no fault-free
+path leads to it. If none blocks, it tests whether one *livelocks*: some fair run never reaches the
+goal. Stuttering is always possible, so a state in which no fair action is enabled is enough for a
+livelock.
+
+An *obligation* is one line of a liveness property, such as `premise ~> goal`. Its goal is
+*pending* while a run still has to reach it. That can depend on the run so far, so both tests use
+the product of the graph with one bit, from `pending_graph`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from attrs import evolve
+
+from modelcheck.core.interpreter.choices import choices
+from modelcheck.core.interpreter.frame import Frame, Of
+from modelcheck.core.model.model import Liveness, Obligation
+from modelcheck.core.model.terms import Term
+from modelcheck.core.model.values import Binding, State, Value
+from modelcheck.core.results.lasso import fair_loop
+from modelcheck.core.results.obligations import as_reported, order
+from modelcheck.core.results.outcome import PropertyResult, Verdict
+from modelcheck.core.results.reasons import Reason, UndecidedReason, Where, in_property
+from modelcheck.engines.reference.fairness import fair_components, with_fairness
+from modelcheck.engines.reference.pending import pending_graph
+from modelcheck.engines.reference.possible import can_reach
+from modelcheck.engines.reference.search import Exploration
+from modelcheck.engines.reference.shortest import path_to_nearest, trace_of
+from modelcheck.engines.reference.vacuity import coverage_of
+from modelcheck.support.lazy_attrs import frozen
+
+
+class NoValue(Exception):
+    """A liveness predicate is undefined in some state; the runtime error has been recorded."""
+
+
+@frozen(eq=False)
+class View:
+    """The states on which liveness is evaluated: the model's own, or their refinement images.
+
+    of     builds the evaluators of the obligations' expressions
+    where  the property that is evaluated, for runtime errors
+    """
+
+    states: Sequence[State]
+    of: Of
+    where: Where
+
+
+@frozen(eq=False)
+class _Claim:
+    """An obligation for one choice of its binders, with the values of its predicates by state.
+
+    Only `~>` has a premise. For the other kinds, `premise` repeats `goal` and is not used.
+    """
+
+    obligation: Obligation
+    binding: Binding
+    premise: Sequence[bool]
+    goal: Sequence[bool]
+
+
+def check_liveness(run: Exploration, each: Liveness, why_open: Reason | None) -> PropertyResult:
+    """Check one liveness property on the explored graph, and return its result.
+
+    `why_open` says why the search was not exhaustive; None if it was. `run.outside` counts the
+    states that violate the constraint, whose steps are missing from the graph.
+    """
+    if run.outside:
+        why_open = UndecidedReason.CONSTRAINED
+    if why_open is not None:
+        return PropertyResult(each.name, "liveness", Verdict.UNDECIDED, reason=why_open)
+    view = View(run.graph.states, run.semantics.evaluators.of, in_property(each.name))
+    try:
+        broken = first_broken(run, each.name, each.obligations, view)
+    except NoValue:
+        return PropertyResult(
+            each.name, "liveness", Verdict.UNDECIDED, reason=UndecidedReason.NO_VALUE
+        )
+    if broken is not None:
+        return as_reported(each, broken)
+    return PropertyResult(each.name, "liveness", Verdict.HOLDS, coverage=coverage_of(run, each))
+
+
+def first_broken(
+    run: Exploration, name: str, obligations: Sequence[Obligation], view: View
+) -> PropertyResult | None:
+    """Return the liveness violation to report: the nearest block, else the nearest livelock.
+
+    Raises NoValue.
+    """
+    claims = [claim for each in obligations for claim in _claims(run, each, view)]
+    if None in claims:
+        raise NoValue
+    for find_violation in (_blocks, _livelocks):
+        found = [find_violation(run, claim) for claim in claims if claim is not None]
+        broken = [each for each in found if each is not None]
+        if broken:
+            return evolve(min(broken, key=order), name=name)
+    return None
+
+
+def _claims(run: Exploration, obligation: Obligation, view: View) -> Iterator[_Claim | None]:
+    """Yield a claim for each choice of the obligation's bound variables.
+
+    Where a predicate is undefined, record the runtime error and yield None.
+    """
+    nowhere = Frame((), {})
+    for _ in choices(obligation.binders, view.of)(nowhere):
+        names = dict(nowhere.names)
+        binding = tuple((b.name, b.type, names[b.name]) for b in obligation.binders)
+        goal = _truth(run, obligation.goal, names, view)
+        premise = goal
+        if obligation.premise is not None:
+            premise = _truth(run, obligation.premise, names, view)
+        if premise is None or goal is None:
+            yield None
+        else:
+            yield _Claim(obligation, binding, premise, goal)
+
+
+def _truth(run: Exploration, term: Term, names: dict[str, Value], view: View) -> list[bool] | None:
+    """Evaluate a predicate in every state; if undefined anywhere, record that and return None."""
+    frames = (Frame(state, names) for state in view.states)
+    return run.safety.errors.ask_everywhere(view.of(term), frames, run.graph, view.where)
+
+
+# --- blocks ------------------------------------------------------------------------
+
+
+def _blocks(run: Exploration, claim: _Claim) -> PropertyResult | None:
+    """Return a violation if the goal is pending in a state from which it cannot be reached.
+
+    State n of the product is state `product.base[n]` of the model's graph, by which `claim.goal` is
+    indexed. The result has no name; `first_broken` adds it.
+    """
+    can_reach_goal = can_reach(run.graph, (number for number, met in enumerate(claim.goal) if met))
+    if len(can_reach_goal) == len(run.graph.states):
+        return None
+    product = pending_graph(run.graph, claim.obligation, claim.premise, claim.goal)
+    stuck = (
+        n
+        for n, base in enumerate(product.base)
+        if product.pending[n] and base not in can_reach_goal
+    )
+    if (path := path_to_nearest(product.graph, stuck)) is None:
+        return None
+    trace = trace_of(product.graph, path, run.semantics.model.actions, loop=len(path.edges))
+    return PropertyResult(
+        "", "liveness", Verdict.BLOCKS, len(path.edges), trace, claim.obligation, claim.binding
+    )
+
+
+# --- livelocks ---------------------------------------------------------------------
+
+
+def _livelocks(run: Exploration, claim: _Claim) -> PropertyResult | None:
+    """Return a violation if a fair run can leave the goal pending for ever.
+
+    The trace is a shortest path (the stem) to a fair component of the product, and then a fair loop
+    within that component. The loop has no edges if the run may stutter there for ever.
+    """
+    product = pending_graph(run.graph, claim.obligation, claim.premise, claim.goal)
+    fair = with_fairness(product.graph, run.semantics.model)
+    must_visit = None
+    if claim.obligation.kind == "eventually always":
+        # The property fails if the goal is false infinitely often.
+        must_visit = frozenset(n for n, base in enumerate(product.base) if not claim.goal[base])
+        components = [
+            component
+            for component in fair_components(fair, range(len(product.base)))
+            if not must_visit.isdisjoint(component)
+        ]
+    else:
+        components = fair_components(
+            fair, [n for n, is_pending in enumerate(product.pending) if is_pending]
+        )
+    component_of: dict[int, frozenset[int]] = {}
+    for component in components:
+        component_of |= dict.fromkeys(component, frozenset(component))
+    if (stem := path_to_nearest(product.graph, sorted(component_of))) is None:
+        return None
+    entry = stem.states[-1]
+    is_required = None if must_visit is None else must_visit.__contains__
+    loop = fair_loop(fair, component_of[entry].__contains__, entry, is_required)
+    states = (*stem.states, *(edge.target for edge in loop))
+    lasso = evolve(stem, states=states, edges=(*stem.edges, *loop))
+    trace = trace_of(product.graph, lasso, run.semantics.model.actions, loop=len(stem.edges))
+    steps = len(lasso.edges) - bool(loop)  # the last step of a loop returns
+    return PropertyResult(
+        "", "liveness", Verdict.LIVELOCKS, steps, trace, claim.obligation, claim.binding
+    )

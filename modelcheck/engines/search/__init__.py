@@ -1,0 +1,4 @@
+"""Runs one search: chooses the engine, infers capacities, and applies reductions.
+
+Start at `dispatch.py`.
+"""

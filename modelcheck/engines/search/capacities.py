@@ -1,0 +1,415 @@
+"""Infers the capacities that a file leaves open, by repeating a search with larger bounds.
+
+An *inferred bound* is the range of an `int`, or the capacity of a collection without `up to`. Its
+*size* goes through the values in `SIZES`, such as 3, 7, 15 for a capacity. Its *kind* is the error
+that exceeding it raises: `range` or `capacity`. A size up to `MODERATE` is always tried, and a
+larger one only if a short run needs it. Otherwise the value is said to keep growing.
+
+An outcome counts only if no value has exceeded an inferred bound, so it is that of the unbounded
+model.
+
+A search reports only the first error of each kind. So a real `range` error, one of a bound that the
+file writes, can hide a later overflow of an inferred bound, and with it all states behind that
+step. A second search, the *probe*, looks for such overflows: see `core/analysis/exceeded.py`. Where
+the probe cannot rule them out, nothing that depends on the hidden states is claimed.
+
+The sizes of a search may be guessed. As long as no value exceeds a bound, a search is the
+same for all sizes. If the protocol has a `range` or `capacity` error of its own, or is rejected
+with the guessed sizes, the guess is dropped and the sizes start from the smallest. So the outcome
+of a search that finishes does not depend on a guess.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from math import inf
+from typing import TypeAlias
+
+from attrs import Factory, evolve
+
+from modelcheck.core.analysis.exceeded import too_small
+from modelcheck.core.analysis.fairness_instances import too_many
+from modelcheck.core.model.capacities import LONGEST_RUN, MODERATE, SIZES, Inferred, Raised
+from modelcheck.core.model.model import Check, ExpectHolds, Model
+from modelcheck.core.model.types import Bag, Range, Seq, Set
+from modelcheck.core.results.expectations import matters, with_results
+from modelcheck.core.results.notes import note
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
+from modelcheck.core.results.reasons import (
+    NotWithinSteps,
+    Reason,
+    SolverGaveUp,
+    Stopped,
+    UndecidedReason,
+)
+from modelcheck.support.diagnostics import Diagnostic, Label, SpecError
+from modelcheck.support.lazy_attrs import define
+from modelcheck.support.limits import INTERRUPTION, StopReason
+
+Search: TypeAlias = Callable[[Check], Outcome]
+Probe: TypeAlias = Callable[[Check, int | None], Outcome]
+"""Searches all runs of up to this many steps, or all runs for None, whatever it finds violated."""
+Foresee: TypeAlias = Callable[[dict[Inferred, int], Outcome], dict[Inferred, int]]
+"""Guesses the next sizes, from the necessary ones and the search that has exceeded a bound."""
+
+
+class KeepsGrowing(SpecError):
+    """The largest inferred bounds are too small. `so_far` has the verdicts that hold regardless."""
+
+    def __init__(self, error: Diagnostic, so_far: Outcome) -> None:
+        super().__init__([error])
+        self.so_far = so_far
+
+
+class _BadGuess(Exception):
+    """Raised when the outcome with guessed sizes might differ from that with the smallest ones."""
+
+
+_NOT_ABOUT_SIZES = ("keeps-growing", "no-checkpoint", "no-cluster")
+
+
+def with_enough_capacity(
+    check: Check,
+    search: Search,
+    probe: Probe | None = None,
+    start: Callable[[], Raised | None] = lambda: None,
+    remember: Callable[[Raised], None] = lambda _: None,
+    foresee: Foresee | None = None,
+) -> Outcome:
+    """Run `search`, repeating it with larger inferred bounds until none is exceeded.
+
+    `check.model.inferred` lists the bounds, and `check.resized` builds the model for given sizes.
+    It raises a size in the dictionary that it is given, if a constant needs more.
+
+    probe     None for an engine that claims neither that something holds nor that a trace is
+              shortest
+    start     returns the sizes to start with; None for the smallest
+    remember  called whenever the sizes change, before the search with them
+
+    Costs a search each time that bounds are raised, and a probe as well if the protocol has a
+    `range` or `capacity` error of its own. Raises KeepsGrowing, and SpecError for other errors.
+    """
+    if check.resized is None or not check.model.inferred:
+        return search(check)
+    smallest = Raised({each: SIZES[each.kind][0] for each in check.model.inferred})
+    first = start() or smallest
+    with suppress(_BadGuess):
+        return _Sizing(check, check.resized, search, probe, remember, first, foresee).run()
+    remember(smallest)
+    return _Sizing(check, check.resized, search, probe, remember, smallest).run()
+
+
+@define(eq=False)
+class _Sizing:
+    """The state of the repeated searches that find large enough bounds for one check.
+
+    raised   names the bound that was exceeded last. Its `sizes` are only those to start with
+    sizes    the current size of each inferred bound
+    real     the kinds of error that the protocol itself has; a search does not end at these
+    """
+
+    check: Check
+    resized: Callable[[dict[Inferred, int]], Model]
+    search: Search
+    probe: Probe | None
+    remember: Callable[[Raised], None]
+    raised: Raised
+    foresee: Foresee | None = None
+    sizes: dict[Inferred, int] = Factory(lambda self: dict(self.raised.sizes), takes_self=True)
+    real: set[str] = Factory(set)
+
+    def run(self) -> Outcome:
+        """Search until the bounds suffice, or until it is clear that this cannot be known.
+
+        Raises _BadGuess and SpecError.
+        """
+        try:
+            return self._repeat()
+        except SpecError as error:
+            self._drop_guess_if(error.diagnostics[0].id not in _NOT_ABOUT_SIZES)
+            raise
+
+    def _drop_guess_if(self, may_matter: bool) -> None:
+        """Raise _BadGuess if that may matter, and some size may be larger than necessary."""
+        if may_matter and self.raised.is_guess:
+            raise _BadGuess
+
+    def _repeat(self) -> Outcome:
+        """Search until an outcome is final. Each further round raises a bound or adds to `real`.
+
+        An `error` is the result for `range` or `capacity`. Its `failure` says what was exceeded,
+        and is None if no trace was built. `so_far` is what can be claimed if no other search
+        follows.
+        """
+        model = self.resized(self.sizes)
+        while True:
+            self._drop_guess_if(too_many(model) is not None)  # the warning counts values of types
+            # A search ends at the first error of a kind that occurs in its model's `inferred`.
+            guessed = tuple(each for each in model.inferred if each.kind not in self.real)
+            outcome = self.search(evolve(self.check, model=evolve(model, inferred=guessed)))
+            if outcome.exceeded:  # the engine itself has named the bounds that are too small
+                model = self._with_next_sizes(outcome)
+                continue
+            error = self._suspect(outcome)
+            if error is None:
+                probed = self._probed(model, outcome)
+                if isinstance(probed, Outcome):
+                    return self._finished(probed)
+                error = probed
+            so_far = self._doubted(outcome, self._first_possible_overflow(outcome))
+            small = _too_small(error, self.sizes)
+            if INTERRUPTION in outcome.limits or (error.failure is None and not small):
+                return self._finished(so_far, still_small=True)
+            if not small:  # the protocol's own error: search again, and go on past it
+                self._drop_guess_if(may_matter=True)
+                self.real.add(error.kind)
+                continue
+            self.raised = evolve(self.raised, last=small[0], action=_last_action(error))
+            enlarged = self._enlarged(small, error)
+            if isinstance(enlarged, Model):
+                model = enlarged
+                self.remember(evolve(self.raised, sizes=self.sizes))
+            elif so_far.verdict == "violated":
+                return self._finished(so_far, still_small=True)
+            else:
+                raise KeepsGrowing(enlarged, self._finished(so_far, still_small=True))
+
+    def _with_next_sizes(self, miss: Outcome) -> Model:
+        """Raise the bounds that an engine has named, and return the model. Raises SpecError."""
+        larger = {each: each.after(self.sizes[each]) for each in miss.exceeded}
+        assert all(larger.values()), "an engine names only bounds that are still moderate"
+        needed = {each: larger.get(each) or size for each, size in self.sizes.items()}
+        self.sizes = needed if self.foresee is None or self.real else self.foresee(needed, miss)
+        is_guess = self.raised.is_guess or self.sizes != needed
+        self.raised = evolve(self.raised, last=miss.exceeded[0], action="", is_guess=is_guess)
+        model = self.resized(self.sizes)
+        self.remember(evolve(self.raised, sizes=self.sizes))
+        return model
+
+    def _enlarged(self, small: list[Inferred], error: PropertyResult) -> Model | Diagnostic:
+        """Raise the bounds in `small` and return the new model, or else the `keeps-growing` error.
+
+        Raises SpecError if the model has another error with moderate bounds.
+        """
+        sizes = dict(self.sizes)
+        for each in small:
+            if (size := _next_size(each, sizes[each], error)) is None:
+                return _keeps_growing(each, error)
+            sizes[each] = size
+        try:
+            model = self.resized(sizes)
+        except SpecError as rejected:
+            # A number that doubles without end gets too large for the arithmetic on it first.
+            wide = next((each for each in small if sizes[each] > MODERATE[each.kind]), None)
+            if wide is None or error.failure is None or self.raised.is_guess:
+                raise
+            why = f"a wider range is not possible: {rejected.diagnostics[0].headline}"
+            return _keeps_growing(wide, error, why)
+        self.sizes = sizes
+        return model
+
+    def _errors(self, outcome: Outcome) -> list[PropertyResult]:
+        """The findings for the kinds of error that an inferred bound can cause."""
+        return [outcome[kind] for kind in dict.fromkeys(each.kind for each in self.sizes)]
+
+    def _suspect(self, outcome: Outcome) -> PropertyResult | None:
+        """An error of the outcome that is not known to be the protocol's own."""
+        for error in self._errors(outcome):
+            if error.verdict not in VIOLATED:
+                continue
+            if error.kind not in self.real or (error.failure and _too_small(error, self.sizes)):
+                return error
+        return None
+
+    def _first_possible_overflow(self, outcome: Outcome) -> float:
+        """A number of steps such that no shorter run exceeds an inferred bound.
+
+        It is the length of the nearest error, even of a real one, or that at which a solver gave
+        up. It is infinite if there is neither.
+        """
+        first = inf
+        for error in self._errors(outcome):
+            if isinstance(error.reason, SolverGaveUp):
+                first = min(first, error.reason.steps)
+            elif error.steps is not None:
+                first = min(first, error.steps)
+        return first
+
+    def _probed(self, model: Model, outcome: Outcome) -> Outcome | PropertyResult:
+        """Probe for a hidden overflow; return it, or else the outcome that can be claimed.
+
+        `as_expected` is None while an expectation is undecided, and false only if the check fails.
+        """
+        first = self._first_possible_overflow(outcome)
+        if first == inf:
+            return outcome
+        doubted = self._doubted(outcome, first)
+        # If the check fails anyway, it is enough to confirm the lengths. To search further could
+        # take very long, because the small bounds may be all that has kept the model finite.
+        is_whole = outcome.complete and doubted.as_expected is not False
+        depth = None if is_whole else max(_steps_claimed(each) for each in outcome.results)
+        if self.probe is None or not self.real or INTERRUPTION in outcome.limits:
+            return doubted
+        if depth is not None and doubted.results == self._doubted(outcome, depth + 1).results:
+            return doubted  # the probe could not confirm anything more
+        # With `probed`, an error that can only come from a written bound is reported as
+        # `undefined`, so it no longer hides the others.
+        probing = evolve(model, probed=tuple(self.sizes.items()))
+        errors = self._errors(
+            self.probe(evolve(self.check, model=probing, expectations=(ExpectHolds(),)), depth)
+        )
+        for error in errors:
+            if error.verdict in VIOLATED and _too_small(error, self.sizes):
+                return error
+        if not all(_is_absent(error, depth) for error in errors):
+            return doubted
+        return outcome if depth is None else self._doubted(outcome, depth + 1)
+
+    def _doubted(self, outcome: Outcome, first: float) -> Outcome:
+        """Make undecided each verdict that an overflow after `first` or more steps could change.
+
+        A trace of more than `first` steps keeps its verdict, but no longer counts as shortest.
+        """
+        reason: Reason = UndecidedReason.CAPACITY_UNKNOWN
+        if not self.real:
+            reason = (
+                Stopped(outcome.limits) if outcome.limits else UndecidedReason.CAPACITY_TOO_SMALL
+            )
+        for error in self._errors(outcome):
+            if isinstance(error.reason, SolverGaveUp):
+                reason = error.reason
+        # An error of these kinds may be due to an inferred bound, and so is no violation yet.
+        unconfirmed = {each.kind for each in self.sizes} - self.real
+        results = []
+        warnings = list(outcome.warnings)
+        for each in outcome.results:
+            if not _stands(each, first) or (each.kind in unconfirmed and each.verdict in VIOLATED):
+                each = PropertyResult(each.name, each.kind, Verdict.UNDECIDED, reason=reason)
+            elif each.shortest and each.steps is not None and each.steps > first:
+                each = evolve(each, shortest=False)
+                if matters(self.check, each.name):
+                    warnings.append(_maybe_not_shortest(each))
+            results.append(each)
+        return with_results(
+            evolve(outcome, complete=False, warnings=tuple(warnings)), tuple(results)
+        )
+
+    def _finished(self, outcome: Outcome, *, still_small: bool = False) -> Outcome:
+        """Return the final outcome, in which the model's bounds are no longer marked inferred.
+
+        still_small  true if a bound may still be too small
+        """
+        model = evolve(outcome.check.model, inferred=())
+        outcome = evolve(outcome, check=evolve(outcome.check, model=model))
+        if (last := self.raised.last) is None:
+            return outcome
+        if outcome.limits or still_small:
+            outcome = evolve(
+                outcome, warnings=(*outcome.warnings, _growing(last, self.raised.action))
+            )
+        if outcome.stats.measured:  # the estimate is for these bounds only
+            measured = evolve(outcome.stats.measured, estimate=None)
+            outcome = evolve(outcome, stats=evolve(outcome.stats, measured=measured))
+        return outcome
+
+
+def _too_small(error: PropertyResult, sizes: Mapping[Inferred, int]) -> list[Inferred]:
+    """The inferred bounds that the error may be due to; [] if it is an error of the protocol.
+
+    An error without a trace names no bound: then all of its kind that can still be raised.
+    """
+    raisable = [each for each in sizes if _next_size(each, sizes[each], error)]
+    if error.failure is None:
+        return [each for each in raisable if each.kind == error.kind]
+    assert error.failure.overflow is not None
+    exceeded = error.failure.overflow.type
+    # `too_small` gives the bound that the type names, or else those of equal kind and size. A named
+    # bound is kept even if it cannot grow, so that it is reported as `keeps-growing`.
+    named = exceeded.inferred if isinstance(exceeded, Range | Set | Bag | Seq) else None
+    return [each for each in too_small(exceeded, sizes) if each == named or each in raisable]
+
+
+def _next_size(each: Inferred, size: int, error: PropertyResult) -> int | None:
+    """Return the size to try for a bound that `error` exceeds; None if the value keeps growing."""
+    is_long = error.steps is None or error.steps > LONGEST_RUN
+    return None if is_long and size >= MODERATE[each.kind] else each.after(size)
+
+
+def _steps_claimed(result: PropertyResult) -> int:
+    """Return the run length that a result depends on: its trace's length or its bound."""
+    if isinstance(result.reason, NotWithinSteps):
+        return result.reason.steps
+    return result.steps or 0
+
+
+def _is_absent(error: PropertyResult, depth: int | None) -> bool:
+    """Return true if a probe rules out the error in runs of up to `depth` steps (None: all)."""
+    if error.verdict is not Verdict.UNDECIDED or depth is None:
+        return error.verdict is Verdict.HOLDS
+    match error.reason:
+        case NotWithinSteps(steps):
+            return steps >= depth
+        case Stopped(stops):
+            return any(each.reason is StopReason.DEPTH for each in stops)
+        case _:
+            return False
+
+
+def _stands(result: PropertyResult, first: float) -> bool:
+    """Return true if a verdict is valid even when runs of `first` or more steps are missing.
+
+    `NotWithinSteps` is the claim of a bounded search that no run of up to `steps` steps shows it.
+    """
+    if isinstance(result.reason, NotWithinSteps):
+        return result.reason.steps < first
+    if result.verdict is Verdict.UNDECIDED:
+        return True
+    # A finite run is evidence in any larger model. That a goal is out of reach is not.
+    shown_by_a_run = Verdict.HOLDS if result.kind == "reachable" else Verdict.FAILS
+    return result.verdict is shown_by_a_run and result.kind != "always possible"
+
+
+def _maybe_not_shortest(result: PropertyResult) -> Diagnostic:
+    return note(
+        "maybe-not-shortest",
+        f"`{result.name}` may have a shorter trace: an inferred bound may have been too small",
+    )
+
+
+def _growing(small: Inferred, action: str | None) -> Diagnostic:
+    headline = f"`{small.owner}.{small.name}` was still growing{_by(action)}"
+    if action is None:
+        headline = (
+            f"a `{small.kind}` error has no trace, so it is not known which bound is too small"
+        )
+    return note("keeps-growing", headline)
+
+
+def _last_action(error: PropertyResult) -> str | None:
+    """Return the action that ends an error's trace; "" if it has no step, None if no trace."""
+    if error.failure is None:
+        return None
+    return error.trace.steps[-1].action.name if error.trace and error.trace.steps else ""
+
+
+def _by(action: str | None) -> str:
+    return f" in `{action}`" if action else ""
+
+
+def _keeps_growing(each: Inferred, error: PropertyResult, *notes: str) -> Diagnostic:
+    """Build the error for an inferred bound that cannot be raised any further."""
+    assert error.failure is not None
+    return Diagnostic(
+        "keeps-growing",
+        f"`{each.owner}.{each.name}` keeps growing{_by(_last_action(error))}",
+        Label(error.failure.span) if error.failure.span else None,
+        notes=(f"after {error.steps:,} steps {error.failure.reason}", *notes),
+        help=(
+            (
+                "add a `limit` to the action; or, "
+                "if the growth is finite, declare the bound in the type"
+            ),
+            "see `modelcheck explain bounds`, and for time `modelcheck explain clock`",
+        ),
+    )

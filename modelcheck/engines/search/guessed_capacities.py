@@ -1,0 +1,302 @@
+"""Guesses the inferred bounds of a check from a few random runs of the interpreter.
+
+Each bound that a search finds too small costs a compilation. The runs use generous bounds, and the
+guess is the smallest size that holds what they have seen. Their length is counted in steps, so that
+the guess is the same on every machine. It is only a starting point: see `capacities.py`.
+
+An *inferred bound* is the range of an `int`, or the capacity of a collection without `up to`. A
+*miss* is a search that had to be discarded because a value exceeded such a bound. `SIZES` lists
+the sizes that a bound can have, `AMPLE` has the generous ones, and `MODERATE` caps those that are
+raised as a precaution.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from random import Random
+from typing import Any
+
+from modelcheck.core.analysis.dependencies import read_in
+from modelcheck.core.analysis.members import types_in
+from modelcheck.core.linearizability.numbering import with_new_history
+from modelcheck.core.model.capacities import AMPLE, MODERATE, SIZES, BoundTooLarge, Inferred, Raised
+from modelcheck.core.model.failure import Overflow
+from modelcheck.core.model.model import Check, Model
+from modelcheck.core.model.statements import Assign, Change
+from modelcheck.core.model.types import Bag, Map, Option, Range, Seq, Set, Type, Union
+from modelcheck.core.model.values import State
+from modelcheck.core.model.visit import walk
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.engines.reference.semantics import ActionInstance, Semantics
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.effort import charged_to
+from modelcheck.support.stopping import OutOfTime, current_condition, stopping_when
+
+_STEPS_OF_A_COMPILATION = 1_500
+"""A step and a compilation both grow with the model, and this many steps take about as long."""
+
+_STEPS_TO_FIRST_NEWS = 100
+_STEPS_TO_MORE_NEWS = 500
+"""A first guess ends after this many steps in which no bound was raised. Most models need only the
+smallest sizes, and must not pay for a long guess."""
+
+_LONGEST_RUN = 60
+_BEYOND_A_MISS = 8
+"""The length of a run. After a miss it may be this multiple of the depth of that search."""
+
+_MOST_SECONDS = 0.3
+_MORE_SECONDS_A_STEP = 0.002
+"""A cap on the processor time, for models in which a single interpreted step takes long."""
+
+_MOST_WIDENINGS = 3
+_HEADROOM = 256
+"""A range that the runs exceed is widened to this multiple of the number that did not fit."""
+
+_INITIAL_TRIES = 10
+_MOST_ODDS = 30
+"""In each run, one action is up to this many times as likely to be tried first as another."""
+
+
+class _WrittenBoundExceeded(Exception):
+    """Raised when a run has a `range` or `capacity` error of the protocol itself."""
+
+
+def guess(check: Check, depth: int | None = None) -> Raised | None:
+    """Return the sizes that random runs need, or None if a search would have no use for them.
+
+    The runs are seeded, so the result is the same each time unless `_MOST_SECONDS` ends them.
+
+    They have no use if the protocol exceeds a bound that its file writes, because the search then
+    starts again from the smallest sizes.
+
+    depth  the most steps of a run
+    """
+    runs = _Runs(check, _LONGEST_RUN if depth is None else min(depth, _LONGEST_RUN))
+    if not runs.make_all():
+        return None
+    return Raised(runs.sizes, runs.last, runs.action, is_guess=runs.last is not None)
+
+
+def guess_again(
+    check: Check, needed: dict[Inferred, int], misses: Sequence[Outcome], depth: int | None
+) -> dict[Inferred, int]:
+    """Return the sizes for the search after a miss, so that few further misses follow.
+
+    The runs take about as long as the discarded compilation. Then the bounds of the variables that
+    an exceeded one is copied to are raised with it, in case that the runs do not get so far.
+
+    needed  the sizes that are known to be necessary
+    misses  the searches that have exceeded bounds, the latest last
+    """
+    *earlier, miss = misses
+    longest = max(_LONGEST_RUN, _BEYOND_A_MISS * miss.stats.depth)
+    runs = _Runs(check, longest if depth is None else min(depth, longest), seed=len(misses))
+    if not runs.make_all(needed):
+        return needed
+    sizes = runs.sizes
+    for bound in miss.exceeded:
+        size = needed[bound]
+        if any(bound in each.exceeded for each in earlier):  # it has missed before, so skip a size
+            size = bound.after(size) or size
+        # A wider number takes two bits, but a larger collection doubles in size.
+        is_shared = bound.kind == "range" or earlier
+        to_raise = _copies(check.model, bound) & sizes.keys() if is_shared else {bound}
+        for each in to_raise:
+            sizes[each] = max(sizes[each], min(size, MODERATE[each.kind]))
+    return sizes
+
+
+def _copies(model: Model, bound: Inferred) -> set[Inferred]:
+    """Return a bound, and those of its kind in the variables that are computed from its values."""
+    bounds_by_variable = [_bounds_in(each.type, bound.kind) for each in model.variables]
+    updates = (
+        each for each in walk(model.actions, terms=False) if isinstance(each, Assign | Change)
+    )
+    # For each update: the positions of the variables that it reads, and the bounds of its target.
+    flows = [
+        (read_in(each.value), bounds_by_variable[each.place.variable.position]) for each in updates
+    ]
+    found = set[Inferred]()
+    more = {bound}
+    while not more <= found:
+        found |= more
+        holders = {position for position, bounds in enumerate(bounds_by_variable) if bounds & found}
+        more = {each for read, written in flows if read & holders for each in written}
+    return found
+
+
+def _bounds_in(type_: Type, kind: str | None = None) -> set[Inferred]:
+    """Return the inferred bounds in a type: of the kind "range" or "capacity", or all for None."""
+    bounded = (each for each in types_in(type_) if isinstance(each, Range | Set | Bag | Seq))
+    return {e.inferred for e in bounded if e.inferred and kind in (None, e.inferred.kind)}
+
+
+class _Runs:
+    """The random runs of one check, each of at most `longest` steps.
+
+    `sizes` are the smallest sizes that hold all values so far. `last` is the bound that was raised
+    last, or None, and `action` names the action that needed it; "" for an initial state. The runs
+    themselves use the sizes `_generous`, and take at most `_end` steps in all.
+    """
+
+    def __init__(self, check: Check, longest: int, seed: int = 0) -> None:
+        self.sizes = {each: SIZES[each.kind][0] for each in check.model.inferred}
+        self.last: Inferred | None = None
+        self.action = ""
+        self._check = check
+        self._longest = longest
+        self._dice = Random(seed)
+        self._steps = 0
+        self._end = _STEPS_TO_FIRST_NEWS
+        self._widenings = 0
+        self._generous = {each: AMPLE[each.kind] for each in self.sizes}
+        self._semantics: Semantics
+        self._measured: list[tuple[int, Type]]
+
+    @charged_to("guessing")
+    def make_all(self, needed: dict[Inferred, int] | None = None) -> bool:
+        """Make the runs; return false if the protocol exceeds a bound that its file writes.
+
+        needed  after a miss, the sizes to start from
+        """
+        is_over = current_condition()
+        end = time.thread_time() + _MOST_SECONDS
+
+        def is_late() -> bool:
+            return is_over() or time.thread_time() > end + self._steps * _MORE_SECONDS_A_STEP
+
+        # Machine code may need less time, memory and stack than the interpreter.
+        # The search may also need smaller bounds than the generous ones of these runs.
+        with (
+            suppress(OutOfTime, BoundTooLarge, MemoryError, RecursionError),
+            stopping_when(is_late),
+        ):
+            self._interpret(self._check.model if needed is None else self._starting_from(needed))
+            try:
+                while not self._is_enough() and (state := self._initial_state()) is not None:
+                    self._run(state)
+            except _WrittenBoundExceeded:
+                return False
+        return True
+
+    def _starting_from(self, needed: dict[Inferred, int]) -> Model:
+        """Prepare the long runs after a miss, and return the model for them."""
+        assert self._check.resized is not None
+        self.sizes |= needed
+        self._end = _STEPS_OF_A_COMPILATION
+        # Collections often have no end, so they get more capacity only if a search has needed it.
+        are_long = any(e.kind == "capacity" and n > AMPLE[e.kind] for e, n in needed.items())
+        for each, size in needed.items():
+            ample = MODERATE if are_long and each.kind == "capacity" else AMPLE
+            self._generous[each] = max(size, ample[each.kind])
+        with suppress(SpecError):
+            return self._check.resized(self._generous)
+        return self._check.model
+
+    def _is_enough(self) -> bool:
+        return self._steps >= min(self._end, _STEPS_OF_A_COMPILATION)
+
+    def _interpret(self, model: Model) -> None:
+        """Use this model from now on, and list its variables that have inferred bounds."""
+        # The numbers that the search gives to histories must not depend on these runs.
+        self._semantics = Semantics(with_new_history(model))
+        self._measured = [
+            (each.position, each.whole_type) for each in model.variables if _bounds_in(each.type)
+        ]
+
+    def _initial_state(self) -> State | None:
+        """Draw a state that satisfies `init`, or else take the first; None if there is none."""
+        semantics = self._semantics
+        counts = [len(values) for _, _, values in semantics.choices()]
+        for _ in range(_INITIAL_TRIES):
+            chosen = [self._dice.randrange(count) for count in counts]
+            if (state := semantics.initial_state(chosen)) is not None:
+                return state
+        return next((state for state, error in semantics.initial_states() if error is None), None)
+
+    def _run(self, state: State) -> None:
+        """Make one run. After a failed step that widens a range, it goes on from the same state."""
+        odds = {each.name: _MOST_ODDS ** self._dice.random() for each in self._check.model.actions}
+        self._steps += 1
+        self._measure(state, None, "")
+        for _ in range(self._longest):
+            if self._is_enough() or not self._semantics.is_within_constraint(state):
+                return
+            if (step := self._step(state, odds)) is None:
+                return
+            self._steps += 1
+            if step.after is not None:
+                self._measure(step.after, state, step.action.name)
+                state = step.after
+            elif not self._widened_for(step):
+                return
+
+    def _step(self, state: State, odds: dict[str, float]) -> ActionInstance | None:
+        """Choose a step that changes the state, or that fails; None if there is none."""
+        for action in sorted(odds, key=lambda name: self._dice.expovariate(odds[name])):
+            steps = [e for e in self._semantics.steps_of(action, state) if e.after != state]
+            if steps:
+                return self._dice.choice(steps)
+        return None
+
+    def _widened_for(self, failed: ActionInstance) -> bool:
+        """Widen the range that a step has exceeded; return true if the run can go on.
+
+        A failure has an `overflow` only if it is a `range` or `capacity` error. Raises
+        _WrittenBoundExceeded if the bound of that is not an inferred one.
+        """
+        overflow: Overflow | None = failed.failure.overflow if failed.failure else None
+        if overflow is None:
+            return False
+        if (bound := overflow.inferred) is None:
+            raise _WrittenBoundExceeded
+        # A collection that outgrows its generous capacity often has no end, and then the search
+        # may stop at a violation long before it needs such wide states.
+        if bound.kind != "range" or self._widenings == _MOST_WIDENINGS:
+            return False
+        assert self._check.resized is not None
+        self._widenings += 1
+        self._generous[bound] = bound.size_for(overflow.number * _HEADROOM)
+        try:
+            self._interpret(self._check.resized(self._generous))
+        except SpecError:  # too wide for the arithmetic on it
+            self._widenings = _MOST_WIDENINGS
+            return False
+        self._note(bound, overflow.number, failed.action.name)
+        return True
+
+    def _measure(self, state: State, before: State | None, action: str) -> None:
+        """Raise `sizes` for the variables that differ from `before`; for all if that is None."""
+        for position, type_ in self._measured:
+            if before is None or state[position] != before[position]:
+                for bound, number in _numbers(type_, state[position]):
+                    self._note(bound, number, action)
+
+    def _note(self, bound: Inferred, number: int, action: str) -> None:
+        """Raise the size of a bound if `number` does not fit it, and then allow more steps."""
+        if bound in self.sizes and not bound.holds(self.sizes[bound], number):
+            self.sizes[bound] = bound.size_for(number)
+            self.last = bound
+            self.action = action
+            self._end = max(self._end, self._steps + _STEPS_TO_MORE_NEWS)
+
+
+def _numbers(type_: Type, value: Any) -> Iterator[tuple[Inferred, int]]:
+    """Yield each number and each length in a value that an inferred bound must hold.
+
+    A union's value is the number of its variant, followed by the fields. Options, collections and
+    maps are tuples of their items, for a map without the keys.
+    """
+    match type_:
+        case Range() if type_.inferred is not None:
+            yield type_.inferred, value
+        case Union(_, variants):
+            for field, part in zip(variants[value[0]].fields, value[1:], strict=True):
+                yield from _numbers(field.type, part)
+        case Option(inner) | Map(_, inner) | Set(inner) | Bag(inner) | Seq(inner):
+            if isinstance(type_, Set | Bag | Seq) and type_.inferred is not None:
+                yield type_.inferred, len(value)
+            for part in value:
+                yield from _numbers(inner, part)

@@ -1,0 +1,324 @@
+"""Hunts for violations with random runs while a long search is running.
+
+The hunt is a simulation in a thread of its own. It follows the search through the progress reports,
+and sleeps whenever it has used its share of the processor time, even in the middle of compiling.
+It shares nothing with the search, so it cannot change the outcome of a search that finishes.
+But the search ends early once the hunt has found all the failures that the check still expects, and
+soon after it has found one that the check does not expect.
+
+The hunt may sleep until the search has ended, in any call of `poll`. So no code may poll while it
+holds a lock that the search takes too.
+"""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Callable, Sequence
+from contextlib import closing, suppress
+from threading import Event, Thread
+from typing import TYPE_CHECKING
+
+from attrs import evolve
+
+from modelcheck.core.linearizability.numbering import tracker_of, with_new_history
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.expectations import (
+    all_decided,
+    foresees,
+    matters,
+    should_hold,
+    with_results,
+)
+from modelcheck.core.results.notes import note
+from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.core.results.progress import NOTHING, STATES_OF_A_FAILED_CHECK, Progress, Snapshot
+from modelcheck.core.results.reasons import UndecidedReason
+from modelcheck.engines.native.options import Hunting, SearchOptions
+from modelcheck.engines.search.capacities import KeepsGrowing
+from modelcheck.support.deadline import Deadline
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.recursion import deep_recursion
+from modelcheck.support.stopping import OutOfTime
+
+if TYPE_CHECKING:
+    from modelcheck.engines.search.simulate import Sampler
+
+_SLICE_SECONDS = 0.1
+"""The time for which runs are made, or the hunt sleeps, before it looks at its budget again."""
+
+_NEAR_FACTOR = 1.5
+"""The end of a search is near if its estimated size is less than this times its size so far."""
+
+_NEED_ALL_VALUES = ("always possible", "liveness", "refines")
+"""The kinds of property that a search leaves undecided if they are undefined in any state."""
+
+_LEAST_STEPS = 250
+_STEPS_PER_LEVEL = 4
+_MOST_STEPS = 100_000
+_LEAST_FREE_BYTES = 1 << 28
+_MOST_HISTORY_BYTES = 1 << 27
+
+_log = logging.getLogger("modelcheck")
+
+
+class Hunt:
+    """The random runs beside one search: see `beside`.
+
+    `_so_far` is the search's latest progress report. Its `seen` names all that the search has found
+    violated. A property `matters` if its result can fail the check, and `should_hold` if any
+    violation does. The check `foresees` a violation that it expects, or that does not matter.
+
+    `hunting.runs` is None except in tests, where the search waits for that many runs.
+
+    progress  the caller's own callback. Its reports list the hunt's violations as `sampled`
+    found     the violations so far, all confirmed by the reference engine
+    """
+
+    def __init__(
+        self, check: Check, options: SearchOptions, hunting: Hunting, progress: Progress | None
+    ) -> None:
+        self.found: tuple[PropertyResult, ...] = ()
+        self._check = check
+        self._options = options
+        self._hunting = hunting
+        self._progress = progress
+        self._so_far = NOTHING
+        self._began = time.process_time()
+        # Each `is_over` of this deadline calls `_wait_for_turn`, which is how the hunt sleeps.
+        self._deadline = Deadline(options.limits.seconds).interrupted_by(self._wait_for_turn)
+        self._grace: Deadline | None = None  # begins when a run makes the check fail
+        self._closed = Event()
+        self._thread: Thread | None = None
+        self._spent: Callable[[], float] = time.thread_time
+        self._for_optimiser = 0.0  # its estimated time, which counts as spent
+        self._is_urgent = hunting.runs is not None
+        self._disagreement: Exception | None = None
+
+    # --- in the thread of the search ---
+
+    def beside(self, search: Callable[[Progress], Outcome]) -> Outcome:
+        """Call `search` with a progress callback. If it is stopped, add the runs' violations.
+
+        Raises what `search` raises, and NotConfirmed.
+        """
+        try:
+            with closing(self):
+                outcome = search(self._on_progress)
+        except KeepsGrowing as unbounded:
+            # A value has outgrown the largest inferred bounds. A violation is real all the same,
+            # and is reported in place of that error.
+            outcome = _with_sampled(unbounded.so_far, self.found)
+            if outcome.verdict != "violated":
+                raise
+            return outcome
+        sampled = _with_sampled(outcome, self.found)
+        # `as_expected` is None if some expectation of the check is undecided.
+        is_open = outcome.as_expected is None and not outcome.complete
+        endings = (UndecidedReason.DECIDED_BY_RUNS, UndecidedReason.CHECK_FAILED)
+        was_ended = any(each.reason in endings for each in outcome.results)
+        # The runs count only if a limit, an interruption or a violation has cut the search short.
+        # Otherwise the outcome must not depend on how far they got.
+        return sampled if outcome.stop_reasons or is_open or was_ended else outcome
+
+    def met(self) -> list[str]:
+        """Return the names of the violations that the search need not find any more.
+
+        A search that is about to finish is worth waiting for, because its result is the same on
+        every machine.
+        """
+        found = () if _is_near_its_end(self._so_far) else self.found
+        # A run says nothing about the length of the shortest trace.
+        names = [each.name for each in found if foresees(self._check, each.name, None)]
+        is_large = self._so_far.distinct >= STATES_OF_A_FAILED_CHECK
+        # An unexpected violation ends only a large search, and only after that has had the grace
+        # period to find a shortest trace.
+        if is_large and self._options.stop_at_failure and self._grace and self._grace.has_expired:
+            names += [each.name for each in found if should_hold(self._check, each.name)]
+        return names
+
+    def _is_ending(self) -> bool:
+        """Return true if the violations so far end the search, so that they are no news."""
+        # With these options, the check's expectations do not decide when the search ends.
+        if self._options.keep_going or self._options.until:
+            return False
+        return all_decided(self._check, {*self.met(), *self._so_far.seen}.__contains__)
+
+    def _on_progress(self, so_far: Snapshot) -> bool:
+        """Pass on a report of the search, and start the hunt if it is due; true ends the search."""
+        self._so_far = so_far
+        if self._thread is None and so_far.seconds >= self._hunting.after and self._may_run(0.0):
+            self._thread = Thread(target=self._hunt, name="hunt")
+            with suppress(RuntimeError):  # the system has no thread left
+                self._thread.start()
+            if self._hunting.runs is not None:
+                self._join()
+        sampled = () if self._is_ending() else self.found
+        if self._progress is not None and self._progress(evolve(so_far, sampled=sampled)):
+            self._deadline.cancel()
+            return True
+        return False
+
+    def close(self) -> None:
+        """End the hunt. A violation that it has just met gets a second for its trace.
+
+        Raises NotConfirmed.
+        """
+        self._deadline.cancel()
+        self._closed.set()
+        self._join()
+        if self._disagreement is not None:
+            raise self._disagreement
+
+    def _join(self) -> None:
+        if self._thread is not None and self._thread.is_alive():
+            self._thread.join()
+
+    # --- the budget ---
+
+    def _may_run(self, spent: float) -> bool:
+        """Return true if the hunt is useful now, and may have used `spent` processor seconds."""
+        if self._is_urgent:
+            return True
+        total = time.process_time() - self._began
+        return is_useful(self._so_far) and self._hunting.allows(spent, total)
+
+    def _wait_for_turn(self) -> bool:
+        """Sleep until the hunt is within its budget, or must end; return false."""
+        while not (
+            self._may_run(self._spent() + self._for_optimiser) or self._deadline.has_expired
+        ):
+            self._closed.wait(_SLICE_SECONDS)
+        return False
+
+    # --- in the thread of the hunt ---
+
+    @deep_recursion()
+    def _hunt(self) -> None:
+        from modelcheck.engines.native.budget import OutOfMemory
+        from modelcheck.engines.native.layout import Unsupported
+        from modelcheck.engines.native.tier_up import stop_optimising
+        from modelcheck.engines.reference.confirm import NotConfirmed
+
+        try:
+            self._simulate()
+        except (OutOfTime, OutOfMemory, MemoryError, SpecError, Unsupported):
+            pass  # the search does not need the hunt
+        except NotConfirmed as disagreement:  # the code of the search may have the same bug
+            self._disagreement = disagreement
+        except Exception as error:  # a long search is worth more than the hunt
+            _log.warning(f"a bug in modelcheck has ended the random runs: {error!r}")
+        stop_optimising(keep=False)
+
+    def _simulate(self) -> None:
+        from modelcheck.engines.native.budget import Budget
+        from modelcheck.engines.native.memory import available_memory
+        from modelcheck.engines.native.simulation.simulate import ENDLESS, SimulationOptions
+        from modelcheck.engines.search.simulate import Sampler
+
+        if available_memory() < _LEAST_FREE_BYTES:
+            return
+        depth = self._options.limits.depth
+        model = self._check.model
+        options = SimulationOptions(
+            runs=self._hunting.runs or ENDLESS,
+            steps=run_length(self._so_far.depth, depth),
+            threads=max(1, int(self._options.threads * min(1, self._hunting.share))),
+            # A search decides no liveness property within a constraint or a depth limit.
+            liveness=model.constraint is None and depth is None,
+        )
+        # The numbers of the search's own histories are part of its checkpoints.
+        check = evolve(self._check, model=with_new_history(model))
+        compiling = Budget()
+        with compiling.applied():
+            self._spent = lambda: time.thread_time() + compiling.subprocess_seconds
+            sampler = Sampler(check, options, self._deadline)
+            self._spent = lambda: (
+                time.thread_time() + compiling.subprocess_seconds + sampler.processor_seconds
+            )
+            while not (sampler.is_finished or self._deadline.is_over()):
+                if available_memory() < _LEAST_FREE_BYTES or _has_many_histories(sampler):
+                    return
+                self._optimise_if_due(sampler, available_memory())
+                sampler.advance(_SLICE_SECONDS)
+                self._collect(sampler)
+
+    def _optimise_if_due(self, sampler: Sampler, memory: int) -> None:
+        """Have the runs' machine code optimised once they have run long enough to pay for that.
+
+        `code.cost` is the estimated time of the optimiser, which is charged to the hunt's budget.
+        """
+        code = sampler.simulation.walks.code
+        code.spent = sampler.simulation.processor_seconds
+        if code.is_due():
+            self._for_optimiser += code.cost
+            self._wait_for_turn()  # in advance, because the optimiser's process cannot sleep
+        if not self._deadline.has_expired:
+            code.advance(memory)
+
+    def _collect(self, sampler: Sampler) -> None:
+        """Add the simulation's new violations to `found`, with shortened and confirmed traces."""
+        verdicts = sampler.verdicts()
+        known = {*self._so_far.seen, *(each.name for each in self.found)}
+        for name in verdicts.violated:
+            if name not in known and matters(self._check, name):
+                # The budget is for searches that hold, and this one does not.
+                was_urgent = self._is_urgent
+                self._is_urgent = True
+                result = verdicts.of(name)
+                self._is_urgent = was_urgent
+                if result.verdict is Verdict.FAILS:
+                    self.found += (result,)
+                    if self._grace is None and should_hold(self._check, name):
+                        self._grace = Deadline(self._hunting.grace)
+
+
+def is_useful(so_far: Snapshot) -> bool:
+    """Return true if a search has not failed yet, and its end does not seem near.
+
+    `violated` has its unexpected violations. `checking` is not None once all that is left are the
+    passes after the search, such as for liveness.
+    """
+    return not (_is_near_its_end(so_far) or so_far.violated or so_far.checking is not None)
+
+
+def _is_near_its_end(so_far: Snapshot) -> bool:
+    guess = so_far.estimate
+    # `factor` is the estimated size of the whole search, divided by its size so far. An `early`
+    # estimate, made while the search still grows fast, may be far too low.
+    return guess is not None and not guess.early and guess.factor < _NEAR_FACTOR
+
+
+def run_length(depth: int, limit: int | None) -> int:
+    """Return the length of the random runs beside a search that has reached `depth`.
+
+    limit  the search's limit on the depth, beyond which nothing may be reported
+    """
+    steps = _LEAST_STEPS
+    while steps < min(_STEPS_PER_LEVEL * depth, _MOST_STEPS):
+        steps *= 2  # few different lengths, so that most hunts of a check make the same runs
+    return steps if limit is None else min(steps, limit)
+
+
+def _with_sampled(outcome: Outcome, found: Sequence[PropertyResult]) -> Outcome:
+    """Add a hunt's violations to the outcome of a search that ended before it met them."""
+    added = {}
+    for each in found:
+        searched = outcome[each.name]
+        assert searched.verdict is not Verdict.HOLDS, f"a run violates `{each.name}`, which holds"
+        stays_open = searched.reason is UndecidedReason.NO_VALUE and each.kind in _NEED_ALL_VALUES
+        if searched.verdict is Verdict.UNDECIDED and not stays_open:
+            added[each.name] = each
+    if not added:
+        return outcome
+    results = tuple(added.get(each.name, each) for each in outcome.results)
+    notes = (
+        note("maybe-not-shortest", f"a random run found `{name}`; a shorter trace may exist")
+        for name in added
+    )
+    return evolve(with_results(outcome, results), warnings=(*outcome.warnings, *notes))
+
+
+def _has_many_histories(sampler: Sampler) -> bool:
+    history = sampler.simulation.check.model.history
+    return history is not None and tracker_of(history).bytes > _MOST_HISTORY_BYTES

@@ -1,0 +1,94 @@
+"""Searches the reduced model of a pipeline, and the whole model where that does not suffice."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from attrs import evolve
+
+from modelcheck.core.model.model import (
+    ERROR_KINDS,
+    Check,
+    ExpectCount,
+    ExpectError,
+    Invariant,
+    Model,
+)
+from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.core.results.progress import Progress, Snapshot
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.search.whole_traces import with_whole_traces
+
+_NEED_WHOLE_MODEL = ("deadlock", *ERROR_KINDS)
+"""In the reduced model, these may only mean that a condition of the reduction is broken."""
+
+
+def may_have_stages(model: Model) -> bool:
+    """Return true if the reduction is tried: the model has several modules, and one has a view.
+
+    Soundness does not depend on this. It spares other models the analysis, and keeps their counts.
+    """
+    return len(model.uses) > 1 and bool(model.views)
+
+
+def is_reducible(check: Check) -> bool:
+    """Return true if a search of the check begins with a reduced model."""
+    return _reduced(check, SearchOptions()) is not None
+
+
+def search_by_stages(
+    check: Check,
+    options: SearchOptions,
+    progress: Progress | None,
+    search: Callable[[Check, SearchOptions, Progress | None], Outcome],
+) -> Outcome:
+    """Run `search` on the reduced model if there is one, and return an outcome of the whole check.
+
+    The counts are those of the model that was searched last. The traces are runs of the whole one.
+    """
+    reduced = _reduced(check, options)
+    if reduced is None:
+        return search(check, options, progress)
+    filtered = None if progress is None else lambda so_far: progress(_trustworthy(so_far))
+    outcome = search(evolve(check, model=reduced), options, filtered)
+    if any(e.kind in _NEED_WHOLE_MODEL and e.verdict is Verdict.FAILS for e in outcome.results):
+        return search(check, options, progress)
+    results = tuple(_with_own_line(each, reduced, check.model) for each in outcome.results)
+    entries = len(check.model.variables) + len(check.model.counters)
+    return with_whole_traces(
+        evolve(outcome, results=results), check, lambda _, state: state[:entries]
+    )
+
+
+def _reduced(check: Check, options: SearchOptions) -> Model | None:
+    model = check.model
+    # A probe looks for runtime errors, and an expected count is that of the whole model.
+    needs_whole = any(isinstance(each, ExpectCount | ExpectError) for each in check.expectations)
+    if needs_whole or model.probed or not may_have_stages(model):
+        return None
+    from modelcheck.engines.search.stages.reduction import reduced_model
+
+    if options.shared is None:
+        return reduced_model(model)
+    # Shared code is found by the identity of the actions. Its models differ in one initial value.
+    general = options.shared.compiled(model, "stages", reduced_model)
+    if general is None:
+        return None
+    return evolve(general, initial=model.initial + general.initial[len(model.initial) :])
+
+
+def _trustworthy(so_far: Snapshot) -> Snapshot:
+    """Drop a report's violations if a condition may be broken: shorter traces may then exist."""
+    if any(name in _NEED_WHOLE_MODEL for name in so_far.seen):
+        return evolve(so_far, violated=(), seen=())
+    return so_far
+
+
+def _with_own_line(result: PropertyResult, reduced: Model, whole: Model) -> PropertyResult:
+    """Replace the violated line of an invariant by that line as it is written."""
+    if result.part is None:
+        return result
+    searched = reduced.property(result.name)
+    written = whole.property(result.name)
+    assert isinstance(searched, Invariant) and isinstance(written, Invariant)
+    return evolve(result, part=written.parts[searched.parts.index(result.part)])

@@ -1,0 +1,72 @@
+"""Determines the conditions on its open parameters that the verdict of a proof has to state.
+
+An *open* parameter is one for all of whose values the proof is to hold. But a variable of the type
+`1..N` makes sense only if `N >= 1`, so the proof assumes that, and must say so.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+
+from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Proof
+from modelcheck.core.model.size_conditions import SizeCondition
+from modelcheck.core.results.query_subject import BaseCase
+from modelcheck.engines.solver import initial_values
+from modelcheck.engines.solver.formulas.algebra import Expr, at_most, negated
+from modelcheck.engines.solver.formulas.scalars import size_of_sort
+from modelcheck.engines.solver.formulas.symbols import Unsupported
+from modelcheck.engines.solver.formulas.system import System
+from modelcheck.engines.solver.instances import size_formula
+from modelcheck.engines.solver.queries import ProofOptions, ask_briefly, build_query
+
+
+def assumed_sizes(proof: Proof, options: ProofOptions) -> tuple[SizeCondition, ...]:
+    """Return the conditions that types and initial values put on the sizes, beyond the axioms.
+
+    A condition is left out only if the solver shows that it follows from the axioms and the others.
+    Cost: one short query for each condition.
+    """
+    found = (*proof.size_conditions, *_for_initial_values(proof, options))
+    kept = list({str(each): each for each in found}.values())
+    for condition in kept[::-1]:
+        others = [each for each in kept if each is not condition]
+        if _follows(condition, others, proof, options):
+            kept = others
+    return tuple(kept)
+
+
+def _for_initial_values(proof: Proof, options: ProofOptions) -> Iterator[SizeCondition]:
+    """Yield `N >= 1` for each parameter without which an initial value may not fit its type.
+
+    `x: 0..MAX = 1` does not fit for MAX = 0. Nobody means that instance, so it is excluded. An
+    initial value that does not fit for larger values is an error.
+    """
+    with suppress(Unsupported):  # the proof of the initial values reports it
+        for misfit in initial_values.misfits(proof):
+            needed = [SizeCondition.at_least(1, each) for each in misfit.parameters]
+            for condition in needed[:]:
+                others = [each for each in needed if each is not condition]
+                query = misfit.query([*proof.size_conditions, *others])
+                if ask_briefly(query, options).status == "unsat":
+                    needed = others
+            yield from needed
+
+
+def _follows(
+    condition: SizeCondition, others: Iterable[SizeCondition], proof: Proof, options: ProofOptions
+) -> bool:
+    # The types of the state and of the parameters are not assumed: they imply the condition.
+    system = System(proof.model, strict=False)
+    state = system.state("s")
+    try:
+        axioms = [system.holds(each.parts, state, assumed=True) for each in proof.axioms]
+        assertions: list[Expr] = [negated(size_formula(condition)), *axioms]
+    except Unsupported:
+        return False
+    for other in others:
+        with suppress(Unsupported):
+            assertions.append(size_formula(other))
+    assertions += [at_most(1, size_of_sort(name)) for name in proof.sorts]
+    query = build_query(BaseCase(), NO_RUNTIME_ERRORS.name, 0, [*assertions, *system.space.facts()])
+    return ask_briefly(query, options).status == "unsat"

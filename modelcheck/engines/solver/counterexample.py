@@ -1,0 +1,356 @@
+"""Searches finite instances for counterexamples to induction, the smallest first.
+
+The solver's own model of a quantified formula is hard to read, and the search for one may not end.
+In a finite instance everything is a finite table, so a counterexample is either found or ruled out,
+and the explicit search can examine it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from itertools import chain, product
+from math import inf
+from typing import Any
+
+import z3
+from attrs import evolve, field
+
+from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Goal, Instances, Proof
+from modelcheck.core.model.types import Type
+from modelcheck.core.model.values import State, Value
+from modelcheck.core.results.query_subject import InductiveStep
+from modelcheck.engines.solver.formulas.algebra import total
+from modelcheck.engines.solver.formulas.decode import Decoder
+from modelcheck.engines.solver.formulas.symbols import Sym, Unsupported
+from modelcheck.engines.solver.induction import Induction, Situation
+from modelcheck.engines.solver.instances import (
+    leaves,
+    lightest,
+    nearest_sizes,
+    searchable,
+    sizes_for_axioms,
+    weight,
+    with_capacities,
+)
+from modelcheck.engines.solver.queries import Incremental, ProofOptions, Query
+from modelcheck.support.lazy_attrs import define, frozen
+from modelcheck.support.stopping import OutOfTime, WorkLimit
+
+SMALL = 2
+"""The size up to which instances take negligible time."""
+
+LARGEST = 3
+"""Sorts and numbers are tried up to this size together."""
+
+LARGER_CAPACITIES = (
+    {"range": 16, "capacity": 7},
+    {"range": 1024, "capacity": 15},
+    {"range": 65_536, "capacity": 63},
+)
+"""For the types without bounds, if the smallest bounds leave no counterexample."""
+
+_ALONE = 4
+"""The size tried for one number alone, or for sorts with small numbers (2 of 4 is no majority)."""
+
+_MOST_SCALARS = 100
+"""An instance whose states have more scalars takes seconds to encode. Once it has had a
+counterexample, it is tried first, and no smaller instances are encoded to shrink one."""
+
+_SHRINKING_WORK = 500_000
+"""Z3's work limit for each attempt to make a counterexample smaller."""
+
+BRIEF_WORK = 150_000
+FULL_WORK = 1_000_000
+"""Amounts of work on finite instances, in the units of `WorkLimit`: about 3 and 20 seconds."""
+
+_Z3_UNITS = 100
+"""So many units of Z3's work take about as long as one unit of `WorkLimit`."""
+
+
+@frozen
+class Example:
+    """A counterexample to induction in a finite instance of a proof.
+
+    sizes   the sizes and values of the generalised sorts and parameters
+    proof   the instance
+    states  consecutive states, up to the one that violates the line or starts the violating step
+    initial  whether the first of them is an initial state, so that they are a run
+    action  the action whose step violates the line; None if the last state violates it
+    """
+
+    sizes: tuple[tuple[str, int], ...]
+    proof: Proof
+    name: str
+    line: int
+    states: tuple[State, ...]
+    initial: bool
+    action: str | None = None
+    arguments: tuple[Value, ...] = ()
+    after: State | None = None
+
+
+def sizable(proof: Proof) -> tuple[str, ...]:
+    """Return the generalised sorts and scalar parameters, to which an instance gives values.
+
+    Open sets and maps are left out, because they are variables of the model.
+    """
+    fixed = {proof.model.variables[position].name for position in proof.fixed}
+    return tuple(name for name in proof.general if name not in fixed)
+
+
+def scopes(
+    proof: Proof,
+    instances: Instances,
+    largest: int | None = None,
+    also: Iterable[Mapping[str, int]] = (),
+) -> Iterator[tuple[dict[str, int], Proof]]:
+    """Yield small searchable instances of a proof with their sizes, the smallest first.
+
+    They have equal sizes, sizes that differ, and the sizes of the file's checks. Sizes that the
+    axioms rule out are replaced by the nearest allowed ones.
+
+    largest  the maximum of any size before that replacement; None for all that are worth trying
+    also     more sizes to try
+    """
+    for sizes, instance in _sized(proof, instances, _wanted(proof, largest, also)):
+        if (ready := searchable(instance)) is not None:
+            yield sizes, ready
+
+
+def _wanted(
+    proof: Proof, largest: int | None = None, also: Iterable[Mapping[str, int]] = ()
+) -> list[dict[str, int]]:
+    """List the sizes to try, the smallest first, each with all values of the Boolean parameters."""
+    names = [name for name in sizable(proof) if name not in proof.truths]
+    numbers = [name for name in names if name not in proof.sorts]
+
+    def even(members: int, number: int) -> dict[str, int]:
+        return {name: members if name in proof.sorts else number for name in names}
+
+    sizes = [even(size, size) for size in range(1, LARGEST + 1)]
+    sizes += [even(SMALL, 1), even(LARGEST, 1), even(_ALONE, 1), even(_ALONE, SMALL)]
+    sizes += [even(SMALL, SMALL) | {name: LARGEST} for name in proof.sorts]
+    sizes += [even(SMALL, rest) | {name: _ALONE} for name in numbers for rest in (1, SMALL)]
+    sizes += [{n: each.get(n, SMALL) for n in names} for each in (*map(dict, proof.checked), *also)]
+    return [
+        each | dict(zip(proof.truths, truths, strict=True))
+        for each in sorted(
+            sizes, key=lambda each: (sum(each.values()), *sorted(each.values())[::-1])
+        )
+        if largest is None or max(each.values(), default=0) <= largest
+        for truths in product((1, 0), repeat=len(proof.truths))
+    ]
+
+
+def _sized(
+    proof: Proof, instances: Instances, wanted: Iterable[Mapping[str, int]]
+) -> Iterator[tuple[dict[str, int], Proof]]:
+    """Yield each wanted instance once, with all values of its open sets and maps."""
+    seen: list[Mapping[str, int]] = []
+    for each in wanted:
+        if each in seen:
+            continue
+        sizes = each
+        # Axioms about open sets and maps (`fixed`) are not evaluated when an instance is built, so
+        # they may rule out sizes that `instances` accepts.
+        if instances(each) is None or (proof.fixed and proof.axioms):
+            sizes = sizes_for_axioms(proof, each)
+        if sizes not in seen and (instance := instances(sizes)) is not None:
+            yield dict(sizes), instance
+        seen += [each, sizes]
+
+
+@define(eq=False)
+class Examples:
+    """Finds the smallest counterexamples to the queries of one induction for any size.
+
+    Each finite instance is encoded once for all queries.
+
+    slots  if given, large sets and bags hold at most so many elements. That is faster, but a
+           counterexample may be missed or be spurious
+    """
+
+    induction: Induction
+    instances: Instances
+    slots: int | None = None
+    _finite: dict[int, Induction] = field(factory=dict, init=False)
+    """By the `id` of the instance, which the value keeps alive."""
+    _large: list[tuple[dict[str, int], Proof]] = field(factory=list, init=False)
+    """The instances with more than `_MOST_SCALARS` that have had a counterexample."""
+    _tried: set[tuple[Query, int]] = field(factory=set, init=False)
+    _work_left: float = field(default=inf, init=False)
+    """That of the current call of `small` or `find`."""
+
+    def small(self, query: Query, options: ProofOptions, work: float = inf) -> Example | None:
+        """Find a counterexample in the instances up to the size `SMALL`, as `find` does."""
+        proof = self.induction.proof
+        candidates = _sized(proof, self.instances, _wanted(proof, SMALL))
+        self._work_left = work
+        return self._first(query, candidates, options)
+
+    def find(self, query: Query, options: ProofOptions, work: float = inf) -> Example | None:
+        """Find a counterexample in any instance that is worth trying, or None.
+
+        work  after so much, in the units of `WorkLimit`, no further instance is tried
+        """
+        proof = self.induction.proof
+        self._work_left = work
+
+        def wanted() -> Iterator[Mapping[str, int]]:
+            yield from _wanted(proof, SMALL)
+            if self._work_left > 0 and (own := solvers_sizes(proof, query, options)):
+                yield own
+            yield from _wanted(proof)
+
+        def candidates() -> Iterator[tuple[dict[str, int], Proof]]:
+            truncated = []
+            for sizes, instance in _sized(proof, self.instances, wanted()):
+                yield sizes, instance
+                # It bounds types that the proof leaves unbounded, which may hide a counterexample.
+                if instance.capacities:
+                    truncated.append((sizes, instance))
+            for least in LARGER_CAPACITIES:
+                for sizes, instance in truncated[:LARGEST]:
+                    yield sizes, with_capacities(instance, least)
+
+        return self._first(query, candidates(), options)
+
+    def _first(
+        self,
+        query: Query,
+        candidates: Iterable[tuple[dict[str, int], Proof]],
+        options: ProofOptions,
+    ) -> Example | None:
+        """Return a counterexample from the first instance that has one, or None."""
+        for sizes, instance in chain(tuple(self._large), candidates):
+            if self._work_left <= 0 or options.deadline.has_expired:
+                break
+            if (found := self._in_instance(sizes, instance, query, options)) is not None:
+                found = found if self._large else self._smaller(found, query, options)
+                # Open sets and maps are cut down to few enough values for a search. Those of the
+                # given state are kept, so some always remain.
+                ready = searchable(found.proof, found.states[0])
+                assert ready is not None
+                return evolve(found, proof=ready)
+        return None
+
+    def _smaller(self, found: Example, query: Query, options: ProofOptions) -> Example:
+        """Shrink a counterexample by lowering each of its sizes in turn."""
+        for name, size in found.sizes:
+            for fewer in range(1, min(size, _ALONE + 1)):  # empty for a Boolean parameter
+                sizes = {**dict(found.sizes), name: fewer}
+                instance = None if options.deadline.has_expired else self.instances(sizes)
+                if instance and (again := self._in_instance(sizes, instance, query, options)):
+                    found = again
+                    break
+        return found
+
+    def _in_instance(
+        self, sizes: Mapping[str, int], instance: Proof, query: Query, options: ProofOptions
+    ) -> Example | None:
+        """Ask a query again in one finite instance, and decode a small counterexample.
+
+        None proves nothing: it is also the result if the pair was tried before, if the instance
+        cannot be encoded, or if a limit is reached.
+        """
+        if id(instance) not in self._finite:
+            self._finite[id(instance)] = _finite_induction(self.induction, instance, self.slots)
+        if (query, id(instance)) in self._tried:
+            return None
+        self._tried.add((query, id(instance)))
+        induction = self._finite.pop(id(instance))  # it is not kept if its encoding is cut off
+        allowed = (options.finite_work or FULL_WORK * _Z3_UNITS) // _Z3_UNITS
+        # Building the query gets as much work and time as answering it.
+        limit = WorkLimit(options.deadline.within(options.seconds).is_over, allowed)
+        situation = None
+        with suppress(Unsupported, OutOfTime), limit.applied():
+            situation = induction.situation_of(query.about, query.name, query.line)
+            self._finite[id(instance)] = induction
+        self._work_left -= allowed - limit.work
+        if situation is None:
+            return None
+        with suppress(Unsupported, OutOfTime):
+            solver = Incremental(options)
+            solution = smallest(situation.query, situation.states, solver)
+            self._work_left -= solver.work_done / _Z3_UNITS
+            if solution is not None:
+                is_large = len(list(leaves(situation.states[0]))) > _MOST_SCALARS
+                if is_large and not any(each is instance for _, each in self._large):
+                    self._large.append((dict(sizes), instance))
+                return _decoded(sizes, instance, situation, Decoder(solution))
+        return None
+
+
+def solvers_sizes(proof: Proof, query: Query, options: ProofOptions) -> dict[str, int] | None:
+    """Return small sizes at which the solver can satisfy a query about any size, or None."""
+    if not sizable(proof):
+        return None
+    return nearest_sizes(proof, query.assertions, _wanted(proof, 1)[0], options)
+
+
+def _finite_induction(general: Induction, instance: Proof, slots: int | None) -> Induction:
+    """Return an induction with its goals and lemmas taken from a finite instance."""
+
+    def in_instance(goals: Iterable[Goal]) -> tuple[Any, ...]:
+        return tuple(
+            e if e == NO_RUNTIME_ERRORS else instance.model.property(e.name) for e in goals
+        )
+
+    argument = general.argument
+    argument = evolve(
+        argument, goals=in_instance(argument.goals), lemmas=in_instance(argument.lemmas)
+    )
+    return Induction(instance, argument, in_instance(general.known), strict=True, slots=slots)
+
+
+def _decoded(
+    sizes: Mapping[str, int], instance: Proof, situation: Situation, decoder: Decoder
+) -> Example:
+    """Read the states from the solver's model, and the violating step if the query has one.
+
+    `situation.ends` lists the possible last steps, each with the condition that it is a violation.
+    """
+    query = situation.query
+    model = instance.model
+    states = tuple(decoder.state(model, state) for state in situation.states)
+    initial = not isinstance(query.about, InductiveStep)
+    found = Example(tuple(sizes.items()), instance, query.name, query.line, states, initial)
+    for condition, step in situation.ends:
+        if decoder.truth(condition):
+            if query.name == NO_RUNTIME_ERRORS.name:  # it may fail before all arguments are chosen
+                return evolve(found, action=step.action.name)
+            types: list[Type] = [binder.type for binder in step.action.binders]
+            arguments = tuple(
+                decoder.value(t, a) for t, a in zip(types, step.arguments, strict=True)
+            )
+            after = decoder.state(model, step.after)
+            return evolve(found, action=step.action.name, arguments=arguments, after=after)
+    return found
+
+
+def smallest(
+    query: Query, states: Sequence[Sequence[Sym]], solver: Incremental
+) -> z3.ModelRef | None:
+    """Find a solver model of the query with few elements and small numbers, or None.
+
+    To minimise the sum of all scalars of a state takes the solver many seconds. So those that are
+    in no unsat core are simply set to zero, and only the sum of the others is minimised.
+
+    solver  a new one
+    """
+    solver.add(*query.assertions)
+    if solver.check() != z3.sat:
+        return None
+    first = solver.model()
+    solver.limit_work(_SHRINKING_WORK)
+    scalars = [each for state in states for each in leaves(state)]
+    zeros = [(each, z3.Not(each) if z3.is_bool(each) else each == 0) for each in scalars]
+    needed = []
+    while solver.check(*(zero for _, zero in zeros)) == z3.unsat:
+        core = set(map(id, solver.core()))
+        needed += [each for each, zero in zeros if id(zero) in core]
+        zeros = [(each, zero) for each, zero in zeros if id(zero) not in core]
+    solver.add(*(zero for _, zero in zeros))
+    solution = lightest(solver, total(map(weight, needed)))
+    return first if solution is None else solution

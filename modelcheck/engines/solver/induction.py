@@ -1,0 +1,351 @@
+"""Builds the queries of a proof by induction: one for each action and each line of a goal.
+
+An *argument* is one entry of a `proof` block, such as `Safe by induction using Lemma`. A *line* is
+one conjunct of a goal or lemma. Each query asks for a violation, so "unsat" proves it:
+
+    base case       a line fails in a state fewer than k steps from an initial one
+    inductive step  all the invariants hold in k consecutive states, and a line fails after (or
+                    for a step property, in) a further step of the action
+
+Plain induction has k = 1. A query about a line of an invariant assumes the lines above it, also
+after the step. A `run` is an `Encoder` that holds the states and assertions of a query so far.
+
+`run.add` asserts formulas and `run.assume` asserts lines in the last state; both change the run, so
+a shared one is copied first. An action has a symbolic step for each case of its arguments, whose
+`transition.taken` says that it is enabled and has no runtime error. A formula that simplifies to a
+constant is a Python bool, so `is False` means "impossible, even without asking the solver".
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterable, Iterator, Sequence
+from functools import cached_property, partial
+
+from attrs import field
+
+from modelcheck.core.model.model import Action, Invariant, StepProperty
+from modelcheck.core.model.proof import (
+    NO_RUNTIME_ERRORS,
+    Argument,
+    Goal,
+    NoRuntimeErrors,
+    Proof,
+    line_count,
+)
+from modelcheck.core.model.terms import Term
+from modelcheck.core.results.query_subject import (
+    BaseCase,
+    BaseStep,
+    Consequence,
+    InductiveStep,
+    Subject,
+)
+from modelcheck.engines.solver.encoder import Encoder, Encoding, SymbolicState, SymbolicStep
+from modelcheck.engines.solver.formulas.algebra import (
+    TRUTH,
+    Expr,
+    applied,
+    both,
+    every,
+    implied,
+    negated,
+    some,
+)
+from modelcheck.engines.solver.formulas.symbols import Sym
+from modelcheck.engines.solver.formulas.system import Transition, equals, runtime_error
+from modelcheck.engines.solver.memory import Memory
+from modelcheck.engines.solver.queries import Query
+from modelcheck.support.lazy_attrs import define, frozen
+
+
+@frozen(eq=False)
+class Situation:
+    """An induction query with the symbolic states and steps needed to decode a counterexample.
+
+    states  the consecutive symbolic states
+    ends    the possible last steps, each with the condition under which it violates the line
+    """
+
+    query: Query
+    states: tuple[tuple[Sym, ...], ...]
+    ends: tuple[tuple[Expr, Transition], ...]
+
+
+@define(eq=False)
+class Induction:
+    """Builds the base-case and inductive-step queries for one argument of a proof.
+
+    known   invariants that are assumed, having been proved before
+    strict  whether every possible runtime error blocks a step; False for sorts of any size
+    memory  shares the encoded steps and lines with the other inductions that use it
+    slots   if given, large sets and bags hold at most so many elements, which proves nothing
+    """
+
+    proof: Proof
+    argument: Argument
+    known: tuple[Invariant, ...] = ()
+    strict: bool = False
+    memory: Memory | None = None
+    slots: int | None = None
+    _stepping: dict[str, tuple[Encoder, dict[SymbolicStep, Expr]]] = field(factory=dict, init=False)
+    """By action: the run that its queries share, and the result of `_take_one_of` for its steps."""
+
+    @property
+    def invariants(self) -> tuple[Invariant, ...]:
+        """The invariant goals and the lemmas, which must be inductive together."""
+        goals = tuple(goal for goal in self.argument.goals if isinstance(goal, Invariant))
+        return (*goals, *self.argument.lemmas)
+
+    def queries(self, done: Container[tuple[str, int]] = ()) -> Iterator[Query]:
+        """Yield the base-case queries, then the inductive-step queries of each action, lazily.
+
+        There is no query for an action and a line of an invariant that the action cannot change.
+
+        done  the (name, line) pairs that are already proved and need no query
+        """
+        if not self.argument.claims:
+            return
+        for k in range(self.argument.k):
+            for query in self.base_queries(k):
+                if (query.name, query.line) not in done:
+                    yield query
+        for action in self.proof.model.actions:
+            for each, line in _lines(self.argument.claims):
+                if (each.name, line) not in done and (found := self.situation(action, each, line)):
+                    yield found.query
+
+    def situation_of(self, about: Subject, name: str, line: int) -> Situation | None:
+        """Rebuild one query with its symbolic states; None if the line trivially holds there."""
+        each = next(goal for goal in self.argument.claims if goal.name == name)
+        match about:
+            case BaseCase() if isinstance(each, NoRuntimeErrors):
+                return self._failing_init()
+            case BaseCase(steps):
+                assert isinstance(each, Invariant)
+                return _false_at_end(about, self._from_initial(steps), each, line)
+            case BaseStep(steps):
+                return self._base_step_situation(each, line, steps)
+            case InductiveStep(action):
+                actions = {action.name: action for action in self.proof.model.actions}
+                return self.situation(actions[action], each, line)
+            case _:
+                raise ValueError(f"an induction has no counterexample about {about}")
+
+    def consequence_queries(self, invariants: Sequence[Invariant]) -> Iterator[Query]:
+        """Yield queries that try to derive each line of `invariants` from the proved invariants.
+
+        A line that follows from them needs no induction.
+        """
+        if self.known and invariants:
+            yield from _queries_at_end(Consequence(), self._run(0, self.known), invariants)
+
+    def corollary_queries(self) -> Iterator[Query]:
+        """Yield queries that derive all the invariants from the known ones, even if none is."""
+        yield from _queries_at_end(Consequence(), self._run(0, self.known), self.invariants)
+
+    def derivation_queries(self, name: str, derived: Container[str]) -> Iterator[Query]:
+        """Yield queries that derive the invariant `name` from the other goals and lemmas.
+
+        If these hold in a state, so does the invariant, which then needs no queries of its own.
+        Nothing is yielded if it is no invariant, or if there are no others.
+
+        derived  the invariants that were derived before. They are not assumed, or two invariants
+                 could prove each other
+        """
+        wanted = [each for each in self.invariants if each.name == name]
+        others = [e for e in self.invariants if e.name != name and e.name not in derived]
+        if wanted and others:
+            run = self._run(0, (*self.known, *others))
+            yield from _queries_at_end(Consequence(of_lemmas=True), run, wanted)
+
+    # --- runs ---
+
+    @cached_property
+    def _encoding(self) -> Encoding:
+        make = partial(Encoding, self.proof, self.strict, self.memory, self.slots)
+        if self.memory is None:
+            return make()
+        # The encoding keeps its proof alive, so the `id` is not reused.
+        return self.memory.latest("encoding", (id(self.proof), self.strict), make)
+
+    def _run(self, steps: int, assumed: Sequence[Invariant] = ()) -> Encoder:
+        """Create a run of so many steps, in whose states the `assumed` invariants hold."""
+        run = Encoder(self._encoding)
+        for number in range(steps + 1):
+            state = run.add_state()
+            if number > 0:
+                possible = _steps(run, self.proof.model.actions, run.states[-2])
+                transitions = (each.transition for each in possible)
+                run.add([some(both(e.taken, equals(e.after, state.values)) for e in transitions)])
+            run.assume(_parts(assumed))
+        return run
+
+    def _from_initial(self, steps: int) -> Encoder:
+        run = self._run(steps)
+        run.add([run.is_initial(run.states[0])])
+        return run
+
+    @cached_property
+    def _supposed(self) -> Encoder:
+        """The k consecutive states that satisfy the induction hypothesis."""
+        return self._run(self.argument.k - 1, (*self.known, *self.invariants))
+
+    # --- from the initial states ---
+
+    def base_queries(self, steps: int) -> Iterator[Query]:
+        """Yield the base-case queries: every line holds `steps` steps after an initial state."""
+        if self.invariants:
+            yield from _queries_at_end(BaseCase(steps), self._from_initial(steps), self.invariants)
+        is_about_errors = NO_RUNTIME_ERRORS in self.argument.claims
+        if steps == 0 and is_about_errors and (found := self._failing_init()):
+            yield found.query
+        # The inductive step covers only steps that follow k states. So step properties and runtime
+        # errors need base cases for the first k - 1 steps.
+        if steps + 1 < self.argument.k:
+            for goal, line in _lines(self.argument.goals):
+                if not isinstance(goal, Invariant):
+                    yield self._base_step_situation(goal, line, steps).query
+
+    def _base_step_situation(self, each: Goal, line: int, steps: int) -> Situation:
+        """Build the query for a run of `steps` steps followed by a step that violates the line."""
+        run = self._from_initial(steps)
+        actions = self.proof.model.actions
+        if isinstance(each, NoRuntimeErrors):
+            return _situation(run, BaseStep(steps), each, line, _errors(run, actions))
+        run.assume(_parts(self.known))
+        possible = _steps(run, actions, run.states[-1])
+        chosen = self._take_one_of(run, possible)
+        ends = [(both(chosen[e], _violates(run, e, each, line)), e) for e in possible]
+        return _situation(run, BaseStep(steps), each, line, ends)
+
+    def _failing_init(self) -> Situation | None:
+        """Build the query for a runtime error in a line of `init`; None if none is possible."""
+        if not self.proof.model.init:
+            return None
+        run = self._run(0)
+        if (error := run.init_fails(run.states[0])) is False:
+            return None
+        run.add([run.within_capacities(run.states[0])])
+        return _situation(run, BaseCase(), NO_RUNTIME_ERRORS, 0, [(error, None)])
+
+    # --- a step ---
+
+    def situation(self, action: Action, each: Goal, line: int) -> Situation | None:
+        """Build the inductive-step query for one action and line; None if it holds trivially."""
+        about = InductiveStep(action.name)
+        # This is the step of k-induction (Sheeran, Singh and Stålmarck, "Checking safety properties
+        # using induction and a SAT-solver", 2000). Take a shortest run that violates any claim. If
+        # the base cases do not cover it, its last step follows k states in which all invariants
+        # hold. So each query may assume them all, and prove only one line.
+        run = self._supposed.copy()
+        if isinstance(each, NoRuntimeErrors):
+            errors = _errors(run, [action])
+            return _situation(run, about, each, line, errors) if errors else None
+        steps = suspects = _steps(run, [action], run.states[-1])
+        if isinstance(each, Invariant):
+            # The line is assumed before the step, so it still holds if it has not changed.
+            suspects = [step for step in steps if run.may_change(step, each.parts[line])]
+        if not suspects:
+            return None
+        if action.name not in self._stepping:
+            self._stepping[action.name] = run, self._take_one_of(run, steps)
+        run, chosen = self._stepping[action.name]
+        # The encoded step is shared by all lines, but what one line assumes must not reach another.
+        run = run.copy()
+        violations = ((_violates(run, step, each, line), step) for step in suspects)
+        ends = [(both(chosen[e], fails), e) for fails, e in violations if fails is not False]
+        if not ends:
+            return None
+        if isinstance(each, Invariant):
+            # This is not circular: if any line fails after the step, then one is the first to fail,
+            # and the query for that line finds the step.
+            _assume_after(run, {e: chosen[e] for _, e in ends}, each.parts[:line])
+        return _situation(run, about, each, line, ends)
+
+    def _take_one_of(self, run: Encoder, steps: Sequence[SymbolicStep]) -> dict[SymbolicStep, Expr]:
+        """Return for each step a formula that implies that it is taken.
+
+        The invariants proved earlier then hold after it. They must be asserted before it.
+        """
+        chosen: dict[SymbolicStep, Expr] = {
+            each: len(steps) == 1 or applied(f"{each.after.name} is taken", TRUTH, ())
+            for each in steps
+        }
+        run.add([every(implied(chosen[each], each.transition.taken) for each in steps)])
+        _assume_after(run, chosen, _parts(self.known))
+        return chosen
+
+
+def _situation(
+    run: Encoder,
+    about: Subject,
+    each: Goal,
+    line: int,
+    ends: Sequence[tuple[Expr, SymbolicStep | None]],
+) -> Situation:
+    """Build the query whether one of the `ends` is possible: violations, with their steps."""
+    query = run.query(about, each.name, line, some(fails for fails, _ in ends))
+    steps = tuple((fails, step.transition) for fails, step in ends if step is not None)
+    return Situation(query, tuple(tuple(state.values) for state in run.states), steps)
+
+
+def _parts(invariants: Iterable[Invariant]) -> Iterator[Term]:
+    return (part for each in invariants for part in each.parts)
+
+
+def _lines(goals: Iterable[Goal]) -> Iterator[tuple[Goal, int]]:
+    return ((each, line) for each in goals for line in range(line_count(each)))
+
+
+def _steps(run: Encoder, actions: Iterable[Action], state: SymbolicState) -> list[SymbolicStep]:
+    steps = (step for action in actions for step in run.steps(action, state))
+    return [each for each in steps if each.transition.taken is not False]
+
+
+def _assume_after(run: Encoder, chosen: dict[SymbolicStep, Expr], lines: Iterable[Term]) -> None:
+    """Assert that lines, which are asserted before the steps, hold after a chosen one."""
+    for line in lines:
+        changing = (each for each in chosen if run.may_change(each, line))
+        run.add(
+            [every(implied(chosen[e], run.holds(line, e.after, assumed=True)) for e in changing)]
+        )
+
+
+def _violates(run: Encoder, step: SymbolicStep, each: Invariant | StepProperty, line: int) -> Expr:
+    if isinstance(each, Invariant):
+        return broken(run, each.parts[line], step.after)
+    fails: Expr = negated(run.step_holds(each, line, step))
+    return fails
+
+
+def _errors(run: Encoder, actions: Iterable[Action]) -> list[tuple[Expr, SymbolicStep]]:
+    """List the steps after the run that may have a runtime error, each with its condition."""
+    last = run.states[-1]
+    steps = (step for action in actions for step in run.steps(action, last, strict=True))
+    errors = ((runtime_error(step.transition.errors), step) for step in steps)
+    possible = [(error, step) for error, step in errors if error is not False]
+    if possible:
+        run.add([run.within_capacities(last)])
+    return possible
+
+
+def _queries_at_end(
+    about: Subject, run: Encoder, invariants: Iterable[Invariant]
+) -> Iterator[Query]:
+    for each in invariants:
+        for line in range(len(each.parts)):
+            yield _false_at_end(about, run, each, line).query
+
+
+def _false_at_end(about: Subject, run: Encoder, each: Invariant, line: int) -> Situation:
+    """Build the query whether the line is the first that fails in the last state of the run."""
+    run = run.copy()
+    run.assume(each.parts[:line])
+    fails = broken(run, each.parts[line], run.states[-1])
+    return _situation(run, about, each, line, [(fails, None)])
+
+
+def broken(run: Encoder, line: Term, state: SymbolicState) -> Expr:
+    """Build the formula that a line is false or undefined in the state."""
+    fails: Expr = negated(run.holds(line, state))
+    return fails

@@ -1,0 +1,69 @@
+"""Remembers encoded formulas and the solver's answers, within a proof and between its runs.
+
+Answers are remembered by formulas, never by the names of lemmas or actions. Z3 has one object for
+equal formulas, so a formula is identified by its address for as long as it is kept alive.
+
+Soundness: an unsatisfiable set of formulas stays so when others are added. So a query is proved if
+it contains the unsat core of an earlier one, whatever has happened to the file in between. A query
+is asked again only if an edit has changed its step, its line, or a hypothesis that its proof used.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterable, Sequence
+from functools import cached_property
+from typing import Any, TypeVar
+
+from attrs import field
+
+from modelcheck.engines.solver.positional import PositionalNames
+from modelcheck.support.lazy_attrs import define
+
+_T = TypeVar("_T")
+
+
+@define(eq=False)
+class Memory:
+    """What the queries of a proof share. One that is kept for an edited file saves most work.
+
+    is_kept   whether later runs will use it. It is then worth a second attempt at a hard query to
+              find out which hypotheses that needs
+    attempts  the outcome of each failed attempt that no deadline has ended, by query and strategy
+    done      the keys of other work that would show nothing new if it were repeated
+    """
+
+    is_kept: bool = False
+    attempts: dict[Hashable, Any] = field(factory=dict, init=False)
+    done: set[Hashable] = field(factory=set, init=False)
+    _cores: dict[int, list[frozenset[int]]] = field(factory=dict, init=False)
+    """By the last assertion of the query, which belongs to each core."""
+    _formulas: dict[int, Any] = field(factory=dict, init=False)
+    _latest: dict[Hashable, tuple[object, Any]] = field(factory=dict, init=False)
+
+    @cached_property
+    def names(self) -> PositionalNames:
+        """The numbering of symbols for the solvers that several queries share.
+
+        Creating it calls Z3 in the main context, which the workers of `ask_all` must not do. They
+        may create a `Memory` but never read `names`, so it is created on first use.
+        """
+        return PositionalNames()
+
+    def addresses(self, formulas: Iterable[Any]) -> tuple[int, ...]:
+        """Return the numbers that identify Z3 formulas, and keep the formulas alive."""
+        return tuple(self._formulas.setdefault(e.ast.value, e).ast.value for e in formulas)
+
+    def add_core(self, core: Sequence[int]) -> None:
+        """Record that the formulas at these addresses contradict one another."""
+        self._cores.setdefault(core[-1], []).append(frozenset(core))
+
+    def refutes(self, assertions: Sequence[int]) -> bool:
+        """Return true if the formulas at these addresses are known to contradict one another."""
+        return any(core.issubset(assertions) for core in self._cores.get(assertions[-1], ()))
+
+    def latest(self, purpose: Hashable, version: object, make: Callable[[], _T]) -> _T:
+        """Return the object that is kept for a purpose; `make` replaces one of another version."""
+        if purpose not in self._latest or self._latest[purpose][0] != version:
+            self._latest[purpose] = version, make()
+        kept: _T = self._latest[purpose][1]
+        return kept

@@ -1,0 +1,1 @@
+"""Proves liveness with ranking functions. `core/model/rank.py` has the rule and its soundness."""

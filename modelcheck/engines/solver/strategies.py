@@ -1,0 +1,205 @@
+"""The configurations of Z3 with which a query is attempted, in their order.
+
+Each attempt has a limit on *work*, which Z3 counts itself (`rlimit`). So it ends in the same way on
+a slow or a busy machine. A million units take about a third of a second.
+
+Besides the model, a query has *facts*: quantified axioms about the sizes, majorities and sums of
+sets of any size. Too many of them swamp the solver. So they carry labels such as `COSTLY` or `CUT`,
+and each strategy leaves some out. "unsat" is then still a proof, but "sat" may be spurious.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, NamedTuple
+
+import z3
+
+from modelcheck.engines.solver.formulas.finite_sets import CHANGE, COSTLY, CUT, HALF, POSITION, SIZE
+from modelcheck.engines.solver.formulas.sums import PROLIFIC
+
+
+class Strategy(NamedTuple):
+    """A solver configuration for one attempt at a query.
+
+    work     the limit on Z3's work
+    options  those of Z3. A `random_seed` is added to the seed of the proof
+    order    whether quantified numbers are rewritten to ordered sorts (see `solver/order.py`)
+    costly   whether the costly facts about sizes are among the assertions
+    bare     whether all background facts, such as those about sizes and sums, are left out. With
+             them, Z3 finds no candidate model, and so misses a witness that no pattern matches
+    counting whether the facts about sizes and sums that differ in one element replace the prolific
+             ones, since both together have too many instances. Such an attempt is skipped if the
+             query has no such facts, and only its answer "unsat" counts
+    lean     like `counting`, but for any query, and without the facts about the size of a majority.
+             With a filtered sequence, it has the same facts as `filters`
+    filters  whether the attempt is for a query with a filtered sequence, whose length is a size.
+             The facts about sizes name too many of its positions, and are left out. Other queries
+             skip the attempt, and only its answer "unsat" counts
+    cuts     with `filters`, whether it has the fact about filters that keep a prefix or a suffix
+    positions  with `filters`, whether it has the facts about where each element comes from
+    simple   whether Z3's preprocessing tactics are skipped. One of them, `ctx-simplify`, can use
+             up the whole `rlimit` on the guard of a large action before the search begins. The
+             assertions are the same, so both "unsat" and "sat" mean what they do otherwise. This
+             solver ignores the depth of eager instantiation, and uses Z3's default of 10
+    light    whether only the cheap ones of those tactics run. That depth then has its effect
+    long     whether the attempt takes a second or two when it fails. It is not spent on a
+             `Consequence`, which is only a shortcut and often false
+    """
+
+    work: int
+    options: dict[str, Any]
+    order: bool = False
+    costly: bool = False
+    bare: bool = False
+    counting: bool = False
+    lean: bool = False
+    filters: bool = False
+    cuts: bool = False
+    positions: bool = False
+    simple: bool = False
+    light: bool = False
+    long: bool = False
+
+    def solver(self, context: z3.Context) -> Any:
+        """Create a solver with this strategy's preprocessing, and no options set."""
+        if self.light:
+            return z3.Then("simplify", "propagate-values", "simplify", "smt", ctx=context).solver()
+        return (z3.SimpleSolver if self.simple else z3.Solver)(ctx=context)
+
+
+_MATCHING = {"auto_config": False, "mbqi": False}
+"""Z3 options that instantiate quantifiers by E-matching only, not from candidate models."""
+
+
+def _shallow(first: float, last: float, **more: Any) -> dict[str, Any]:
+    """Return Z3 options that limit the depth of eager and of lazy quantifier instantiation."""
+    return {**_MATCHING, "qi.eager_threshold": first, "qi.lazy_threshold": last, **more}
+
+
+_DEPTHS = (
+    _shallow(3.0, 8.0),
+    # In `forall a: forall b: P(a, b)`, no term mentions only `a`. Z3 may then choose an arithmetic
+    # pattern for the outer quantifier, which never matches. This option merges the two.
+    _shallow(4.0, 8.0, pull_nested_quantifiers=True),
+    _shallow(3.0, 8.0, relevancy=0),
+    _shallow(5.0, 20.0),
+    _shallow(4.0, 8.0, mbqi=True),
+)
+
+
+def _for_filters(work: int, **more: Any) -> tuple[Strategy, Strategy]:
+    """Return the attempts for a query with a filtered sequence: without its positions, and with."""
+    plain = Strategy(work, {**_MATCHING, **more}, filters=True, simple=True)
+    # With this `case_split`, Z3 follows the structure of the formulas, and finds the cut sooner.
+    return plain, plain._replace(options={**plain.options, "case_split": 3}, cuts=True)
+
+
+def _through_filters(work: int) -> Strategy:
+    """Return the attempt that follows single elements through filters, as a pipeline's sinks do."""
+    return Strategy(work, _shallow(5.0, 20.0), filters=True, positions=True, simple=True)
+
+
+_FEW_MODELS = {"mbqi": True, "mbqi.max_iterations": 3}
+"""Z3 options that try a few candidate models once E-matching has found all that it can."""
+
+SHARED = Strategy(200_000, _shallow(5.0, 20.0, **_FEW_MODELS), lean=True)
+"""The strategy of the solver that the queries about one action share."""
+
+_DEFAULT = Strategy(100_000, {})
+_COUNTING = Strategy(600_000, {**_MATCHING, **_FEW_MODELS}, counting=True)
+_CHEAP = _DEFAULT, Strategy(200_000, _shallow(5.0, 20.0), simple=True), _COUNTING
+_QUICK = (
+    _DEFAULT,
+    _through_filters(600_000),
+    # The hardest query of `consensus/zab` needs most of this, and gets more further down.
+    *_for_filters(3_000_000),
+    _COUNTING,
+    # Z3 eliminates `x` from `forall x: f(x) and x == t implies ...`. If `t` has an if-then-else, as
+    # a local of a process does, `f(t)` is no pattern. This option moves the condition out of it.
+    Strategy(600_000, _shallow(5.0, 20.0) | {"q.lift_ite": 1}, simple=True),
+    Strategy(1_000_000, _shallow(3.0, 8.0), light=True),
+    Strategy(300_000, {}, bare=True),
+    Strategy(500_000, _shallow(5.0, 20.0), simple=True),
+    *(Strategy(100_000, each) for each in _DEPTHS),
+    Strategy(100_000, _MATCHING, costly=True),
+)
+_SHORT = (
+    _through_filters(4_000_000),
+    Strategy(1_000_000, {}, order=True),
+    *(Strategy(600_000, each) for each in (*_DEPTHS, _shallow(7.0, 20.0))),
+)
+_LONG = (
+    # For a large action, preprocessing alone can take a third of these limits.
+    Strategy(4_000_000, {}, long=True),
+    Strategy(5_000_000, _shallow(3.0, 8.0), long=True),
+)
+_VARIED = (
+    Strategy(1_200_000, _shallow(3.0, 8.0, random_seed=43), long=True),
+    Strategy(2_000_000, {}, order=True),
+    Strategy(400_000, _shallow(2.0, 2.0, mbqi=True)),
+    Strategy(1_000_000, {"random_seed": 17}, costly=True),
+    Strategy(1_000_000, {"random_seed": 17}, order=True, costly=True),
+    Strategy(1_000_000, {**_MATCHING, "random_seed": 5, "phase_selection": 0}),
+    Strategy(1_500_000, {"random_seed": 101, "phase_selection": 5}, costly=True),
+)
+_LAST = (
+    Strategy(2_500_000, _shallow(5.0, 20.0), long=True),
+    # With an unlucky seed, more work does not help that query of Zab, but another seed does.
+    *(each._replace(long=True) for each in _for_filters(3_000_000, random_seed=43)),
+    *_VARIED,
+    *(each._replace(long=True) for each in _for_filters(12_000_000)),
+)
+_FULL = tuple(each._replace(work=6 * each.work) for each in _VARIED)
+_OVERTIME = tuple(
+    each._replace(work=each.work * 3**n, options=each.options | {"random_seed": n}, long=True)
+    for n in range(1, 6)
+    for each in (*_LONG, *_for_filters(6_000_000), Strategy(6_000_000, {}, order=True, costly=True))
+)
+"""The attempts that fill the time of an explicit `--query-seconds`: more work, and other seeds."""
+
+GROUPS: dict[str, Sequence[Strategy]] = {
+    "cheap": _CHEAP,
+    "quick": _QUICK,
+    "short": _SHORT,
+    "long": _LONG,
+    "last": _LAST,
+    "full": _FULL,
+    "overtime": _OVERTIME,
+}
+
+
+def assertions_for(strategy: Strategy, labels: Sequence[str | None]) -> list[int] | None:
+    """Return the indices of the assertions that an attempt gets; None to skip the attempt.
+
+    Leaving out assertions is sound: if the others contradict each other, so do all.
+    """
+    left_out = {CHANGE} if strategy.costly else {CHANGE, COSTLY}
+    if strategy.lean:
+        left_out = {COSTLY, PROLIFIC, HALF}
+    if strategy.counting:
+        left_out = {COSTLY, PROLIFIC}
+    if strategy.filters or (strategy.lean and CUT in labels):
+        left_out = {CHANGE, COSTLY, PROLIFIC, SIZE}
+        if not strategy.positions:
+            left_out.add(POSITION)
+    if not strategy.cuts:
+        left_out.add(CUT)
+    if strategy.bare:
+        left_out = {each for each in labels if each is not None}
+    if not left_out or (strategy.counting and CHANGE not in labels):
+        return None
+    if strategy.filters and CUT not in labels:
+        return None
+    return [i for i, each in enumerate(labels) if each not in left_out] or None
+
+
+def labels_of(assertions: Sequence[Any]) -> list[str | None]:
+    """List the name of each assertion that is an axiom of the encoding, and None for the others.
+
+    Only the axioms have instantiation patterns.
+    """
+    return [
+        each.qid() if isinstance(each, z3.QuantifierRef) and each.num_patterns() > 0 else None
+        for each in assertions
+    ]

@@ -1,0 +1,38 @@
+"""`Task`: a proof that is being run, with all that its stages share."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from modelcheck.core.model.model import Invariant
+from modelcheck.core.model.proof import Argument, Instances, Proof
+from modelcheck.core.results.proof import QueryResult
+from modelcheck.engines.solver.certificate import Certificate
+from modelcheck.engines.solver.induction import Induction
+from modelcheck.engines.solver.queries import Answer, ProofOptions, Query
+from modelcheck.support.lazy_attrs import frozen
+
+
+@frozen(eq=False)
+class Task:
+    """A proof for any size, the source of its finite instances, and the options of this run.
+
+    on_progress  called with what is being done, in a few words
+    certificate  receives the queries on which the proof rests
+    """
+
+    proof: Proof
+    instances: Instances
+    options: ProofOptions
+    on_progress: Callable[[str], None] = lambda _: None
+    certificate: Certificate | None = None
+
+    def induction(self, argument: Argument, known: tuple[Invariant, ...]) -> Induction:
+        """Return the induction for an argument. It assumes the `known` lemmas, and omits them."""
+        return Induction(self.proof, argument.without(known), known, memory=self.options.memory)
+
+    def proved(self, query: Query, answer: Answer) -> QueryResult:
+        """Add an unsatisfiable query to the certificate, and return its result. Raises OSError."""
+        if self.certificate is not None:
+            self.certificate.add(query, "unsat")
+        return QueryResult(query.about, query.name, query.line, "proved", answer.seconds)

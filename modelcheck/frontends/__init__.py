@@ -1,0 +1,11 @@
+"""The ways to use modelcheck: the command line, Python, pytest, the browser and the editor.
+
+cli.py            the entry point of the command line, and its exit codes
+commands/         the options and the implementation of each command, and all terminal output
+api/              the public functions, such as `modelcheck.check`
+pytest_plugin.py  runs each check and proof of a `.model` file as a test
+browse/           the interactive page for a counterexample, and its server
+lsp/              the language server for editors
+running/          takes a whole file through its checks or proofs, in the same way for all of these
+starters/         the models that `modelcheck new` copies
+"""

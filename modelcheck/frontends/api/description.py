@@ -1,0 +1,205 @@
+"""Shows any result: as the command's report, as one line for `repr`, or as a picture."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from attrs import evolve
+
+from modelcheck.checking.options import CheckOptions
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.caveats import Gap
+from modelcheck.core.results.expectations import fails_as_expected
+from modelcheck.core.results.outcome import VIOLATED, Outcome
+from modelcheck.core.results.proof import ProofResult, ProofResults
+from modelcheck.core.results.result import Result, Status
+from modelcheck.core.results.sample import SimulationResult
+from modelcheck.frontends.running.proof_report import proof_report
+from modelcheck.frontends.running.reports import (
+    columns_of,
+    vacuity_gap_report,
+    vacuity_line,
+    whole_report,
+)
+from modelcheck.frontends.running.result import FileResult
+from modelcheck.language.loading.file import CheckOrigin
+from modelcheck.report import snippet
+from modelcheck.report.caveats import file_notes
+from modelcheck.report.checks.finding_picture import picture_of_finding
+from modelcheck.report.checks.report import check_report, simulation_report
+from modelcheck.report.checks.words import leading_run, unexpected_violations
+from modelcheck.report.reports import Report, ReportOptions
+from modelcheck.report.status import XFAIL
+from modelcheck.support.diagnostics import Diagnostic, Severity, SpecError
+from modelcheck.support.recursion import deep_recursion
+from modelcheck.support.text import WIDTH, plural, wrap
+
+
+@deep_recursion()
+def describe(what: Result | SpecError | Diagnostic, *, width: int = WIDTH) -> str:
+    """Format a result or an error as the command line does, without a final newline.
+
+    `width` is the number of columns; `str(result)` is the same report at a fixed width.
+    Raises TypeError for any other object.
+    """
+    match what:
+        case SpecError():
+            return snippet.diagnostics(what.diagnostics, width)
+        case Diagnostic():
+            return snippet.diagnostic(what, width)
+        case ProofResults():
+            return "\n\n".join(describe(result, width=width) for result in what)
+        case FileResult():
+            return _file_text(what, width)
+        case Outcome(check=Check(origin=CheckOrigin() as origin)):
+            return _check_text(what, origin, width)
+        case _:
+            return _report(what, ReportOptions(width, line_width=width)).text(width)
+
+
+@deep_recursion()
+def headline(result: Result) -> str:
+    """Return what a result is about, and its verdict, in one line."""
+    match result:
+        case FileResult():
+            phrases = [_with_status(outcome) for outcome in result.outcomes.values()]
+            vacuity = _vacuity_phrase(result.vacuity, result.vacuity_gap)
+            return f"{result.file.path}: {'; '.join(phrases)}{vacuity}"
+        case ProofResults():
+            return "; ".join(map(headline, result)) or "no proofs"
+        case Outcome(file_warnings=warnings, vacuity_gap=gap) if warnings or gap is not None:
+            return headline(_without_vacuity(result)) + _vacuity_phrase(warnings, gap)
+        case Outcome(larger_instances=grown) if grown is not None and grown.failed is not None:
+            _, failed = grown.failed  # the check's own instance holds, which would explain nothing
+            return headline(failed)
+    report = _report(result, ReportOptions(details=False, problems=False, data=False))
+    # The caller puts the status in front, so the word would occur twice.
+    return f"{report.name}: {report.summary.removeprefix('undecided: ')}"
+
+
+def _with_status(outcome: Outcome) -> str:
+    """Name a check in the headline of its file. Only one that has not passed needs its verdict."""
+    return f"{outcome.status.name} {outcome.check.name if outcome else headline(outcome)}"
+
+
+def _without_vacuity(outcome: Outcome) -> Outcome:
+    return evolve(outcome, file_warnings=(), vacuity_gap=None)
+
+
+def _vacuity_phrase(diagnostics: Sequence[Diagnostic], gap: Gap | None) -> str:
+    errors = sum(each.severity is Severity.ERROR for each in diagnostics)
+    if errors:
+        return f"; {plural(errors, 'vacuity error')}"
+    return "" if gap is None else f"; {gap.description}"
+
+
+@deep_recursion()
+def picture(result: Result) -> str | None:
+    """Draw the counterexample of a result as an SVG document; None if there is none to draw."""
+    match result:
+        case FileResult():
+            # An expected counterexample would make a file that has passed look like a failure.
+            failed = (each for each in result.outcomes.values() if each.status is Status.FAIL)
+            return next(filter(None, map(_outcome_picture, failed)), None)
+        case Outcome():
+            return _outcome_picture(result)
+        case SimulationResult():
+            return _outcome_picture(result.outcome)
+    from modelcheck.conformance.drive.report import picture as drive_picture
+    from modelcheck.conformance.drive.result import DriveResult
+    from modelcheck.conformance.histories.report import picture as history_picture
+    from modelcheck.conformance.histories.result import HistoryResult
+
+    if isinstance(result, DriveResult) and result.failure is not None:
+        return drive_picture(result)
+    if isinstance(result, HistoryResult) and result.violation is not None:
+        return history_picture(result)
+    return None
+
+
+def _outcome_picture(outcome: Outcome) -> str | None:
+    from modelcheck.report.trace.picture.svg import svg
+
+    run = leading_run(outcome)
+    if run is None or run.result.trace is None or run.result.verdict not in VIOLATED:
+        return None
+    # If the check has not passed, an expected violation is not the reason.
+    if not (fails_as_expected(outcome) or unexpected_violations(outcome)):
+        return None
+    subtitle = f"{XFAIL if outcome else outcome.status.name}  {outcome.check.name}"
+    return svg(picture_of_finding(run.outcome.check, run.result), subtitle)
+
+
+def _file_text(result: FileResult, width: int) -> str:
+    path = result.file.path
+    layout = ReportOptions(width, line_width=width, declared=False)
+    columns = columns_of(result.file, list(result.outcomes))
+    outcomes = list(result.outcomes.values())
+    lines = []
+    recaps = []
+    for outcome in outcomes:
+        report = whole_report(path, outcome, result.options, layout, columns)
+        # Warnings are shown once, for the whole file.
+        lines.append(evolve(report, diagnostics=()).text(width))
+        if report.details:
+            lines.append("")
+        if report.recap:
+            recaps.append(report.recap)
+    for note in file_notes(outcomes):
+        lines += wrap(note, width, "  ")
+    text = "\n".join(lines).rstrip()
+    text = _with_warnings(text, path, result.warnings, result.vacuity_gap, width)
+    return "\n".join([text, "", *recaps]) if recaps else text
+
+
+def _check_text(outcome: Outcome, origin: CheckOrigin, width: int) -> str:
+    path = origin.file.path
+    options = CheckOptions(settings=origin.settings)
+    # A vacuity error has a result line of its own, so it must not change that of the check.
+    own = _without_vacuity(outcome)
+    report = whole_report(path, own, options, ReportOptions(width, line_width=width))
+    return _with_warnings(
+        report.text(width), path, outcome.file_warnings, outcome.vacuity_gap, width
+    )
+
+
+def _with_warnings(
+    text: str, path: str, warnings: Sequence[Diagnostic], gap: Gap | None, width: int
+) -> str:
+    paragraphs = [text, *(snippet.diagnostic(each, width) for each in warnings)]
+    if line := vacuity_line(path, warnings, 'vacuity="error"', width):
+        paragraphs.append(line)
+    if gap is not None:
+        paragraphs.append(vacuity_gap_report(path, gap, width).line)
+    return "\n\n".join(paragraphs)
+
+
+def _report(result: Result, options: ReportOptions) -> Report:
+    """Build a result's report for its text alone: without a path, and without commands."""
+    match result:
+        case Outcome():
+            return check_report(result, options, "", lambda _: "")
+        case SimulationResult():
+            return simulation_report(result, options, "", lambda _: "")
+        case ProofResult():
+            return proof_report(result, options, "", None, "")
+    # Whoever only checks and proves should not wait for these packages to load.
+    from modelcheck.auditing.report.audit_report import audit_report
+    from modelcheck.auditing.result import Audit
+    from modelcheck.conformance.drive.report import drive_report
+    from modelcheck.conformance.drive.result import DriveResult
+    from modelcheck.conformance.histories.report import history_report
+    from modelcheck.conformance.histories.result import HistoryResult
+    from modelcheck.conformance.logs.report import log_report
+    from modelcheck.conformance.logs.result import LogResult
+
+    match result:
+        case Audit():
+            return audit_report(result, options, lambda _check, _property: "")
+        case LogResult():
+            return log_report(result, options, "")
+        case HistoryResult():
+            return history_report(result, options)
+        case DriveResult():
+            return drive_report(result, options, "")
+    raise TypeError(f"cannot describe a {type(result).__name__}")

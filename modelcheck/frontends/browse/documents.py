@@ -1,0 +1,328 @@
+"""Builds the JSON data that the HTML page displays, for a trace or for a matrix."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Collection, Iterator, Sequence
+
+from attrs import asdict, evolve
+
+from modelcheck.core.model.model import Action, Check
+from modelcheck.core.model.removed_rules import RemovedRule
+from modelcheck.core.model.statements import Effect
+from modelcheck.core.model.terms import Function
+from modelcheck.core.model.values import State
+from modelcheck.core.model.visit import walk
+from modelcheck.core.results.expectations import expected_failures
+from modelcheck.core.results.leading_run import FoundRun
+from modelcheck.core.results.matrix import Cell, Matrix
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult
+from modelcheck.core.results.result import Status
+from modelcheck.core.results.trace import Trace
+from modelcheck.frontends.browse.diagram import diagram_document, shown_document
+from modelcheck.frontends.browse.page import Document
+from modelcheck.frontends.browse.stepping import ManualStepper
+from modelcheck.language.loading import shipped
+from modelcheck.language.loading.file import File
+from modelcheck.report.caveats import caveat_phrases
+from modelcheck.report.checks import matrix as tables
+from modelcheck.report.checks.finding_picture import picture_of_finding
+from modelcheck.report.checks.replay import NOT_SEARCHED, picture_of_departure
+from modelcheck.report.diagnose.proof_variables import with_proof_variables
+from modelcheck.report.diagnose.replay import Departure, Opened
+from modelcheck.report.trace.cells import Lane, Slot, merged_lanes, shown_lanes, step_name
+from modelcheck.report.trace.picture.data import Picture
+from modelcheck.report.trace.picture.svg import svg
+from modelcheck.support.callbacks import do_nothing
+from modelcheck.support.source import Span
+from modelcheck.support.text import plural, prose, visible_lines
+
+_OFFERED = 3000
+"""The number of enabled steps that a page shares among its states; the last gets as many again."""
+
+
+def status_word(status: Status, check: Check, result: PropertyResult | None) -> str:
+    """Name what a page shows of a check. A failure that passes is an `expected failure`."""
+    if status is not Status.PASS:
+        return "failed" if status is Status.FAIL else "undecided"
+    if result is None:
+        return "passed"
+    if result.verdict not in VIOLATED:
+        return "witness"
+    is_expected = result.name in expected_failures(check.expectations)
+    return "expected failure" if is_expected else "violation"
+
+
+def finding_document(
+    file: File,
+    check: Check,
+    result: PropertyResult,
+    status: Status = Status.PASS,
+    *,
+    only: Collection[str] = (),
+    next_steps: bool = False,
+) -> Document:
+    """Build the page data of a result that has a trace; the options are as for `run_document`.
+
+    status  that of the whole check
+    """
+    assert result.trace is not None
+    picture = picture_of_finding(check, result, only=only, field_names=True)
+    check = evolve(check, model=result.model_of_trace(check.model))
+    document = run_document(file, check, result.trace, picture, only=only, next_steps=next_steps)
+    # The trace of a blocked goal may go on after the step from which the goal is out of reach.
+    violated_at = result.steps if result.is_blocked else picture.last
+    word = status_word(status, check, result)
+    return document | {"status": word, "property": result.name, "violated_at": violated_at}
+
+
+def found_document(
+    file: File,
+    run: FoundRun,
+    status: Status,
+    *,
+    only: Collection[str] = (),
+    next_steps: bool = False,
+) -> Document:
+    """Do as `finding_document` does. The title says if the run was found by disabling faults."""
+    check = run.outcome.check
+    document = finding_document(file, check, run.result, status, only=only, next_steps=next_steps)
+    if run.cause is not None:
+        document["title"] += " with no fault"
+    return document
+
+
+def record_document(
+    file: File, opened: Opened, *, only: Collection[str] = (), next_steps: bool = False
+) -> Document:
+    """Build the page data of a recorded run, as far as it fits the model."""
+    check = opened.check
+    result = opened.result
+    if not isinstance(result, Departure):
+        document = finding_document(file, check, result, only=only, next_steps=next_steps)
+        return document | {"warnings": [NOT_SEARCHED] if result.misses_a_goal else []}
+    if result.trace is None:
+        return error_document(check.name, f"The record no longer fits the model: {result}.")
+    picture = picture_of_departure(check.model, result, only)
+    document = run_document(file, check, result.trace, picture, only=only, next_steps=next_steps)
+    return document | {"status": "outdated"}
+
+
+def error_document(title: str, text: str) -> Document:
+    """Build the page data for an error, whose text is shown as it is."""
+    return {"kind": "error", "status": "error", "title": title, "text": text}
+
+
+def run_document(
+    file: File,
+    check: Check,
+    trace: Trace,
+    picture: Picture,
+    *,
+    only: Collection[str] = (),
+    next_steps: bool = False,
+) -> Document:
+    """Build the data for the HTML page of a trace: its picture, its states and its source.
+
+    only        the lanes and variables that are shown at first; all if there are none
+    next_steps  whether the page lists the enabled steps of each state. That takes all steps from
+                each state in the reference engine, and costs more than the rest of the page
+    """
+    model = check.model
+    finding = picture.finding
+    shown_model, shown = with_proof_variables(model, trace)
+    slots = [(lane, slot) for lane in merged_lanes(shown_model) for slot in lane.slots]
+    selected = {slot for lane in shown_lanes(shown_model, only=only) for slot in lane.slots}
+    stepper = ManualStepper(model)
+    removed = [rule.span for rule in check.removed]
+    steps = list(_steps(trace, picture, [slot for _, slot in slots], shown.states))
+    for entry in steps[1:]:
+        before = entry["number"] - 1
+        entry["guards"] = stepper.guards(trace.states[before], trace.steps[before], removed)
+    taken = {step.action.name: step.action for step in trace.steps}
+    declarations = {name: _declarations(action) for name, action in taken.items()}
+    sources = [file.resolved.source, *(s.source for spans in declarations.values() for s in spans)]
+    sources += (span.source for span in removed)
+    return {
+        "kind": "run",
+        "title": finding.title if finding else f"{check.name} after {plural(picture.last, 'step')}",
+        "file": shipped.called(file.path),
+        "check": check.name,
+        "settings": str(model.settings),
+        "about": prose(check.doc if finding else None) or prose(file.about),
+        "finding": finding and asdict(finding),
+        "deciding": picture.deciding and asdict(picture.deciding),
+        "removed": [_removed(rule) for rule in sorted(check.removed, key=lambda r: r.span.start)],
+        "loop": picture.loop,
+        "diagram": diagram_document(picture),
+        "shown": shown_document(model, trace, picture),
+        "remarks": picture.remarks(),
+        "variables": [_variable(lane, slot, slot in selected) for lane, slot in slots],
+        "steps": steps,
+        "offers": _add_next_steps(stepper, trace, steps) if next_steps else None,
+        "sources": {
+            shipped.called(source.path): visible_lines(source.text.replace("\r\n", "\n"))
+            for source in {each.path: each for each in sources}.values()
+        },
+        "actions": {
+            name: list(dict.fromkeys(map(source_lines, spans)))
+            for name, spans in declarations.items()
+        },
+    }
+
+
+def _removed(rule: RemovedRule) -> Document:
+    """Describe a removed rule; `from` and `to` are a line and a column, counted from 1."""
+    source = rule.span.source
+    return {
+        "name": rule.name,
+        "becomes": rule.becomes,
+        "file": shipped.called(source.path),
+        "from": source.position(rule.span.start),
+        "to": source.position(rule.span.end),
+    }
+
+
+def _variable(lane: Lane, slot: Slot, is_selected: bool) -> Document:
+    """Describe a variable of a lane; `hidden` names the set with which it is hidden at first."""
+    variable = slot.variable
+    hidden = None
+    if variable.for_proofs:
+        hidden = "proof variables"
+    elif not is_selected:
+        hidden = "private variables" if variable.private else "other variables"
+    return {"lane": lane.head, "name": variable.name, "id": variable.full_name, "hidden": hidden}
+
+
+def _steps(
+    trace: Trace, picture: Picture, slots: Sequence[Slot], states: Sequence[State]
+) -> Iterator[Document]:
+    """Yield each row's page data. `values` has (index in `slots`, new value, the change).
+
+    states  those of the trace, with the values of `proof` variables
+    """
+    slots = [evolve(slot, field_names=True) for slot in slots]
+    before: State | None = None
+    for row in picture.rows:
+        number = row.number
+        entry: Document = {
+            "number": number,
+            "text": row.text,
+            "label": row.label,
+            "fault": row.fault,
+            "taken": row.taken,
+            "reads": [(each.lane, each.text) for each in row.reads],
+            "values": [],
+        }
+        if number:
+            step = trace.steps[number - 1]
+            entry |= {"action": step.action.name, "name": step_name(step)}
+        if row.taken:
+            after = states[number]
+            for index, slot in enumerate(slots):
+                if before is None or slot.value(after) != slot.value(before):
+                    entry["values"].append((index, slot.text(after), slot.named(after, before)))
+            before = after
+        yield entry
+
+
+def _add_next_steps(stepper: ManualStepper, trace: Trace, steps: list[Document]) -> list[Document]:
+    """Add the enabled and disabled steps to each row, as indices in the list that is returned."""
+    offers: dict[str, int] = {}
+    for entry in (each for each in steps if each["taken"]):
+        most = _OFFERED if entry is steps[-1] else _OFFERED // len(steps)
+        possible, disabled, entry["more"] = stepper.possible(trace.states[entry["number"]], most)
+        for key, entries in ("possible", possible), ("disabled", disabled):
+            entry[key] = [offers.setdefault(json.dumps(each), len(offers)) for each in entries]
+    return [json.loads(each) for each in offers]
+
+
+def _declarations(action: Action) -> list[Span]:
+    """The place of the action, then of each `let` and effect that it uses."""
+    used = (each for each in walk(action) if isinstance(each, Action | Function | Effect))
+    return [each.span for each in used if each.span]
+
+
+def source_lines(name: Span) -> tuple[str, int, int]:
+    """Return the file and the first and last line of the declaration whose name is at `name`."""
+    source = name.source
+    first = name.line
+    last = name.line
+    own = _indent(source.line(first))
+    while first > 1 and source.line(first - 1).lstrip().startswith("##"):
+        first -= 1
+    for number in range(last + 1, source.line_count + 1):
+        line = source.line(number)
+        if not line.strip():
+            continue
+        # An action of a process or a module ends at the next line that is indented no further.
+        if _indent(line) <= own and not line.lstrip().startswith(")"):
+            break
+        last = number
+    return shipped.called(source.path), first, last
+
+
+def _indent(line: str) -> int:
+    return len(line) - len(line.lstrip(" "))
+
+
+def matrix_document(
+    file: File, matrix: Matrix, start_item: Callable[[], None] = do_nothing
+) -> Document:
+    """Build the data for the HTML page of a matrix.
+
+    Each cell has its verdict. A violated cell also has its trace, and the changes of a single axis
+    that would make it hold.
+
+    start_item  restarts the time limit, which applies to the picture of each cell separately
+    """
+    cells = []
+    for cell, outcome in matrix.cells:
+        start_item()
+        cells.append(_cell(matrix, cell, outcome))
+    called = shipped.called(file.path)
+    return {
+        "kind": "matrix",
+        "title": f"{called}: {tables.cells_that_hold(matrix)}",
+        "file": called,
+        "about": prose(file.about),
+        "settings": str(matrix.common),
+        "notes": caveat_phrases(matrix),
+        "axes": [asdict(axis) for axis in matrix.axes],
+        "cells": cells,
+    }
+
+
+def _has_undecided_neighbour(matrix: Matrix, cell: Cell) -> bool:
+    """Return true if a cell that differs from this one in a single axis has no verdict."""
+    decided = {other.place for other, outcome in matrix.cells if outcome.verdict != "undecided"}
+    return any(
+        (*cell.place[:position], value, *cell.place[position + 1 :]) not in decided
+        for position, axis in enumerate(matrix.axes)
+        for value in axis.values
+    )
+
+
+def _cell(matrix: Matrix, cell: Cell, outcome: Outcome) -> Document:
+    entry: Document = {"place": cell.place, "verdict": tables.result_text(cell, outcome)}
+    result = tables.nearest(outcome)
+    here = tables.at(matrix.axes, cell)
+    if result is None:
+        return entry
+    holding = (
+        tables.at(matrix.axes, other)
+        for other, its in matrix.cells
+        if its.verdict == "holds" and any(each.name == result.name for each in its.results)
+    )
+    own = here.phrases().values()
+    changes = ([new for new in place.phrases().values() if new not in own] for place in holding)
+    picture = result.trace and picture_of_finding(cell.check, result)
+    return entry | {
+        "check": cell.check.name,
+        "property": result.name,
+        "settings": str(here),
+        "about": prose(cell.check.doc if cell.named else None),
+        "repairs": [change[0] for change in changes if len(change) == 1],
+        "has_undecided_neighbour": _has_undecided_neighbour(matrix, cell),
+        "svgs": [svg(picture, str(here), None)] if picture else [],
+    }

@@ -1,0 +1,169 @@
+"""The static HTML report: an index with the failures first, and a page for each trace.
+
+    DIR/index.html
+    DIR/traces/FILE-CHECK-PROPERTY.html
+
+The files are sealed (see `sealed.py`), so one that the user has added or edited stays as it is.
+"""
+
+from __future__ import annotations
+
+import errno
+import re
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import chain, count
+from pathlib import Path
+
+from attrs import evolve
+
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.expectations import is_listed
+from modelcheck.core.results.leading_run import FoundRun, preferred_run
+from modelcheck.core.results.outcome import VIOLATED, Outcome
+from modelcheck.core.results.recorded import Recorded
+from modelcheck.frontends.browse.documents import found_document, record_document
+from modelcheck.frontends.browse.page import Document, page
+from modelcheck.language.loading import shipped
+from modelcheck.language.loading.file import File
+from modelcheck.report.checks import words
+from modelcheck.report.diagnose.replay import open_run
+from modelcheck.report.reports import Report
+from modelcheck.support.sealed import is_replaceable, remove_if_sealed, write_sealed
+from modelcheck.support.text import command_line, prose, visible_lines
+
+INDEX = "index.html"
+_TRACES = "traces"
+
+_FIRST = ("failed", "error", "outdated", "undecided", "warning")
+"""The statuses that come first in an index, in this order. The others follow by file."""
+
+
+def entry(
+    file: str,
+    name: str,
+    status: str,
+    summary: str = "",
+    *,
+    about: str = "",
+    text: str = "",
+    pages: Sequence[Document] = (),
+    links: Sequence[tuple[str, str]] = (),
+) -> Document:
+    """Build an entry of an index, as JSON data.
+
+    about  its doc comment
+    text   what is shown on demand, such as a diagnostic
+    pages  the data of its traces' pages, which `rendered` turns into links
+    links  pairs of text and address
+    """
+    shown = {"file": file, "name": name, "status": status, "summary": summary, "about": about}
+    shown = {key: prose(value) for key, value in shown.items()}
+    return {**shown, "text": "\n".join(visible_lines(text)), "pages": pages, "links": links}
+
+
+def report_entry(report: Report) -> Document:
+    """Build the entry for the report of a check, a proof or a diagnostic."""
+    status = "undecided" if report.ci_label == "not decided" else report.ci_label
+    return entry(
+        report.path and shipped.called(report.path),
+        report.name,
+        "expected failure" if report.is_expected_failure and status == "passed" else status,
+        report.summary,
+        about=report.about,
+        text=report.text() if report.details or report.assumed else "",
+        pages=report.pages,
+    )
+
+
+def record_entry(recorded: Recorded, pages: Sequence[Document]) -> Document:
+    """Build the entry for a record, from the pages of its runs."""
+    statuses = [each["status"] for each in pages]
+    status = "outdated" if {"outdated", "error"} & set(statuses) else statuses[0]
+    message = pages[0].get("finding", {}).get("message", "")
+    return entry(recorded.file, recorded.check, status, message, about=recorded.story, pages=pages)
+
+
+def record_pages(file: File, check: Check, recorded: Recorded, path: str) -> list[Document]:
+    """Build a page for each run of the record at `path`."""
+    return [
+        record_document(file, open_run(check, run))
+        | {"property": run.name, "command": command_line(["modelcheck", "browse", path, run.name])}
+        for run in recorded.runs
+    ]
+
+
+def with_pages(
+    report: Report, file: File, outcome: Outcome, command: Callable[[str], str]
+) -> Report:
+    """Add a page for each violation that matters to a check, and for each witness that it lists.
+
+    The leading run comes first.
+
+    command  maps a property's name to the `browse` command that shows its trace
+    """
+    check = outcome.check
+    results = (*words.unexpected_violations(outcome), *words.relevant_results(outcome))
+    shown = [
+        each
+        for each in {each.name: each for each in results}.values()
+        if each.trace is not None and (each.verdict in VIOLATED or is_listed(check, each.name))
+    ]
+    runs = [preferred_run(outcome, each) for each in shown]
+    runs += (FoundRun(outcome, each) for each in shown if outcome.cause_without_faults(each.name))
+    pages = []
+    for run in runs:
+        again = command(run.result.name) + ("" if run.cause is None else " --faults none")
+        pages.append(found_document(file, run, outcome.status) | {"command": again})
+    return evolve(report, about=check.doc or "", pages=tuple(pages))
+
+
+def index_document(title: str, entries: Iterable[Document]) -> Document:
+    """Build the page data of an index, with the failures first."""
+    rank = {status: number for number, status in enumerate(_FIRST)}
+    by_file: dict[str, list[Document]] = {}
+    for each in entries:
+        by_file.setdefault(each["file"], []).append(each)
+    ordered = sorted(chain(*by_file.values()), key=lambda e: rank.get(e["status"], len(rank)))
+    return {"kind": "index", "title": title, "entries": ordered}
+
+
+def rendered(
+    title: str, entries: Iterable[Document], is_free: Callable[[str], bool] = lambda _: True
+) -> Iterator[tuple[str, Document]]:
+    """Yield the relative path and the page data of each file of a report; the index is the last.
+
+    is_free  tells whether a path may be used for a trace
+    """
+    used = set[str]()
+    linked = list[Document]()
+    for each in entries:
+        links = list(each["links"])
+        for document in each["pages"]:
+            # Lower case, because some file systems do not tell the cases apart.
+            parts = each["file"].removesuffix(shipped.SUFFIX), each["name"], document["property"]
+            stem = re.sub(r"[^a-z0-9_]+", "-", "-".join(parts).lower())[-90:].strip("-")
+            names = (f"{_TRACES}/{stem}{f'-{n}' if n > 1 else ''}.html" for n in count(1))
+            name = next(one for one in names if one not in used and is_free(one))
+            used.add(name)
+            links.append((document["title"], name))
+            yield name, document | {"index": f"../{INDEX}"}
+        linked.append(each | {"pages": (), "links": links})
+    yield INDEX, index_document(title, linked)
+
+
+def write_report(folder: Path, title: str, entries: Iterable[Document]) -> None:
+    """Write a report into a folder, and delete the pages of an earlier one. Raises OSError."""
+
+    def is_free(name: str) -> bool:
+        return is_replaceable(folder, folder / name)
+
+    if not is_free(INDEX):
+        reason = f"its `{INDEX}` is not a report of modelcheck, or was edited"
+        raise FileExistsError(errno.EEXIST, reason, str(folder))
+    stale = {f"{_TRACES}/{path.name}" for path in (folder / _TRACES).glob("*.html")}
+    for name, document in rendered(title, entries, is_free):
+        content = page(document).encode(errors="replace")
+        write_sealed(folder, folder / name, content)
+        stale.discard(name)
+    for name in stale:
+        remove_if_sealed(folder, folder / name)

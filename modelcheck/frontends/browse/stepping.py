@@ -1,0 +1,184 @@
+"""Manual stepping in the reference engine: which steps are enabled, and why others are not."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Container, Iterator, Sequence
+from itertools import chain, islice
+from typing import Any
+
+from modelcheck.core.interpreter.choices import acceptance
+from modelcheck.core.interpreter.frame import Failed, Frame
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.model import Action, Invariant, Model, StepProperty
+from modelcheck.core.model.statements import Bind, Choice, Guard, Statement
+from modelcheck.core.model.terms import Term
+from modelcheck.core.model.values import State
+from modelcheck.core.model.visit import conjuncts
+from modelcheck.core.results.outcome import KINDS, PropertyResult, Verdict
+from modelcheck.core.results.trace import Step, Trace
+from modelcheck.engines.reference.semantics import ActionInstance, Semantics
+from modelcheck.frontends.browse.page import shortened
+from modelcheck.report.diagnose.blame import blame, quoted
+from modelcheck.report.diagnose.calls import CallFinder
+from modelcheck.report.diagnose.disabled import attempts, furthest
+from modelcheck.report.diagnose.message import applies_to, last_step_frame
+from modelcheck.report.trace.cells import call, shown_lanes, step_name
+from modelcheck.report.trace.disabled import OUTSIDE_CONSTRAINT, obstacle
+from modelcheck.support.source import Span
+
+_MOST_ATTEMPTS = 300
+"""The maximum number of argument choices that are tried to explain a disabled action."""
+
+
+def extended(trace: Trace, instance: ActionInstance) -> Trace:
+    """Return the trace with the step of an action instance appended."""
+    states = trace.states if instance.after is None else (*trace.states, instance.after)
+    return Trace(states, (*trace.steps, instance.step))
+
+
+class ManualStepper:
+    """Lets a user step through a model: lists enabled steps, takes them, and checks properties."""
+
+    def __init__(self, model: Model) -> None:
+        self.model = model
+        self.semantics = Semantics(model)
+        self.lanes = shown_lanes(model)
+        self._calls = CallFinder(model)
+
+    def enabled(self, state: State) -> Iterator[ActionInstance]:
+        """Yield the action instances that are enabled in a state; none outside the constraint."""
+        return (each for each in self._successors(state) if each.enabled)
+
+    def _successors(self, state: State) -> Iterator[ActionInstance]:
+        """Yield a state's steps; as in the search, a state outside the constraint has none."""
+        if self.semantics.is_within_constraint(state):
+            yield from self.semantics.successors(state)
+
+    def follow(self, start: State, names: Sequence[str]) -> Trace:
+        """Build the trace of the named steps from `start`, up to the first that cannot be taken."""
+        trace = Trace((start,), ())
+        for name in names:
+            steps = self.enabled(trace.states[-1])
+            instance = next((e for e in steps if shortened(step_name(e.step)) == name), None)
+            if instance is not None:
+                trace = extended(trace, instance)
+            if instance is None or instance.after is None:
+                break
+        return trace
+
+    def possible(
+        self, state: State, most: int
+    ) -> tuple[list[dict[str, Any]], list[dict[str, Any]], bool]:
+        """List the enabled steps and the disabled actions of a state, as data for the page.
+
+        Returns at most `most` steps, the disabled actions with their reasons, and whether steps
+        were left out.
+        """
+        steps = list(islice(self.enabled(state), most + 1))
+        more = len(steps) > most
+        moving = {each.action.name for each in steps}
+        others = (action for action in self.model.actions if action.name not in moving)
+        idle = [self._disabled(action, state, may_be_enabled=more) for action in others]
+        return [self._offered(state, e) for e in steps[:most]], list(filter(None, idle)), more
+
+    def _offered(self, state: State, each: ActionInstance) -> dict[str, Any]:
+        after = state if each.after is None else each.after
+        fault = each.action.fault
+        changes = ((lane.head, lane.line(state, after, fault=fault)) for lane in self.lanes)
+        before = {result.name for result in self.broken(Trace((state,), ()))}
+        broken = self.broken(extended(Trace((state,), ()), each))
+        details = [str(made) for made in self._calls.calls(state, each.step)]
+        details += [f"{head}: {text}" for head, text in changes if text]
+        return {
+            "text": step_name(each.step),
+            "fault": fault,
+            "detail": "; ".join(details),
+            "violates": [result.name for result in broken if result.name not in before],
+        }
+
+    def _disabled(
+        self, action: Action, state: State, *, may_be_enabled: bool
+    ) -> dict[str, Any] | None:
+        """Say why an action is disabled; None unless it is known to be."""
+        if not self.semantics.is_within_constraint(state):
+            return {"text": action.name, "fault": action.fault, "detail": OUTSIDE_CONSTRAINT}
+        tried = list(islice(attempts(self.semantics, action, state), _MOST_ATTEMPTS))
+        best = furthest(tried)
+        if best.enabled or (may_be_enabled and len(tried) == _MOST_ATTEMPTS):
+            return None
+        text = call(action.name, action.binders, best.arguments)
+        return {"text": text, "fault": action.fault, "detail": obstacle(best, state)}
+
+    def broken(self, trace: Trace) -> Iterator[PropertyResult]:
+        """Yield the runtime errors, invariants and step properties violated at a trace's end.
+
+        Lemmas are not checked.
+        """
+        steps = len(trace.steps)
+        last = trace.states[-1]
+        if steps == len(trace.states):
+            for each in self.enabled(last):
+                if each.failure and step_name(each.step) == step_name(trace.steps[-1]):
+                    yield _error(trace, each.failure)
+            return
+        for prop in self.model.properties:
+            if isinstance(prop, Invariant) and not prop.lemma:
+                frame = Frame(last, {})
+            elif isinstance(prop, StepProperty) and steps and applies_to(prop, trace.steps[-1]):
+                frame = last_step_frame(prop, trace)
+            else:
+                continue
+            try:
+                if not all(self.semantics.evaluators.of(part)(frame) for part in prop.parts):
+                    yield PropertyResult(prop.name, KINDS[type(prop)], Verdict.FAILS, steps, trace)
+            except Failed as failed:
+                yield _error(trace, failed.failure)
+
+    def finding(self, trace: Trace) -> PropertyResult | None:
+        """Return the first violation at the end of a trace, including runtime errors in guards."""
+        unclear = (e.failure for e in self._successors(trace.states[-1]) if not e.enabled)
+        return next(chain(self.broken(trace), (_error(trace, e) for e in unclear if e)), None)
+
+    def guards(self, state: State, step: Step, removed: Container[Span] = ()) -> dict[int, str]:
+        """Map source lines to the values that a step's guards and `if` conditions compared.
+
+        removed  the places of removed rules, whose value says nothing
+        """
+        of = self.semantics.evaluators.of
+        frame = Frame(state, {})
+        by_line: dict[int, dict[str, None]] = {}
+        with contextlib.suppress(Failed):
+            for binder, value in zip(step.action.binders, step.arguments, strict=True):
+                frame.names[binder.name] = value
+                if accept := acceptance(binder, of):
+                    accept(frame)
+            for part in self._conditions(step.action.body, frame):
+                why = blame(part, Frame(state, dict(frame.names)), private=False)
+                phrases = [f"{name} = {value}" for name, value in why.witnesses]
+                inner = (p for p in why.parts if p.span != part.span and p.span not in removed)
+                phrases += [
+                    f"{quoted(p.span)} is {p.value}" for p in inner if p.span.text != p.value
+                ]
+                if part.span and phrases:
+                    by_line.setdefault(part.span.line, {}).update(dict.fromkeys(phrases))
+        return {line: ", ".join(phrases).replace("`", "") for line, phrases in by_line.items()}
+
+    def _conditions(self, body: Sequence[Statement], frame: Frame) -> Iterator[Term]:
+        """Yield the conditions evaluated outside loops and effects, binding names in `frame`."""
+        of = self.semantics.evaluators.of
+        for each in body:
+            if isinstance(each, Bind):
+                frame.names[each.name] = of(each.value)(frame)
+            elif isinstance(each, Guard):
+                yield from conjuncts(each.condition)
+            elif isinstance(each, Choice):
+                yield each.condition
+                yield from self._conditions(
+                    each.then if of(each.condition)(frame) else each.otherwise, frame
+                )
+
+
+def _error(trace: Trace, failure: Failure) -> PropertyResult:
+    kind = failure.kind
+    return PropertyResult(kind, kind, Verdict.FAILS, len(trace.steps), trace, failure=failure)

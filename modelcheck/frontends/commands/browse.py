@@ -1,0 +1,148 @@
+"""The `browse` command, which serves an interactive web page until it is interrupted."""
+
+from __future__ import annotations
+
+import webbrowser
+from contextlib import suppress
+from pathlib import Path
+from threading import Thread
+from time import monotonic
+from urllib.parse import urlencode
+
+from attrs import evolve
+
+from modelcheck.checking.options import CheckOptions
+from modelcheck.checking.records import names_records, read_record, record_paths
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.frontends.browse.documents import error_document
+from modelcheck.frontends.browse.page import page
+from modelcheck.frontends.browse.server import Server
+from modelcheck.frontends.browse.site import Website
+from modelcheck.frontends.commands.check import search
+from modelcheck.frontends.commands.check_reporter import TerminalReporter
+from modelcheck.frontends.commands.console import Console
+from modelcheck.frontends.commands.interruption import interruption
+from modelcheck.frontends.running.runner import Runner
+from modelcheck.language.loading import shipped
+from modelcheck.language.loading.file import CheckOrigin
+from modelcheck.language.loading.loader import load_file
+from modelcheck.language.loading.settings import as_line
+from modelcheck.support.diagnostics import Diagnostic, SpecError
+from modelcheck.support.lazy_attrs import define
+
+_SECONDS = 30.0
+"""The default time limit of a search. The server answers no request while a search runs."""
+
+_STATES_TO_CHOOSE = 100_000
+"""The limit for each check while looking for one that fails, if the user has named none."""
+
+_SECONDS_TO_CHOOSE = 5.0
+"""The limit for all those searches together. The page opens only after them."""
+
+
+@define
+class Browsing:
+    """The `browse` command: a local web server for the user's files and shipped protocols."""
+
+    options: CheckOptions
+    out: Console
+
+    def browse(
+        self,
+        file: str | None,
+        check: str | None,
+        name: str | None,
+        at: int | None,
+        port: int,
+        opens: bool,
+    ) -> None:
+        """Start the server, and open the given trace step or else the index."""
+        with self.out.guarded("browse"):
+            records = list[Path]()
+            own = list[Path]()
+            keys = dict[str, str | None]()
+            if file is not None and names_records(file):
+                records = list(record_paths(Path(file)))
+            elif file is not None:
+                own = shipped.files(file)
+            if len(records) == 1:
+                read_record(records[0])  # a damaged one gets a diagnostic, not a server
+                keys = {"record": records[0].as_posix(), "property": name or check}
+            elif len(own) == 1:
+                check = check or self._first_failed_check(own[0])
+                keys = {"file": shipped.called(own[0].as_posix()), "check": check, "property": name}
+            paths = [*own, *shipped.protocols()]
+            site = Website(paths, self._search, records, self._run_check, self._start_item)
+            server = _listening(port)
+            address = server.address
+            if keys:
+                keys["set"] = as_line(self.options.settings)
+                keys["faults"] = self.options.settings.faults_argument
+                address += f"run?{urlencode({key: value for key, value in keys.items() if value})}"
+                address += "" if at is None else f"#{at}"
+            self.out.say(f"{address}\nPress Ctrl-C to stop the server.")
+            if opens:
+                Thread(target=webbrowser.open, args=(address,), daemon=True).start()
+            server.serve(lambda *request: self._answer(site, *request), interruption.acknowledge)
+
+    def _first_failed_check(self, path: Path) -> str | None:
+        """Return the first check of a user's file that fails in a short search, or None."""
+        if path.resolve() in (each.resolve() for each in shipped.protocols()):
+            return None
+        end = monotonic() + _SECONDS_TO_CHOOSE
+        with suppress(SpecError):  # the page shows the error
+            file = load_file(path)
+            if len(file.checks) == 1:
+                return None
+            for name in file:
+                interruption.leave()
+                if (seconds := end - monotonic()) <= 0:
+                    break
+                check = file.instance(name, self.options.settings)
+                limits = evolve(self.options.limits, states=_STATES_TO_CHOOSE, seconds=seconds)
+                outcome = search(
+                    self.options, self.out, check, name, limits=limits, stop_at_failure=True
+                )
+                if outcome.as_expected is False:
+                    return name
+        return None
+
+    def _start_item(self) -> None:
+        interruption.start_item(_SECONDS if self.out.seconds is None else self.out.seconds)
+
+    def _answer(self, site: Website, route: str, query: str) -> str | None:
+        self._start_item()
+        with self.out.guarded(f"page {route}?{query}"):
+            return site.answer(route, query)
+        text = "The request failed. See the terminal in which `modelcheck browse` is running."
+        return page(error_document("Error", text) | {"live": {}})
+
+    def _run_check(self, check: Check) -> Outcome:
+        assert isinstance(check.origin, CheckOrigin)
+        options = evolve(self.options, settings=check.origin.settings)  # the page may have others
+        runner = Runner(options, TerminalReporter(options, self.out))
+        return runner.with_leading_run(check.origin.file, self._search(check, stop_at_failure=True))
+
+    def _search(self, check: Check, *, stop_at_failure: bool = False) -> Outcome:
+        interruption.leave()
+        limits = self.options.limits
+        if limits.seconds is None:
+            limits = evolve(limits, seconds=_SECONDS)
+        return search(
+            self.options,
+            self.out,
+            check,
+            check.name,
+            limits=limits,
+            stop_at_failure=stop_at_failure,
+        )
+
+
+def _listening(port: int) -> Server:
+    try:
+        return Server(port)
+    except OSError as error:
+        headline = f"cannot listen on port {port}: {(error.strerror or str(error)).lower()}"
+        help_ = ("omit `--port` to use any free port",)
+        raise SpecError([Diagnostic("bad-option", headline, help=help_)]) from None

@@ -1,0 +1,212 @@
+"""The `check` command, which runs checks and prints each result as it arrives.
+
+An error in one file or check is reported, and the others still run.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import closing, suppress
+from functools import partial
+from pathlib import Path
+from typing import Any, TypeVar
+
+from attrs import evolve, field
+
+from modelcheck.checking.options import CheckOptions
+from modelcheck.checking.other_sizes import may_grow
+from modelcheck.checking.search import search_and_explain
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.frontends.commands.check_reporter import TerminalReporter
+from modelcheck.frontends.commands.console import Console
+from modelcheck.frontends.commands.interruption import interruption
+from modelcheck.frontends.commands.parallel.death import report_death
+from modelcheck.frontends.commands.parallel.schedule import Schedule
+from modelcheck.frontends.commands.parallel.task import Task
+from modelcheck.frontends.commands.parallel.turns import OrderedFlag, Turns
+from modelcheck.frontends.running.reports import columns_of
+from modelcheck.frontends.running.result import FileResult
+from modelcheck.frontends.running.runner import Flag, Runner
+from modelcheck.language.loading import shipped
+from modelcheck.language.loading.file import File, selected_checks
+from modelcheck.report.checks import summary
+from modelcheck.report.lint.lint import no_fairness
+from modelcheck.report.status import Columns
+from modelcheck.support.effort import Effort, effort_so_far
+from modelcheck.support.lazy_attrs import define
+from modelcheck.support.text import visible
+
+T = TypeVar("T")
+
+
+@define
+class Checking:
+    """The `check` command: gives files to the runner, with a reporter that prints.
+
+    tla  the directory into which `check_files` exports each check; None for no export
+    """
+
+    options: CheckOptions
+    out: Console
+    may_fork: bool = True
+    tla: Path | None = None
+    _has_suggested_growth: bool = field(default=False, init=False)
+
+    def check_files(
+        self,
+        files: Sequence[tuple[File, Sequence[str]]],
+        on_result: Callable[[FileResult], object] | None = None,
+    ) -> None:
+        """Run the named checks of each file, or all, in parallel, and print them in order."""
+        exports = None
+        if self.tla is not None:
+            from modelcheck.frontends.commands.tla_files import TlaFiles  # slow to load
+
+            exports = TlaFiles(self.tla, files, self.out)
+            if not exports.prepare():
+                return
+        turns = Turns()
+        # Only the first check that is too large goes on to search smaller instances. `turns` makes
+        # that the first in the order of the output, whichever worker is fastest.
+        tried_smaller = OrderedFlag(turns)
+        by_file = [self._tasks(file, names, tried_smaller) for file, names in files]
+        every_task = [task for tasks in by_file for task in tasks]
+        remaining = zip(files, by_file, strict=True)
+        schedule = Schedule(every_task, self.options, self.out, turns, may_fork=self.may_fork)
+        with closing(schedule):
+            try:
+                for (file, names), tasks in remaining:
+                    outcomes = schedule.results(tasks)
+                    if exports is not None:
+                        outcomes = exports.exporting(file, outcomes)
+                    result = self._show_file(file, names, outcomes)
+                    if result is not None and on_result is not None:
+                        on_result(result)
+            except KeyboardInterrupt:
+                schedule.close()
+                for (file, names), tasks in remaining:  # workers may have been ahead of this file
+                    if any(map(schedule.has_verdict, tasks)):
+                        with suppress(KeyboardInterrupt):
+                            self._show_file(file, names, schedule.results(tasks))
+                raise
+
+    def _tasks(self, file: File, names: Sequence[str], tried_smaller: Flag) -> list[Task[Outcome]]:
+        chosen, columns = chosen_checks(file, names)
+        options = evolve(self.options, all_traces=self.out.report_options.needs_all_traces)
+
+        def run(name: str, out: Console) -> Outcome | None:
+            reporter = TerminalReporter(self.options, out, columns)
+            outcome = Runner(options, reporter, tried_smaller=tried_smaller).run_check(file, name)
+            if outcome is not None:
+                self._suggest_growth(outcome, out)
+            return outcome
+
+        return check_tasks(file, chosen, run, self.out)
+
+    def _suggest_growth(self, outcome: Outcome, out: Console) -> None:
+        if self._has_suggested_growth or self.options.grow is not None or not sys.stdout.isatty():
+            return
+        # The check holds, and has sizes that can be raised.
+        if may_grow(outcome):
+            out.remark("`--grow 30s` tries larger instances")
+            self._has_suggested_growth = True
+
+    def _show_file(
+        self, file: File, names: Sequence[str], arriving: Iterable[Outcome]
+    ) -> FileResult | None:
+        """Print what comes before and after the checks of a file; None if it has no checks."""
+        self.out.files.setdefault(file.path, {"checks": []})
+        self.out.heading(shipped.called(file.path))
+        if not file.checks:
+            self.out.report(file.warnings)
+            self.report_if_no_checks(file)
+            return None
+        runner = Runner(self.options, TerminalReporter(self.options, self.out))
+        return runner.collect_file(file, arriving, names)
+
+    def report_if_no_checks(self, file: File) -> None:
+        """Report an error if the file has no checks."""
+        with self.out.guarded(f"checks of {file.path}"):
+            file.require_checks()
+
+    def show_effort(self, began: Effort) -> None:
+        """With `--stats`, print where all time has gone since `effort_so_far` returned `began`."""
+        if self.options.stats:
+            self.out.say("\n".join(summary.spent("whole command", effort_so_far().since(began))))
+
+    def run(
+        self,
+        file: File,
+        name: str,
+        *,
+        until: Sequence[str] = (),
+        traced: tuple[str, ...] | None = None,
+        leading: bool = False,
+    ) -> Outcome | None:
+        """Run one check as far as `Runner.search`, and print no result; None after an error.
+
+        leading  also make the search that the choice of the leading run needs
+        """
+        runner = Runner(self.options, TerminalReporter(self.options, self.out))
+        if (check := runner.instantiate(file, name)) is None:
+            return None
+        outcome = runner.search(file, check, until=until, traced=traced)
+        if outcome is not None and leading:
+            return runner.with_leading_run(file, outcome)
+        return outcome
+
+    def emit(self, file: File, names: Sequence[str], what: str) -> None:
+        """Print the LLVM IR ("ir") or the state layout ("layout") of the file's checks."""
+        from modelcheck.engines.native.layout import layout_of
+        from modelcheck.engines.native.search.prepare import text_of
+        from modelcheck.engines.search.native import rejecting_uncompiled
+
+        self.report_if_no_checks(file)
+        for each in file.checks:
+            if names and each.name not in names:
+                continue
+            with self.out.guarded(f"code of {each.name} of {file.path}"), rejecting_uncompiled():
+                model = file.instance(each.name, self.options.settings).model
+                comment = ";" if what == "ir" else "#"
+                self.out.printer.show(f"{comment} {visible(shipped.called(file.path))} {each.name}")
+                self.out.printer.show(text_of(model) if what == "ir" else layout_of(model).table())
+
+
+def check_tasks(
+    file: File, names: Sequence[str], run: Callable[[str, Console], T | None], out: Console
+) -> list[Task[T]]:
+    """Return a task for each named check, which calls `run` with the name and its own console."""
+    return [
+        Task(f"check {name}", file, partial(run, name), partial(report_death, out, file, name))
+        for name in names
+    ]
+
+
+def chosen_checks(file: File, names: Sequence[str]) -> tuple[list[str], Columns]:
+    """Return the named checks, or all, in file order, and the columns for their result lines."""
+    chosen = selected_checks(file, names)
+    return chosen, columns_of(file, chosen)
+
+
+def search(
+    options: CheckOptions, out: Console, check: Check, label: str, **purpose: Any
+) -> Outcome:
+    """Search a check with the options of the command, and show a progress line. Raises SpecError.
+
+    purpose  the fields of `SearchOptions` that depend on the purpose of the search. `keep_going`
+             and `stop_at_failure` are false unless they are given here, so `--keep-going` does not
+             reach the extra searches that a command makes on its own
+    """
+    chosen = evolve(options.search, keep_going=False, stop_at_failure=False)
+    chosen = evolve(chosen, **purpose)
+    interruption.start_item(chosen.limits.seconds)
+    with out.progress(label) as advance:
+        return search_and_explain(check, chosen, advance)
+
+
+def remarks(outcome: Outcome) -> list[str]:
+    """Return the notes to print below a check's line, except those printed before its search."""
+    already_warned = no_fairness(outcome.check) is not None
+    return summary.standalone_notes(outcome, ("no-fairness",) if already_warned else ())

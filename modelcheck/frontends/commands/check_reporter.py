@@ -1,0 +1,184 @@
+"""Prints the events of the runner, and enters its results into the JSON and CI files.
+
+For each check the runner calls `check_started`, `searching`, `searched` and `verdict`. It may then
+look for further *causes* of a failure, or search smaller or larger instances. `check_finished` gets
+the outcome with these additions. `file_finished` follows the last check of a file.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager
+from functools import partial
+
+from attrs import evolve
+
+from modelcheck.checking.options import CheckOptions
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.core.results.progress import Progress
+from modelcheck.core.results.result import Status
+from modelcheck.frontends.commands.console import Console
+from modelcheck.frontends.commands.interruption import interruption
+from modelcheck.frontends.commands.terminal import BUG, NOT_AS_EXPECTED, line_width, stages
+from modelcheck.frontends.running.reporter import RunReporter
+from modelcheck.frontends.running.reports import (
+    failed_larger_instance,
+    other_sizes_lines,
+    vacuity_gap_report,
+    vacuity_line,
+    verdict_report,
+)
+from modelcheck.frontends.running.result import FileResult
+from modelcheck.language.loading import shipped
+from modelcheck.language.loading.file import File
+from modelcheck.report.caveats import file_notes
+from modelcheck.report.checks.other_runs import other_causes
+from modelcheck.report.reports import Report, ReportOptions, as_error
+from modelcheck.report.status import UNALIGNED, Columns
+from modelcheck.support.diagnostics import Diagnostic, Severity
+from modelcheck.support.lazy_attrs import define
+from modelcheck.support.text import visible
+
+
+@define
+class TerminalReporter(RunReporter):
+    """The reporter of the command line. It prints an error, and lets the other checks run."""
+
+    options: CheckOptions
+    out: Console
+    columns: Columns = UNALIGNED
+    # The current check: its verdict as it was printed, and the number of internal errors before it.
+    _shown: Outcome | None = None
+    _has_report: bool = False
+    _earlier_bugs: int = 0
+
+    def check_started(self) -> None:
+        interruption.leave()
+        self._has_report = False
+        self._earlier_bugs = self.out.codes.count(BUG)
+
+    def warning(self, warning: Diagnostic) -> None:
+        self.out.report([warning])
+
+    def searching(self, label: str, seconds: float | None) -> AbstractContextManager[Progress]:
+        interruption.start_item(seconds)  # the report shares the time limit of its search
+        return self.out.progress(label)
+
+    def searched(self, outcome: Outcome) -> None:
+        self.out.count(outcome)
+
+    def verdict(self, file: File, outcome: Outcome) -> None:
+        self._shown = outcome
+        layout = self.out.report_options
+        with self.out.guarded(f"report of {outcome.check.name} of {file.path}"):
+            report = report_of(file, outcome, self.options, layout, self.columns)
+            self._has_report = True
+            self.out.tally(report)
+            self.out.keep(report)
+            self.out.show(report)
+        # An outcome is true if its check passes, here with a violation that it expects.
+        if self.options.grow is not None and outcome.verdict != "holds" and outcome:
+            self.out.remark("`--grow` skipped the checks that do not expect `holds`")
+
+    @contextmanager
+    def finding_causes(self, name: str) -> Iterator[Callable[[], bool]]:
+        with stages(name) as bar:
+            yield partial(bar.show, "looking for other causes")
+
+    def check_finished(self, file: File, outcome: Outcome) -> None:
+        stage = f"report of {outcome.check.name} of {file.path}"
+        has_news = outcome is not self._shown
+        self.out.count(outcome)
+        try:
+            if has_news:
+                with self.guard_optional(stage):
+                    self._show_new_causes(outcome)
+                    self._show_other_sizes(file, outcome)
+        finally:
+            has_bug = self.out.codes.count(BUG) > self._earlier_bugs
+            has_documents = self.out.as_json or self.out.wants_ci
+            if self._has_report and has_documents and (has_news or has_bug):
+                with self.out.guarded(stage):
+                    self.out.keep(self._final_report(file, outcome, has_bug=has_bug))
+
+    def file_finished(self, result: FileResult) -> None:
+        file = result.file
+        self.out.say_notes(file_notes(list(result.outcomes.values()), in_full=self.options.stats))
+        self.out.report(file.warnings)
+        errors_last = sorted(result.vacuity, key=lambda each: each.severity is Severity.ERROR)
+        self.out.report(errors_last, NOT_AS_EXPECTED)  # a verdict, not a file that cannot be read
+        # Vacuous properties and unused actions add a failed result if they count as errors.
+        if line := vacuity_line(file.path, result.vacuity, "--vacuity error", line_width()):
+            recap = f"FAILED {visible(shipped.called(file.path))}: vacuity"
+            failure = Report(file.path, "vacuity", Status.FAIL, line, recap=recap)
+            self.out.tally(failure, selected=False)
+            self.out.say(line)
+        # They would count as errors, but a limit has prevented their analysis.
+        if result.vacuity_gap is not None:
+            report = vacuity_gap_report(file.path, result.vacuity_gap, line_width())
+            self.out.tally(report, selected=False)
+            self.out.keep(report)
+            self.out.show(report)
+
+    def should_stop(self) -> bool:
+        return interruption.is_requested()
+
+    def guard(self, stage: str) -> AbstractContextManager[object]:
+        return self.out.guarded(stage)
+
+    def guard_optional(self, stage: str) -> AbstractContextManager[object]:
+        return self.out.report_options.guard(stage)
+
+    def _show_new_causes(self, outcome: Outcome) -> None:
+        if lines := list(other_causes(outcome, self.out.report_options.width)):
+            self.out.say_apart("\n".join(lines))
+
+    def _show_other_sizes(self, file: File, outcome: Outcome) -> None:
+        if lines := other_sizes_lines(outcome):
+            self.out.say("\n".join(lines))
+        if (failed := failed_larger_instance(outcome, self.options)) is not None:
+            layout = evolve(self.out.report_options, problems=False, data=False, pages=False)
+            report = report_of(file, *failed, layout)
+            self.out.tally(report, selected=False)
+            self.out.show(report)
+
+    def _final_report(self, file: File, outcome: Outcome, *, has_bug: bool) -> Report:
+        """Build the report for the JSON document and the CI files, with all causes and sizes."""
+        from modelcheck.frontends.commands.ci_files import BUG_SUMMARY  # slow to load
+
+        layout = self.out.report_options
+        report = report_of(file, outcome, self.options, layout)
+        # `--grow` has run. `failed` is the outcome at the size that fails, with its options.
+        if outcome.larger_instances is not None:
+            phrases = [report.summary, *map(str.strip, other_sizes_lines(outcome))]
+            if (failed := failed_larger_instance(outcome, self.options)) is not None:
+                # CI has one test for each check, and a larger instance that fails makes it fail.
+                larger = report_of(file, *failed, evolve(layout, data=False))
+                report = evolve(larger, data=report.data, seconds=report.seconds)
+            report = evolve(report, summary="; ".join(phrases))
+        if has_bug:
+            report = as_error(report, f"{BUG_SUMMARY}; {report.summary}")
+        return report
+
+
+def report_of(
+    file: File,
+    outcome: Outcome,
+    options: CheckOptions,
+    layout: ReportOptions,
+    columns: Columns = UNALIGNED,
+) -> Report:
+    """Build the report of a check, with its HTML pages if `layout` asks for them.
+
+    Its line lacks the declared assumptions, which are printed once for the file.
+    """
+    report = verdict_report(file.path, outcome, options, layout, columns)
+    if layout.pages:
+        from modelcheck.frontends.browse.static_report import with_pages  # slow to load
+
+        assert isinstance(file, File)
+        name = outcome.check.name
+        with layout.guard(f"pages of {name} of {file.path}"):
+            command = partial(options.command, shipped.called(file.path), name, verb="browse")
+            report = with_pages(report, file, outcome, command)
+    return report

@@ -1,0 +1,49 @@
+"""Renders the reports of a command for CI. They are green only if the exit code is 0."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Iterable
+from pathlib import Path
+
+from modelcheck.core.results.result import Status
+from modelcheck.frontends.commands.interruption import interruption
+from modelcheck.frontends.commands.terminal import BUG
+from modelcheck.report.ci import github
+from modelcheck.report.ci.junit import junit
+from modelcheck.report.ci.sarif import sarif
+from modelcheck.report.reports import Report, as_error
+from modelcheck.support.version import installed_version
+
+BUG_SUMMARY = "a bug in modelcheck: see the log"
+
+
+def completed(so_far: Iterable[Report], code: int) -> list[Report]:
+    """Return the reports, plus an error for an interruption, a bug or an early exit."""
+    reports = list(so_far)
+    if interruption.acknowledge() or isinstance(sys.exception(), KeyboardInterrupt):
+        message = interruption.name
+    elif code == BUG:
+        message = BUG_SUMMARY
+    elif sys.exception() or (code and all(report.status is Status.PASS for report in reports)):
+        message = "did not finish: see the log"
+    else:
+        return reports
+    return [*reports, as_error(Report("", "modelcheck", Status.UNDECIDED, message), message)]
+
+
+def written(format: str, reports: list[Report]) -> str:
+    """Render reports as "junit", "sarif", "markdown", "summary" or "github" (annotations)."""
+    root = Path(os.environ.get("GITHUB_WORKSPACE", "")).resolve()
+    match format:
+        case "junit":
+            return junit(reports)
+        case "sarif":
+            return sarif(reports, root, installed_version())
+        case "markdown":
+            return github.markdown(reports)
+        case "summary":
+            return github.markdown(reports, github.SUMMARY_BYTES)
+        case _:
+            return "\n".join(github.annotate(reports, root))

@@ -1,0 +1,125 @@
+"""The arguments and options of `modelcheck check`."""
+
+from __future__ import annotations
+
+from contextlib import ExitStack
+from pathlib import Path
+from typing import TYPE_CHECKING, Literal
+
+import click
+
+from modelcheck.frontends.commands.help import GroupedCommand
+from modelcheck.frontends.commands.option_groups import OutputGroup
+from modelcheck.frontends.commands.options import (
+    COLOR,
+    LIMITS,
+    SEARCH,
+    SETTINGS,
+    STATS,
+    Seconds,
+    option_in,
+    reports,
+    selection,
+    shared,
+)
+from modelcheck.support.effort import effort_so_far
+
+if TYPE_CHECKING:
+    from modelcheck.checking.options import CheckOptions, Vacuity
+    from modelcheck.frontends.commands.console import Console
+    from modelcheck.frontends.commands.loader import Selection
+
+
+@click.command("check", cls=GroupedCommand)
+@click.option(
+    "--emit", type=click.Choice(["ir", "layout"]), hidden=True,
+    help="Instead of searching, print the LLVM IR of each search, or the memory layout of a state.",
+)  # fmt: skip
+@click.option(
+    "--vacuity", type=click.Choice(["error", "warn", "off"]),
+    help="How to report properties that are vacuous (trivially true) and actions that are never "
+    "enabled.  [default: warn, if all checks of the file run with their own settings]",
+)  # fmt: skip
+@click.option(
+    "--grow", type=Seconds(min=0), metavar="SECONDS",
+    help="After each check that holds, spend up to SECONDS on larger instances (more members, "
+    "higher bounds, more faults), and show the smallest one that fails.",
+)  # fmt: skip
+@click.option(
+    "--cache", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",
+    help="Cache verdicts in DIR, and skip the checks that have not changed.",
+)  # fmt: skip
+@click.option(
+    "--hunt", type=click.Choice(["on", "off"]), default="on", show_default=True,
+    help="Whether a long search spends a tenth of its time on random runs, which may find a "
+    "violation that the search does not reach.",
+)  # fmt: skip
+@click.option("--watch", is_flag=True, help="Run the checks again whenever a file is saved.")
+@option_in(
+    OutputGroup, "--html", "html_report", type=click.Path(file_okay=False, path_type=Path),
+    metavar="DIR",
+    help="Write a report into DIR that needs no server: an index, and a page for each trace.",
+)  # fmt: skip
+@click.option(
+    "--tla", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",
+    help="Also write each check into DIR as a TLA+ module, with a configuration for TLC.",
+)  # fmt: skip
+@reports()
+@shared(*SETTINGS, *LIMITS, *SEARCH, STATS, COLOR)
+@selection("check")
+def run(
+    options: CheckOptions,
+    out: Console,
+    selected: Selection,
+    emit: Literal["ir", "layout"] | None,
+    vacuity: Vacuity | None,
+    grow: float | None,
+    cache: Path | None,
+    hunt: Literal["on", "off"],
+    watch: bool,
+    tla: Path | None,
+) -> None:
+    """Run all checks in the files, or only the named ones.
+
+    FILE is a path (`.model` is optional), a directory, or the name of a shipped protocol such as
+    fencing/fenced_leader (without `.model`). A directory stands for all *.model files below it,
+    except hidden ones and those in virtual environments.
+
+    A check passes if its verdict is the one that the file expects. The exit code is 0 if all
+    checks pass, 1 if one fails, 2 if a file or the command line is invalid, and 3 if a limit left
+    a check undecided.
+    """
+    began = effort_so_far()
+    from attrs import evolve
+
+    from modelcheck.engines.native.options import Hunting
+    from modelcheck.frontends.commands.check import Checking
+    from modelcheck.frontends.commands.loader import Loader
+
+    search = evolve(options.search, cache=cache, hunt=Hunting() if hunt == "on" else None)
+    options = evolve(options, search=search, vacuity=vacuity, grow=grow)
+    if (emit or watch) and out.wants_ci:
+        raise click.UsageError("`--emit` and `--watch` cannot be combined with reports")
+    if emit and tla is not None:
+        raise click.UsageError("`--emit` cannot be combined with `--tla`")
+    if watch:
+        from modelcheck.frontends.commands.watch import watch_checks
+
+        if emit or out.format != "text":
+            raise click.UsageError("`--watch` cannot be combined with `--emit` or `--format`")
+        watch_checks(options, out, selected, tla)
+        return
+    with ExitStack() as meanwhile:
+        # Cached verdicts need no compiler.
+        if search.engine == "native" and not (cache or emit or tla):
+            from modelcheck.engines.native.warm_up import compiling_kernel
+
+            meanwhile.enter_context(compiling_kernel())
+        files = Loader(out).to_check(selected)
+    checking = Checking(options, out, tla=tla)
+    if emit is not None:
+        for file, names in files:
+            checking.emit(file, names, emit)
+    else:
+        checking.check_files(files)
+        checking.show_effort(began)

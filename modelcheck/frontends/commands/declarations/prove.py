@@ -1,0 +1,107 @@
+"""The arguments and options of `modelcheck prove`."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from modelcheck.frontends.commands.help import GroupedCommand
+from modelcheck.frontends.commands.options import (
+    COLOR,
+    SETTINGS,
+    THREADS,
+    TIME_LIMITS,
+    Seconds,
+    reports,
+    selection,
+    shared,
+    waive,
+)
+
+if TYPE_CHECKING:
+    from modelcheck.checking.options import CheckOptions
+    from modelcheck.frontends.commands.console import Console
+    from modelcheck.frontends.commands.loader import Selection
+
+
+@click.command("prove", cls=GroupedCommand)
+@click.option(
+    "--query-seconds",
+    type=Seconds(min=0, min_open=True),
+    metavar="T",
+    help="Give each solver query T seconds, instead of a fixed amount of work.",
+)
+@click.option(
+    "--seed",
+    type=click.IntRange(min=0, max=(1 << 32) - 1),
+    default=0,
+    metavar="S",
+    help="Random seed for the solver.  [default: 0]",
+)
+@click.option(
+    "--certificate",
+    type=click.Path(file_okay=False, path_type=Path),
+    metavar="DIR",
+    help="Write every query to DIR in SMT-LIB format, so that another solver can check it.",
+)
+@click.option(
+    "--bounded", "bound", type=click.IntRange(min=0), metavar="K",
+    help="Run bounded model checking to depth K on the checks, instead of running the proofs.",
+)  # fmt: skip
+@click.option(
+    "--watch", is_flag=True,
+    help="Prove again whenever a file is saved, asking only the queries that the edit has changed.",
+)  # fmt: skip
+@waive
+@reports()
+@shared(*SETTINGS, *TIME_LIMITS, THREADS, COLOR)
+@selection("proof")
+def run(
+    options: CheckOptions,
+    out: Console,
+    selected: Selection,
+    query_seconds: float | None,
+    seed: int,
+    certificate: Path | None,
+    bound: int | None,
+    watch: bool,
+    waivers: tuple[str, ...],
+) -> None:
+    """Prove properties for every size of the model.
+
+    The command runs all proofs in the files, or only the named ones. A proof covers every size of
+    the sorts and every value of the parameters that it does not set. Use -D to set one of them.
+    A file needs no `proof` block: the command then takes the invariants and `step` properties that
+    checks expect to hold, leaves the sizes open, looks for lemmas, and prints a block to paste.
+    A pipeline is checked first, and then proved with the lemmas that its stages bring.
+    With --bounded, the names after the files select checks, and -D and --faults apply to those.
+
+    The exit code is 0 if everything is proved, 1 if a property is violated or not inductive, and 2
+    if a file or the command line is invalid. It is 3 if the solver gives no answer, a time limit is
+    reached, a safety property cannot be attempted, or bounded model checking finds no violation.
+    """
+    from modelcheck.engines.solver.queries import ProofOptions
+    from modelcheck.frontends.commands.prove import Proving
+
+    if bound is not None and (certificate is not None or waivers or watch):
+        option = "--waive" if waivers else "--watch" if watch else "--certificate"
+        raise click.UsageError(f"`{option}` cannot be combined with `--bounded`")
+    if watch and (certificate is not None or out.wants_ci or out.format != "text"):
+        raise click.UsageError(
+            "`--watch` cannot be combined with `--certificate`, `--format` or reports"
+        )
+    proof_options = ProofOptions(
+        seconds=query_seconds,
+        threads=options.search.threads,
+        seed=seed,
+        certificate=certificate,
+    )
+    proving = Proving(options, out, proof_options, waivers)
+    if watch:
+        proving.watch(selected)
+    elif bound is None:
+        proving.prove(selected)
+    else:
+        proving.search(selected, bound)

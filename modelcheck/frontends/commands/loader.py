@@ -1,0 +1,179 @@
+"""Resolves command-line arguments to loaded files and the selected checks or proofs."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+
+import click
+from attrs import Factory
+
+from modelcheck.checking.options import CheckOptions
+from modelcheck.core.model.model import Check
+from modelcheck.frontends.commands.console import Console
+from modelcheck.frontends.running.proof_names import named_proofs
+from modelcheck.language.loading import shipped
+from modelcheck.language.loading.file import File, unknown_check
+from modelcheck.language.loading.loader import load_file
+from modelcheck.report.usage_errors import ambiguous_argument, unknown_proof
+from modelcheck.support.effort import charged_to
+from modelcheck.support.lazy_attrs import define, frozen
+from modelcheck.support.source import Span, real_path
+
+_CHECK = re.compile(r"[a-z][a-z0-9_]*")
+_PROOF = re.compile(r"[A-Z][A-Za-z0-9_]*")
+
+
+@frozen
+class Selection:
+    """The files, and the checks or proofs in them, that a command line selects.
+
+    arguments   the positional arguments: files, directories, and names of checks or proofs
+    names       the checks or proofs given with `--name`
+    paths_only  every argument is a path on disk: not a check, a proof or a shipped file
+    """
+
+    arguments: Sequence[str]
+    names: Sequence[str] = ()
+    paths_only: bool = False
+
+
+@define
+class Loader:
+    """Loads the files of a command. A file that cannot be loaded is reported and skipped.
+
+    proofs  whether names select proofs instead of checks
+    inside  the files that were found in a directory, and that no argument names itself
+    """
+
+    out: Console
+    proofs: bool = False
+    files: list[File] = Factory(list)
+    inside: list[File] = Factory(list)
+    _paths: set[str] = Factory(set)
+
+    def load(self, selection: Selection) -> list[tuple[File, list[str]]]:
+        """Load the selected files; return each with its selected names, or none to mean all.
+
+        The first argument is a file. A later bare word is a name if a loaded file has a check
+        (or proof) of that name, and otherwise a file. A word that is both a name and a path on
+        disk is an error, and then nothing is selected.
+        """
+        bare_words: list[str] = []
+        for number, argument in enumerate(selection.arguments):
+            if number > 0 and not selection.paths_only and self._may_be_name(argument):
+                bare_words.append(argument)
+            else:
+                self.load_path(argument, disk_only=selection.paths_only)
+        words = list(selection.names)
+        for word in bare_words:
+            is_name = word in self._names(*self.files)
+            if is_name and (path := self._hidden_path(word, selection)):
+                self.out.report([ambiguous_argument(word, path.as_posix(), proof=self.proofs)])
+                return []
+            if not is_name and shipped.look_up(word):
+                self.load_path(word)
+            else:
+                words.append(word)
+        known = self._names(*self.files)
+        if not self.out.codes:  # else the name may be in a file that cannot be read
+            self.out.report(
+                unknown_proof(w, known) if self.proofs else unknown_check(w, self.files)
+                for w in words
+                if w not in known
+            )
+        selected = [(file, [n for n in self._names(file) if n in words]) for file in self.files]
+        if words and not self.out.codes:
+            unmatched = [f.path for f, names in selected if not names and f not in self.inside]
+            kind = "proof" if self.proofs else "check"
+            self.out.skip(unmatched, f"no {kind} of a selected name")
+        selected = [(file, names) for file, names in selected if names or not words]
+        self.out.selected = {file.path: len(names or self._names(file)) for file, names in selected}
+        for file, names in selected:
+            for name, at in self._declared(file).items():
+                if not names or name in names:
+                    self.out.announce(file.path, name, at)
+        return selected
+
+    def to_check(self, selection: Selection) -> list[tuple[File, list[str]]]:
+        """Load like `load`, but skip libraries found in a directory unless nothing else remains."""
+        selected = self.load(selection)
+        return [
+            (f, names) for f, names in selected if f.protocol or f not in self.inside
+        ] or selected
+
+    def _may_be_name(self, argument: str) -> bool:
+        # A property is taken for a name too, so that the error can say what it is.
+        is_name = (_PROOF if self.proofs else _CHECK).fullmatch(argument)
+        if any(map(_CHECK.fullmatch, self._names(*self.files))):  # as in a pipeline's proofs
+            is_name = is_name or _CHECK.fullmatch(argument)
+        return bool(is_name) or any(argument in file.properties for file in self.files)
+
+    def _hidden_path(self, word: str, selection: Selection) -> Path | None:
+        """The path on disk that would be skipped if the word were read as a name."""
+        path = shipped.on_disk(word)
+        if path is None:
+            return None
+        # In `check lease.model lease` the file is already named, so the word can only be a check.
+        others = (shipped.on_disk(each) for each in selection.arguments if each != word)
+        return None if path.is_file() and path in others else path
+
+    def _names(self, *files: File) -> list[str]:
+        return [name for file in files for name in self._declared(file)]
+
+    def _declared(self, file: File) -> dict[str, Span]:
+        if not self.proofs:
+            return {each.name: each.span for each in file.checks}
+        # A directory stands only for its `proof` blocks.
+        proofs = file.proofs if file in self.inside else named_proofs(file)
+        return {each.name: each.span for each in proofs}
+
+    @charged_to("reading")
+    def load_path(self, argument: str, *, disk_only: bool = False) -> None:
+        """Add the file, or the files of the directory, to `files`."""
+        before = len(self.files)
+        with self.out.guarded(f"finding {argument}"):
+            if disk_only:
+                shipped.require_on_disk(argument)
+            for path in shipped.files(argument):
+                if real_path(path) not in self._paths:
+                    self._paths.add(real_path(path))
+                    self.out.start_item()
+                    with self.out.guarded(f"reading {path.as_posix()}"):
+                        self.files.append(load_file(path))
+            found = shipped.find(argument)
+            if found.is_dir():
+                self.inside += self.files[before:]
+            else:  # an earlier directory may have brought the same file
+                named = real_path(found)
+                self.inside = [each for each in self.inside if real_path(each.path) != named]
+
+
+def load_single(out: Console, argument: str, otherwise: str) -> list[File]:
+    """Load the one file that an argument names; a list that is empty if loading failed.
+
+    Raises click.UsageError with the message `otherwise` if the argument names several files.
+    """
+    loader = Loader(out)
+    loader.load_path(argument)
+    files = loader.files
+    if len(files) > 1:
+        raise click.UsageError(otherwise)
+    return files
+
+
+def only_check(checks: Iterable[str]) -> str:
+    """Return the name of a file's only check. Raises click.UsageError unless there is one."""
+    names = list(checks)
+    if len(names) != 1:
+        raise click.UsageError(f"say which check: {', '.join(names) or 'there is none'}")
+    return names[0]
+
+
+def instance(options: CheckOptions, out: Console, file: File, name: str) -> Check | None:
+    """Instantiate a check with the command line's overrides; None after reporting an error."""
+    out.start_item()
+    with out.guarded(f"instance {name} of {file.path}"):
+        return file.instance(name, options.settings, shown=options.shown, private=options.private)
+    return None

@@ -1,0 +1,238 @@
+"""The `prove` command, which runs the proofs of files, or bounded model checking on checks."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Sequence
+from pathlib import Path
+
+from attrs import evolve
+
+from modelcheck.checking.options import CheckOptions
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.proof import GoalResult, Interrupted, ProofResult
+from modelcheck.engines.proving.solver_trace import Disagreement
+from modelcheck.engines.solver.memory import Memory
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.frontends.commands import bug_report
+from modelcheck.frontends.commands.console import Console
+from modelcheck.frontends.commands.interruption import interruption
+from modelcheck.frontends.commands.loader import Loader, Selection, instance
+from modelcheck.frontends.commands.terminal import (
+    INVALID_INPUT,
+    complain,
+    report_bug,
+    stages,
+    terminal_width,
+)
+from modelcheck.frontends.running.proof_names import named_proofs
+from modelcheck.frontends.running.proof_report import proof_report
+from modelcheck.frontends.running.proofs import run_bounded, run_proofs
+from modelcheck.language.loading import shipped
+from modelcheck.language.loading.file import File, no_checks
+from modelcheck.pipelines.proofs.report import early_gaps
+from modelcheck.pipelines.proofs.result import PipelineProofResult
+from modelcheck.report.checks.report import bounded_report
+from modelcheck.report.proofs import open_pairs
+from modelcheck.report.proofs import text as proof_text
+from modelcheck.report.usage_errors import no_proof_blocks
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.text import command_line
+
+_FEW_QUERIES = 15
+"""If the open lines have no more queries, their table follows too soon to be worth a preview."""
+
+
+@frozen
+class Proving:
+    """The `prove` command: runs proofs or bounded model checking, and prints the results.
+
+    waivers   the names of the gaps that the user accepts
+    verdicts  in a round of `--watch`, those so far by file path and proof name; else None
+    """
+
+    options: CheckOptions
+    out: Console
+    proof_options: ProofOptions
+    waivers: tuple[str, ...] = ()
+    verdicts: dict[tuple[str, str], str] | None = None
+
+    def _starting_now(self) -> ProofOptions:
+        """Return the solver's options for a proof or bounded search that starts now."""
+        # The solver does not hear the alarm of `--total-seconds`, so it gets that deadline too.
+        deadline = interruption.deadline
+        if self.verdicts is not None:
+            deadline = deadline.interrupted_by(interruption.acknowledge)  # a save ends a query
+        options = evolve(self.proof_options, deadline=deadline)
+        return options.with_time_limit(self.options.limits.seconds)
+
+    def watch(self, selection: Selection) -> None:
+        """Run the selected proofs after every save, until KeyboardInterrupt."""
+        from modelcheck.frontends.commands.watch import Results, watch
+
+        remembering = evolve(self.proof_options, memory=Memory(is_kept=True))
+
+        def prove(out: Console) -> Results:
+            verdicts = Results()
+            Proving(self.options, out, remembering, self.waivers, verdicts).prove(selection)
+            return verdicts
+
+        watch(self.out, selection, prove)
+
+    def prove(self, selection: Selection) -> None:
+        """Run the selected proofs and print their results."""
+        loader = Loader(self.out, proofs=True)
+        selected = loader.load(selection)
+        # A directory stands for its `proof` blocks. The default proof may take minutes for each
+        # file, so it is tried only for the files that are named.
+        unwritten = [file for file, _ in selected if not file.proofs]
+        # `inside` has the files that were found in a directory, and that no argument names.
+        skipped = [file for file in unwritten if file in loader.inside]
+        unnamed = (file for file in unwritten if file not in skipped and not named_proofs(file))
+        self.out.selected |= {file.path: 1 for file in unnamed}
+        if skipped and len(skipped) == len(selected):
+            example = next((file for file in skipped if file.protocol), skipped[0])
+            self.out.report([no_proof_blocks(example.path)])
+        else:
+            protocols = [file.path for file in skipped if file.protocol]
+            self.out.skip(protocols, "no `proof` block; name a file to run its default proof")
+        for file, names in selected:
+            self.out.files.setdefault(file.path, {"proofs": []})
+            if file in skipped:
+                continue
+            self._prove_all(file, names or [each.name for each in named_proofs(file)] or [None])
+
+    def _prove_all(self, file: File, names: Sequence[str | None]) -> None:
+        """Run the proofs of one file. None stands for the default proof."""
+        self.out.heading(shipped.called(file.path))
+        for name in names:
+            interruption.leave()
+            self.out.start_item()
+            with self.out.guarded(_stage(file, name)):
+                self._prove_one(file, name)
+
+    def _prove_one(self, file: File, name: str | None) -> None:
+        early: ProofResult | None = None
+
+        # Counterexamples to induction are printed at once, before the slow search for lemmas.
+        def show_early(proof_result: ProofResult) -> None:
+            nonlocal early
+            bar.show_or_leave("")
+            if isinstance(proof_result, PipelineProofResult):  # its whole report follows
+                self.out.say_apart(early_gaps(proof_result, terminal_width()))
+                return
+            with interruption.held():
+                self.out.say_apart(
+                    proof_text.findings(proof_result, self._command(file, name), terminal_width())
+                )
+                early = proof_result
+
+        # This is progress for the author of a `proof` block: later rounds may still prove them.
+        def show_open(goal_results: Sequence[GoalResult]) -> None:
+            if file.proofs and sum(len(each.queries) for each in goal_results) > _FEW_QUERIES:
+                bar.show_or_leave("")
+                for line in open_pairs.after_first_round(goal_results, terminal_width()):
+                    complain(line)
+
+        try:
+            with stages(name or shipped.called(file.path)) as bar:
+                replaced = self.options.settings
+                (proof_result,) = run_proofs(
+                    file,
+                    name,
+                    evolve(self._starting_now(), on_open=show_open),
+                    bar.show_or_leave,
+                    replaced,
+                    show_early,
+                    waive=self.waivers,
+                )
+        except Interrupted as interrupted:
+            self._show(file, name, interrupted.proof_result, early)
+            raise
+        except Disagreement as disagreement:
+            self._report_bug(file, name, disagreement)
+        except OSError as error:
+            if self.proof_options.certificate is None:
+                raise
+            self.out.codes.append(INVALID_INPUT)
+            complain(f"cannot write the certificate: {error}")
+        else:
+            self._show(file, name, proof_result, early)
+
+    def _report_bug(self, file: File, name: str | None, disagreement: Disagreement) -> None:
+        """Report that the solver and a search contradict each other, and save a reproducer."""
+        self.out.codes.append(report_bug(_stage(file, name), disagreement))
+        arguments = [*filter(None, [name]), *map(shlex.quote, self.options.words)]
+        command = ["modelcheck", "prove", "{}", *arguments]
+        directory = bug_report.save(file, command, str(disagreement), Path.cwd())
+        complain(f"  saved in {directory.name}")
+
+    def _show(
+        self, file: File, name: str | None, proof_result: ProofResult, early: ProofResult | None
+    ) -> None:
+        """Report a proof, of which an early result may have been shown."""
+        if self.verdicts is not None:
+            interruption.leave()  # the result of a round that was cut short is of no use
+            self.verdicts[file.path, proof_result.proof.name] = proof_result.verdict.value
+        at = next((e.span for e in file.proofs if e.name == name), proof_result.proof.span)
+        command = self._command(file, name)
+
+        def trace(violated: str) -> str:
+            if name is None:  # a pipeline without a check
+                return command
+            words = ["modelcheck", "trace", shipped.called(file.path), name, violated]
+            return command_line([*words, *self.options.words])
+
+        with (
+            interruption.held(),
+            self.out.guarded(f"report of {proof_result.proof.name} of {file.path}"),
+        ):
+            report = proof_report(
+                proof_result, self.out.report_options, file.path, at, command, trace
+            )
+            if early is None:
+                self.out.add(report)
+                return
+            self.out.record(report)
+            # The findings have been printed. Add only the advice, and what has changed since.
+            if text := proof_text.sequel(early, proof_result, command, terminal_width()):
+                self.out.say_apart(text)
+
+    def search(self, selection: Selection, bound: int) -> None:
+        """Run bounded model checking to depth `bound` on the selected checks."""
+        for file, names in Loader(self.out).to_check(selection):
+            self.out.files[file.path] = {"checks": []}
+            self.out.heading(shipped.called(file.path))
+            if not file.checks:
+                self.out.report([no_checks(file.path, library=file.protocol is None)])
+            for name in names or file:
+                interruption.leave()
+                if check := instance(self.options, self.out, file, name):
+                    with self.out.guarded(f"bounded search of {name} of {file.path}"):
+                        self._search_one(file, check, bound)
+
+    def _search_one(self, file: File, check: Check, bound: int) -> None:
+        with stages(check.name, "steps") as bar:
+            outcome = run_bounded(
+                check,
+                bound,
+                self._starting_now(),
+                lambda done, _: bar.show_or_leave("searching", done, bound),
+            )
+        command = self._command(file, check.name, "--bounded", str(bound))
+        self.out.add(bounded_report(outcome, bound, self.out.report_options, file.path, command))
+
+    def _command(self, file: File, name: str | None, *mode: str) -> str:
+        words = ["modelcheck", "prove", *mode]
+        given = self.proof_options
+        default = ProofOptions()
+        if given.seconds is not None:
+            words += ["--query-seconds", f"{given.seconds:g}"]
+        if given.seed != default.seed:
+            words += ["--seed", str(given.seed)]
+        words += [shipped.called(file.path), *filter(None, [name])]
+        return command_line([*words, *self.options.words])
+
+
+def _stage(file: File, name: str | None) -> str:
+    return f"the default proof of {file.path}" if name is None else f"proof {name} of {file.path}"

@@ -1,0 +1,199 @@
+"""The `record` command, which saves counterexamples and witnesses as JSON and as pages."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping, Sequence
+from pathlib import Path, PurePath
+
+from modelcheck.checking.options import CheckOptions
+from modelcheck.core.model.model import ExpectHolds
+from modelcheck.core.results.expectations import fails_as_expected, is_listed, wanted
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult
+from modelcheck.core.results.recorded import Recorded
+from modelcheck.frontends.commands.check import Checking, chosen_checks, remarks
+from modelcheck.frontends.commands.console import Console, rejecting_unwritable
+from modelcheck.frontends.commands.interruption import interruption
+from modelcheck.frontends.commands.terminal import line_width
+from modelcheck.language.loading import shipped
+from modelcheck.language.loading.file import File
+from modelcheck.report.checks import markdown, recorded, summary
+from modelcheck.report.reports import Report
+from modelcheck.support.diagnostics import Diagnostic, SpecError
+from modelcheck.support.lazy_attrs import define
+from modelcheck.support.sealed import (
+    is_replaceable,
+    remove_if_sealed,
+    require_replaceable,
+    write_sealed,
+)
+from modelcheck.support.text import plural
+from modelcheck.support.writing import require_inside
+
+INDEX = "README.md"
+
+
+@define
+class Recording:
+    """The `record` command: runs checks and writes their traces into a directory.
+
+    into  the directory, in which a file's records lie under the file's name
+    """
+
+    options: CheckOptions
+    out: Console
+    into: Path
+
+    def prepare(self, *, is_named: bool) -> bool:
+        """Return true if the output directory is usable; report a README.md that is not ours.
+
+        is_named  whether the user has named the directory. If not, it must be in the current one
+        """
+        with self.out.guarded(f"reading {self.into.as_posix()}"):
+            if not is_named:
+                with rejecting_unwritable(self.into):
+                    require_inside(Path(), self.into)
+            index = self.into / INDEX
+            with rejecting_unwritable(index):
+                if not is_replaceable(self.into, index):
+                    raise SpecError([_not_ours(index)])
+        return not self.out.codes
+
+    def record(self, file: File, names: Sequence[str] = ()) -> None:
+        """Run the file's checks, or the named ones, and write their traces to disk.
+
+        If all were asked for, the record of a check that shows nothing any more is removed; what
+        is not decided, or comes out otherwise than the file expects, stays as it was recorded.
+        """
+        self.out.heading(shipped.called(file.path))
+        if not file.checks:
+            Checking(self.options, self.out).report_if_no_checks(file)
+            return
+        called = shipped.called(file.path).removesuffix(shipped.SUFFIX)
+        is_local = shipped.called(file.path) == file.path
+        place = PurePath(called)
+        directory = self.into.joinpath(*(p for p in place.parts if p not in ("..", place.anchor)))
+        left = set(file)
+        written: list[PropertyResult] = []
+        others: list[str] = []
+        chosen, columns = chosen_checks(file, names)
+        for name in chosen:
+            if interruption.acknowledge():
+                break
+            outcome = Checking(self.options, self.out).run(file, name)
+            if outcome is None:
+                continue
+            line = summary.line(outcome, columns, line_width())
+            is_xfail = fails_as_expected(outcome)
+            self.out.tally(
+                Report(file.path, name, outcome.status, line, is_expected_failure=is_xfail)
+            )
+            self.out.say("\n".join([line, *remarks(outcome)]))
+            if not outcome.as_expected or outcome.limits:  # a limit may have cost it a trace
+                others.append(name)
+                continue
+            shown = worth_keeping(file, outcome)
+            if not shown:
+                left.remove(name)
+                continue
+            with self.out.guarded(f"record of {name} of {file.path}"):
+                trace = recorded.write(called, file.about, outcome, shown, is_local=is_local)
+                made = {f"{name}.json": trace}
+                made |= markdown.pages(called, file.about, outcome.check, shown)
+                self._write(directory, made)
+                self._remove(directory, name, but=made)
+                written += shown
+        if not names and not interruption.acknowledge():
+            for path, each in known(directory):
+                if each.file == called and each.check not in left:
+                    with self.out.guarded(f"removing {path.as_posix()}"):
+                        self._remove(path.parent, path.stem)
+        phrases = [f"recorded {_counted(written)}"] if written or not others else []
+        if others:
+            phrases.append(f"not recorded: {', '.join(others)}")
+        self.out.say("; ".join(phrases))
+        interruption.leave()
+
+    def index(self) -> None:
+        """Write the index of everything that is recorded in the directory, if there is anything."""
+        with self.out.guarded(f"index of {self.into.as_posix()}"):
+            found = [each for _, each in known(self.into)]
+            if found:
+                self._write(self.into, {INDEX: markdown.index(found)})
+
+    def _write(self, directory: Path, texts: Mapping[str, str]) -> None:
+        """Write files that refer to each other: none of them, if a user's file is in the way."""
+        for name in texts:
+            with rejecting_unwritable(directory / name):
+                require_replaceable(self.into, directory / name)
+        for name, text in texts.items():
+            with rejecting_unwritable(directory / name):
+                write_sealed(self.into, directory / name, text.encode())
+
+    def _remove(self, directory: Path, check: str, but: Collection[str] = ()) -> None:
+        """Delete what was recorded of a check, unless the user has edited it."""
+        ours = re.compile(re.escape(check) + r"\.(json|md|([\w.-]+\.)?svg)")
+        for path in list(directory.iterdir()):
+            if ours.fullmatch(path.name) and path.name not in but:
+                with rejecting_unwritable(path):
+                    remove_if_sealed(self.into, path)
+
+
+def worth_keeping(file: File, outcome: Outcome) -> list[PropertyResult]:
+    """Return the results to record for a check: expected violations, then `reachable` witnesses.
+
+    A witness is recorded if the check lists its property, or if the check is the first in its file
+    that has the property and is expected to hold.
+    """
+    check = outcome.check
+    holding = [each for each in file.checks if ExpectHolds() in wanted(each.expectations)]
+
+    def is_recorded(name: str) -> bool:
+        having = (each.name for each in holding if name not in each.settings.left_out)
+        return is_listed(check, name) or next(having, None) == check.name
+
+    witnesses = (each for each in outcome.results if each.kind == "reachable" and each.trace)
+    return violations(outcome) + [each for each in witnesses if is_recorded(each.name)]
+
+
+def _counted(written: Sequence[PropertyResult]) -> str:
+    """Format the number of recorded traces: `2 counterexamples, 1 witness`."""
+    witnesses = sum(each.kind == "reachable" for each in written)
+    text = plural(len(written) - witnesses, "counterexample")
+    if not witnesses:
+        return text
+    noun = "witness" if witnesses == 1 else "witnesses"
+    return f"{text}, {witnesses} {noun}"
+
+
+def violations(outcome: Outcome) -> list[PropertyResult]:
+    """Return the violations that the check lists and that have a trace, shortest first."""
+    listed = [
+        each
+        for each in outcome.results
+        if each.verdict in VIOLATED and each.trace and is_listed(outcome.check, each.name)
+    ]
+    return sorted(listed, key=lambda each: each.steps or 0)
+
+
+def known(directory: Path) -> list[tuple[Path, Recorded]]:
+    """Read all recorded traces below a directory, sorted by path, skipping other files."""
+    found = []
+    for path in sorted(directory.rglob("*.json")):
+        try:
+            found.append((path, recorded.read(_read(path))))
+        except (recorded.Unreadable, OSError):
+            continue
+    return found
+
+
+def _read(path: Path) -> str:
+    return path.read_text(encoding="utf-8", errors="replace")
+
+
+def _not_ours(path: Path) -> Diagnostic:
+    return Diagnostic(
+        "unwritable-file",
+        f"`{path.as_posix()}` would be overwritten, but it is your own file, or was edited",
+        help=("move that file away, or choose another directory with `--into`",),
+    )

@@ -1,0 +1,70 @@
+"""The `replay` command, which replays recorded traces against the current protocols.
+
+`report/diagnose/replay.py` follows each recorded run; this module finds the records and prints.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import cache
+from pathlib import Path
+
+from attrs import field
+
+from modelcheck.checking.options import CheckOptions
+from modelcheck.checking.records import file_of, read_record, record_paths
+from modelcheck.core.model.model import Check
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.core.results.recorded import Recorded
+from modelcheck.frontends.commands.check import search
+from modelcheck.frontends.commands.console import Console
+from modelcheck.frontends.commands.interruption import interruption
+from modelcheck.language.loading import loader
+from modelcheck.language.loading.file import File
+from modelcheck.report.checks.replay import replay_report
+from modelcheck.report.diagnose.replay import Departure, ReplayResult, follow
+from modelcheck.support.lazy_attrs import define
+
+
+@define
+class Replay:
+    """The `replay` command: replays recorded traces, and prints a result line for each file."""
+
+    options: CheckOptions
+    out: Console
+    _load: Callable[[str], File] = field(factory=lambda: cache(loader.load), init=False)
+
+    def replay(self, argument: str) -> None:
+        """Replay the record at a path, or all below a directory."""
+        with self.out.guarded(f"finding {argument}"):
+            for path in record_paths(Path(argument)):
+                interruption.leave()
+                with self.out.guarded(f"replay of {path.as_posix()}"):
+                    self._replay_one(path)
+
+    def _replay_one(self, path: Path) -> None:
+        recorded = read_record(path)
+        result = self._follow(recorded, path)
+        self.out.add(replay_report(result, self.out.report_options, path.as_posix()))
+
+    def _follow(self, recorded: Recorded, path: Path) -> ReplayResult:
+        at = None
+        try:
+            check = self._check(recorded, path)
+            at = check.span
+            for run in recorded.runs:
+                follow(check, run, self._search)
+        except Departure as departure:
+            return ReplayResult(recorded, at, departure)
+        return ReplayResult(recorded, at)
+
+    def _check(self, recorded: Recorded, path: Path) -> Check:
+        """Load the current version of a record's check; `path` is the record's file."""
+        check = file_of(recorded, path, self._load)[recorded.check]
+        return self._search(check).check if check.model.inferred else check
+
+    def _search(self, check: Check) -> Outcome:
+        """Search a check. Raise on an interrupt, so that it is not taken for a changed verdict."""
+        outcome = search(self.options, self.out, check, check.name, unexpected_only=True)
+        interruption.leave()
+        return outcome

@@ -1,0 +1,647 @@
+"""A pytest plugin that collects every check and proof of a `.model` file as a test.
+
+pytest loads this module in every run where modelcheck is installed. To keep that cheap, the rest of
+the package is imported only when a `.model` file is found.
+"""
+
+from __future__ import annotations
+
+import json
+import sys
+import threading
+from _thread import interrupt_main
+from collections.abc import Callable, Generator, Iterator
+from contextlib import AbstractContextManager, contextmanager, suppress
+from ctypes import ArgumentError
+from functools import cached_property, partial
+from pathlib import Path
+from shutil import get_terminal_size
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+import pytest
+
+if TYPE_CHECKING:
+    from modelcheck.checking.options import Vacuity
+    from modelcheck.frontends.running.runner import Runner
+    from modelcheck.language.loading.file import File
+    from modelcheck.language.resolve.file import CheckInfo, ProofInfo
+    from modelcheck.report.reports import Report, ReportOptions
+
+SUFFIX = ".model"
+_NARROWEST = 40
+
+_REPEAT_SECONDS = 0.05
+"""The delay of a repeated interrupt. Without one, it would hit the hook that repeats it."""
+
+
+class SpecificationWarning(pytest.PytestWarning):
+    """A pytest warning for a problem in a specification that does not reject the file."""
+
+
+class NotPassed(Exception):
+    """Raised when a check or proof fails or is undecided."""
+
+    def __init__(self, report: Report) -> None:
+        super().__init__(report.name)
+        self.report = report
+
+
+# --- options -------------------------------------------------------------------------
+
+
+class _Options(NamedTuple):
+    """The plugin's options for one pytest run; None where an option is not set."""
+
+    collect: bool
+    states: int | None
+    depth: int | None
+    seconds: float | None
+    memory: int | None
+    disk: Path | bool
+    html: Path | None
+    vacuity: Vacuity | None
+
+
+_OPTIONS = pytest.StashKey[_Options]()
+_RUNNER = pytest.StashKey["Runner"]()
+
+
+def _number(kind: Callable[[str], float], least: int, what: str) -> Callable[[str], float]:
+    def parse(text: str) -> float:
+        with suppress(ValueError):
+            if (number := kind(text)) >= least:  # false for NaN
+                return number
+        raise ValueError(f"{text!r} is not a {what} of at least {least}")
+
+    return parse
+
+
+def _size(text: str) -> int:
+    from modelcheck.support.text import parse_size
+
+    size = parse_size(text)
+    if size is None:
+        raise ValueError(f"{text!r} is not a size such as 500M or 8G")
+    return size
+
+
+def _vacuity(text: str) -> str:
+    if text not in ("warn", "error", "off"):
+        raise ValueError(f"{text!r} is not a choice; give `warn`, `error` or `off`")
+    return text
+
+
+_DECLARED = {
+    "disk": ("DIR", "continue a search in DIR when memory is full, or stop if DIR is `off`"),
+    "html": ("DIR", "write an HTML report into DIR, with a page for each trace"),
+    "states": ("N", "stop each check when N states have been seen; an undecided check fails"),
+    "depth": ("N", "search at most N steps from the initial states"),
+    "seconds": ("T", "stop each check or proof after T seconds"),
+    "memory": ("SIZE", "limit the memory for the states of each check to SIZE"),
+    "vacuity": ("MODE", "report vacuous properties and unused actions: warn, error or off"),
+}
+"""The placeholder and the help text of each option, which is also an ini setting."""
+
+
+def _flag(name: str) -> str:
+    return "--modelcheck-" + name.replace("_", "-")
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    """Register the plugin's command-line options and ini settings (a pytest hook)."""
+    group = parser.getgroup("modelcheck", "checks of .model files (modelcheck)")
+    for name, (metavar, does) in _DECLARED.items():
+        group.addoption(_flag(name), metavar=metavar, help=does)
+        parser.addini(f"modelcheck_{name}", does, default="")
+    parser.addini(
+        "modelcheck_collect",
+        "collect .model files; if false, only those named on the command line",
+        type="bool",
+        default=True,
+    )
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """Register the `modelcheck` marker, and validate and store the options (a pytest hook)."""
+    config.addinivalue_line("markers", "modelcheck: a check or proof of a .model file")
+    text, base = _given(config, "html")
+    html = base / text if text else None
+    config.stash[_OPTIONS] = _Options(
+        collect=config.getini("modelcheck_collect"),
+        states=_parsed(config, "states", _number(int, 1, "whole number")),
+        depth=_parsed(config, "depth", _number(int, 0, "whole number")),
+        seconds=_parsed(config, "seconds", _number(float, 0, "number of seconds")),
+        memory=_parsed(config, "memory", _size),
+        disk=_disk(config),
+        html=html,
+        vacuity=_parsed(config, "vacuity", _vacuity),
+    )
+    if config.stash[_OPTIONS].vacuity != "off":
+        config.pluginmanager.register(_FileWarnings(is_worker=hasattr(config, "workerinput")))
+    if html is not None and not config.option.collectonly:
+        config.pluginmanager.register(_HtmlReport(html, is_worker=hasattr(config, "workerinput")))
+
+
+def _given(config: pytest.Config, name: str) -> tuple[str, Path]:
+    """Return the text of an option or its ini setting, and the base of a relative path in it."""
+    if (text := config.getoption(_flag(name))) is not None:
+        return text, config.invocation_params.dir
+    base = config.inipath.parent if config.inipath else config.invocation_params.dir
+    return str(config.getini(f"modelcheck_{name}")), base
+
+
+def _disk(config: pytest.Config) -> Path | bool:
+    """Return the setting for searches on disk, as `SearchOptions` takes it."""
+    text, base = _given(config, "disk")
+    if text in ("", "off"):
+        return text != "off"
+    folder = base / text
+    if not folder.is_dir():
+        raise pytest.UsageError(f"modelcheck_disk: {text!r} is not a directory; give one, or `off`")
+    return folder
+
+
+def _parsed(config: pytest.Config, name: str, parse: Callable[[str], object]) -> Any:
+    """Return the value of an option; None if it is empty. `parse` raises ValueError."""
+    text, _ = _given(config, name)
+    try:
+        return parse(text) if text else None
+    except ValueError as error:
+        raise pytest.UsageError(f"modelcheck_{name}: {error}") from None
+
+
+def _runner(config: pytest.Config) -> Runner:
+    """Return the runner of this process: that of `modelcheck check`, with the plugin's options."""
+    from modelcheck.checking.options import CheckOptions
+    from modelcheck.frontends.running.runner import Runner
+    from modelcheck.support.limits import Limits
+
+    if _RUNNER not in config.stash:
+        given = config.stash[_OPTIONS]
+        limits = Limits(given.states, given.depth, given.seconds, given.memory)
+        options = CheckOptions(vacuity=given.vacuity, all_traces=given.html is not None)
+        config.stash[_RUNNER] = Runner(options.with_search(limits=limits, disk=given.disk))
+    return config.stash[_RUNNER]
+
+
+# --- files and checks ----------------------------------------------------------------
+
+
+def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> ModelFile | None:
+    """Return a collector for a `.model` file that is to be tested (a pytest hook)."""
+    if file_path.suffix != SUFFIX:
+        return None
+    if not parent.session.isinitpath(file_path):
+        if not parent.config.stash[_OPTIONS].collect:
+            return None
+        from modelcheck.language.parse.foreign_files import is_foreign
+
+        if is_foreign(file_path):
+            return None
+    collected: ModelFile = ModelFile.from_parent(parent, path=file_path)
+    return collected
+
+
+class ModelFile(pytest.File):
+    """The pytest collector for a `.model` file, which is loaded once during collection."""
+
+    @cached_property
+    def file(self) -> File:
+        """The loaded file. Raises SpecError."""
+        from modelcheck.language.loading import loader, shipped
+
+        with _within_time_limit(self.config, "the loading of the file"):
+            return loader.load_file(shipped.shown(self.path))
+
+    def collect(self) -> Iterator[CheckItem | ProofItem]:
+        """Load the file, and yield a test item for each check and each proof."""
+        from modelcheck.frontends.api.description import describe
+
+        self.add_marker("modelcheck")
+        for warning in self.file.warnings:
+            self.warn(SpecificationWarning(describe(warning, width=_width(self.config))))
+        # As in `modelcheck check`, a library is passed over only if it was found in a directory.
+        is_wanted = self.file.protocol is not None or self.session.isinitpath(self.path)
+        if is_wanted and not self.file.proofs:
+            self.file.require_checks()
+        for check in self.file.checks:
+            yield CheckItem.from_parent(self, name=check.name, info=check)
+        for proof in self.file.proofs:
+            yield ProofItem.from_parent(self, name=proof.name, info=proof)
+
+    def report_vacuity(self, coverage: dict[str, dict[str, Any]]) -> None:
+        """Warn of vacuity, given the coverage of each check. Raises SpecError or NotPassed."""
+        # pytest has no public way to apply its warning filters outside a test.
+        from _pytest.warnings import catch_warnings_for_item
+
+        from modelcheck.frontends.api.description import describe
+        from modelcheck.frontends.running.reports import vacuity_gap_report
+        from modelcheck.frontends.running.vacuity import from_coverage_data
+        from modelcheck.support.diagnostics import Severity, SpecError
+        from modelcheck.support.recursion import deep_recursion
+
+        outcomes = [from_coverage_data(self.file[name], coverage[name]) for name in self.file]
+        with deep_recursion():
+            result = _runner(self.config).finish_file(self.file, outcomes)
+        errors = []
+        with catch_warnings_for_item(self.config, self.ihook, when="runtest", item=None):
+            for found in result.vacuity:
+                if found.severity is Severity.ERROR:
+                    errors.append(found)
+                    continue
+                try:
+                    self.warn(SpecificationWarning(describe(found, width=_width(self.config))))
+                except SpecificationWarning:  # warnings are errors in this run; show them all
+                    errors.append(found)
+        if errors:
+            raise SpecError(errors)
+        if (gap := result.vacuity_gap) is not None:
+            raise NotPassed(vacuity_gap_report(self.file.path, gap, _width(self.config)))
+
+    def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
+        """Format an error in loading the file as a diagnostic instead of a traceback."""
+        return _failure(self, excinfo, 1) or super().repr_failure(excinfo)
+
+
+class _Item(pytest.Item):
+    """The base class of the test items for checks and proofs."""
+
+    def __init__(self, *, info: CheckInfo | ProofInfo, **keywords: Any) -> None:
+        super().__init__(**keywords)
+        self.info = info
+        self.report: Report | None = None
+
+    @property
+    def file(self) -> File:
+        """The loaded file that contains this check or proof."""
+        assert isinstance(self.parent, ModelFile)
+        return self.parent.file
+
+    def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
+        """Format a test failure as a modelcheck report instead of a traceback."""
+        return _failure(self, excinfo, self.info.span.line) or super().repr_failure(excinfo, style)
+
+    def reportinfo(self) -> tuple[Path, int, str]:
+        """Return the path, zero-based line number and name that pytest shows for the test."""
+        owner = self.file.protocol or self.path.stem
+        return self.path, self.info.span.line - 1, f"{owner}.{self.name}"
+
+    @property
+    def report_options(self) -> ReportOptions:
+        """The layout of this test's report."""
+        from modelcheck.report.reports import ReportOptions
+
+        width = _width(self.config)
+        return ReportOptions(width, line_width=width, guard=_part_of_report)
+
+    def conclude(self, report: Report) -> None:
+        """Raise NotPassed unless the result has passed; otherwise attach its text to the test."""
+        from modelcheck.core.results.result import Status
+
+        self.report = report
+        if report.status is not Status.PASS:
+            raise NotPassed(report)
+        self.add_report_section("call", "modelcheck", report.text())
+
+
+class CheckItem(_Item):
+    """The pytest item for a check, which passes if all verdicts are decided and as expected."""
+
+    coverage: dict[str, Any] | None = None
+    """What the warnings about the whole file need to know of this check, once it has run."""
+
+    def runtest(self) -> None:
+        """Run the check, and raise NotPassed unless its outcome is as expected."""
+        from modelcheck.frontends.api.description import describe
+        from modelcheck.frontends.running.reports import whole_report
+        from modelcheck.frontends.running.vacuity import coverage_data
+        from modelcheck.language.loading import shipped
+        from modelcheck.support.recursion import deep_recursion
+
+        runner = _runner(self.config)
+        with deep_recursion(), _interrupted_here():
+            outcome = runner.run_check(self.file, self.name)
+            assert outcome is not None  # the default reporter swallows no error
+            with _within_time_limit(self.config, "the report"):
+                report = whole_report(self.file.path, outcome, runner.options, self.report_options)
+                if self.config.stash[_OPTIONS].html is not None:
+                    from modelcheck.frontends.browse.static_report import with_pages
+
+                    called = shipped.called(self.file.path)
+                    browse = partial(runner.options.command, called, self.name, verb="browse")
+                    with _part_of_report("pages"):
+                        report = with_pages(report, self.file, outcome, browse)
+        self.coverage = coverage_data(outcome)
+        self.user_properties += [
+            ("verdict", outcome.verdict),
+            ("states", outcome.stats.distinct),
+            ("depth", outcome.stats.depth),
+        ]
+        self.conclude(report)
+        for warning in report.diagnostics:  # the text of a failure has them already
+            self.warn(SpecificationWarning(describe(warning, width=_width(self.config))))
+
+
+class ProofItem(_Item):
+    """The pytest item for a proof, which passes if everything is proved."""
+
+    @property
+    def command(self) -> str:
+        """The shell command that reproduces this test's result outside pytest."""
+        from modelcheck.language.loading import shipped
+        from modelcheck.support.text import command_line
+
+        return command_line(["modelcheck", "prove", shipped.called(self.file.path), self.name])
+
+    def runtest(self) -> None:
+        """Run the proof, and raise NotPassed unless everything is proved."""
+        from modelcheck.engines.solver.queries import ProofOptions
+        from modelcheck.frontends.running.proof_report import proof_report
+        from modelcheck.frontends.running.proofs import run_proofs
+        from modelcheck.support.recursion import deep_recursion
+
+        options = ProofOptions().with_time_limit(self.config.stash[_OPTIONS].seconds)
+        with (
+            deep_recursion(),
+            _interrupted_here(),
+            _within_time_limit(self.config, "the evaluation of constants"),
+        ):
+            (result,) = run_proofs(self.file, self.name, options)
+            report = proof_report(
+                result, self.report_options, self.file.path, self.info.span, self.command
+            )
+        self.user_properties.append(("verdict", result.verdict.value))
+        self.conclude(report)
+
+
+@contextmanager
+def _within_time_limit(config: pytest.Config, stage: str) -> Iterator[None]:
+    """Fail if the time limit ends work in the block that has no result to return."""
+    from modelcheck.support.deadline import Deadline
+    from modelcheck.support.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
+
+    deadline = Deadline(config.stash[_OPTIONS].seconds)
+    try:
+        with stopping_when(deadline.is_over, TRACE_GRACE_SECONDS):
+            yield
+    except OutOfTime:
+        pytest.fail(f"--modelcheck-seconds stopped {stage}", pytrace=False)
+
+
+def _part_of_report(_stage: str) -> AbstractContextManager[None]:
+    """Leave out a part of a report, such as a trace, if the time runs out. The verdict stays."""
+    from modelcheck.support.stopping import OutOfTime
+
+    return suppress(OutOfTime)
+
+
+@contextmanager
+def _interrupted_here() -> Iterator[None]:
+    """Re-raise a KeyboardInterrupt without the traceback from inside the search.
+
+    The interrupt can hit an instruction that has no line number, and pytest crashes on such a
+    traceback. One that Python drops because it hit a destructor is repeated, since the search
+    would otherwise go on.
+    """
+    report = sys.unraisablehook
+
+    def on_error_in_destructor(lost: sys.UnraisableHookArgs) -> None:
+        if lost.exc_type is KeyboardInterrupt:
+            threading.Timer(_REPEAT_SECONDS, interrupt_main).start()
+        else:
+            report(lost)
+
+    sys.unraisablehook = on_error_in_destructor
+    try:
+        yield
+    except (KeyboardInterrupt, ArgumentError) as error:
+        if "KeyboardInterrupt" not in repr(error):  # ctypes wraps one that meets a native call
+            raise
+        raise KeyboardInterrupt from None
+    finally:
+        sys.unraisablehook = report
+
+
+# --- the warnings about a whole file -------------------------------------------------
+
+
+class _FileWarnings:
+    """The hooks that report vacuity, for each file of which all checks have run.
+
+    Under xdist, the checks of a file run in several workers. So the coverage of a check travels
+    with pytest's report of its test, and the controller puts it together.
+    """
+
+    def __init__(self, *, is_worker: bool) -> None:
+        self._is_worker = is_worker
+        self._collectors: dict[Path, ModelFile] = {}  # empty in the controller of xdist
+        self._coverage: dict[Path, dict[str, dict[str, Any]]] = {}
+        self._finished: dict[Path, str] = {}  # with the id of each file's node
+
+    @pytest.hookimpl(hookwrapper=True)
+    def pytest_runtest_makereport(self, item: pytest.Item) -> Generator[None, Any, None]:
+        """Attach the coverage of a check to the report of its test, as JSON text."""
+        made = (yield).get_result()
+        if isinstance(item, CheckItem) and made.when == "call" and item.coverage is not None:
+            assert isinstance(item.parent, ModelFile)
+            self._collectors[item.path] = item.parent
+            message = [str(item.path), len(item.file.checks), item.name, item.coverage]
+            made.modelcheck_coverage = json.dumps(message)
+
+    def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        """Keep the coverage of a check."""
+        if attached := getattr(report, "modelcheck_coverage", None):
+            path, check_count, name, coverage = json.loads(attached)
+            of_file = self._coverage.setdefault(Path(path), {})
+            of_file[name] = coverage
+            if len(of_file) == check_count:
+                self._finished[Path(path)] = report.nodeid.partition("::")[0]
+
+    @pytest.hookimpl(wrapper=True, trylast=True)
+    def pytest_runtestloop(self, session: pytest.Session) -> Generator[None, object, object]:
+        """Examine the files after the last test, and before pytest chooses its exit code."""
+        result = yield
+        if not self._is_worker:
+            for path, nodeid in sorted(self._finished.items()):
+                collector = self._collectors.get(path)
+                if collector is None:
+                    collector = ModelFile.from_parent(session, path=path, nodeid=nodeid)
+                examine = partial(collector.report_vacuity, self._coverage[path])
+                call = pytest.CallInfo.from_call(examine, "call", reraise=KeyboardInterrupt)
+                if call.excinfo is not None:
+                    _add_failed_test(collector, call.excinfo)
+        return result
+
+
+def _add_failed_test(collector: ModelFile, error: pytest.ExceptionInfo[BaseException]) -> None:
+    """Report an additional failed test. It has the file's id, so `--lf` reruns every check."""
+    nodeid = collector.nodeid
+    location = (nodeid, 0, "vacuity")
+    hook = collector.config.hook
+    phase = partial(pytest.TestReport, nodeid, location, {})
+    collector.session.testscollected += 1
+    hook.pytest_runtest_logstart(nodeid=nodeid, location=location)
+    hook.pytest_runtest_logreport(report=phase("passed", None, "setup"))
+    hook.pytest_runtest_logreport(report=phase("failed", collector.repr_failure(error), "call"))
+    hook.pytest_runtest_logreport(report=phase("passed", None, "teardown"))
+    hook.pytest_runtest_logfinish(nodeid=nodeid, location=location)
+
+
+# --- the HTML report -----------------------------------------------------------------
+
+
+class _HtmlReport:
+    """The hooks that collect an entry for each check and proof, and write the HTML report.
+
+    Under xdist, a worker attaches the entry to pytest's report of the test, which xdist sends to
+    the controller. Only the controller writes.
+    """
+
+    def __init__(self, folder: Path, *, is_worker: bool) -> None:
+        self._folder = folder
+        self._is_worker = is_worker
+        self._entries: dict[str, dict[str, Any]] = {}
+
+    def pytest_sessionstart(self) -> None:
+        """Replace an earlier report at once, so that it does not survive a kill."""
+        self._write(is_finished=False)
+
+    @pytest.hookimpl(hookwrapper=True)
+    def pytest_runtest_makereport(self, item: pytest.Item) -> Generator[None, Any, None]:
+        """Attach a result's entry to the report of its test, as JSON text."""
+        from modelcheck.frontends.browse.static_report import report_entry
+
+        made = (yield).get_result()
+        if isinstance(item, _Item) and (report := item.report) is not None:
+            item.report = None  # its pages are large
+            # A test can fail although its check has passed, as when another plugin fails it.
+            if not (made.failed and report.ci_label == "passed"):
+                made.modelcheck_entry = json.dumps(report_entry(report))
+
+    def pytest_runtest_logreport(self, report: pytest.TestReport | pytest.CollectReport) -> None:
+        """Keep the entry of a test. One that has failed without a result becomes an error."""
+        from modelcheck.frontends.browse.static_report import entry
+
+        path, _, name = report.nodeid.partition("::")
+        if attached := getattr(report, "modelcheck_entry", None):
+            self._entries[report.nodeid] = json.loads(attached)
+        elif report.failed and path.endswith(SUFFIX):
+            text = report.longreprtext
+            first = text.partition("\n")[0]
+            self._entries[report.nodeid] = entry(path, name or "file", "error", first, text=text)
+
+    def pytest_collectreport(self, report: pytest.CollectReport) -> None:
+        """Keep the errors of a file that cannot be loaded."""
+        self.pytest_runtest_logreport(report)
+
+    def pytest_sessionfinish(self, session: pytest.Session, exitstatus: int) -> None:
+        """Write the report."""
+        has_stopped = session.shouldstop or session.shouldfail
+        has_run = exitstatus in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED)
+        self._write(is_finished=has_run and not has_stopped)
+
+    def _write(self, *, is_finished: bool) -> None:
+        from modelcheck.frontends.browse.static_report import entry, write_report
+
+        if self._is_worker:
+            return
+        # The order in which workers finish must not show.
+        entries = [self._entries[test] for test in sorted(self._entries)]
+        entries += [] if is_finished else [entry("", "pytest", "undecided", "did not finish")]
+        try:
+            write_report(self._folder, "modelcheck report", entries)
+        except OSError as error:
+            reason = f"cannot write `{self._folder}`: {error.strerror}"
+            raise pytest.UsageError(f"modelcheck_html: {reason}") from None
+
+
+# --- failures ------------------------------------------------------------------------
+
+
+class _FailureText:
+    """A failure report that pytest prints in place of a Python traceback.
+
+    reprcrash  the location and message for pytest's short summary
+    """
+
+    def __init__(self, text: str, place: FailureLocation) -> None:
+        self.text = text
+        self.reprcrash = place
+
+    def __str__(self) -> str:
+        return self.text
+
+    def toterminal(self, terminal: Any) -> None:
+        """Write the report to pytest's terminal, in colour if that is supported."""
+        from modelcheck.report.color import paint
+
+        terminal.line(paint(self.text) if terminal.hasmarkup else self.text)
+
+
+class FailureLocation(NamedTuple):
+    """The file, line and one-line message of a test failure."""
+
+    path: str
+    lineno: int
+    message: str
+
+    def __str__(self) -> str:
+        return f"{self.path}:{self.lineno}: {self.message}"
+
+
+def _failure(
+    node: ModelFile | _Item, excinfo: pytest.ExceptionInfo[BaseException], line: int
+) -> _FailureText | None:
+    """Build the failure report for an exception; None for pytest's own control exceptions."""
+    from modelcheck.core.results.result import Status
+    from modelcheck.frontends.api.description import describe
+    from modelcheck.language.loading import shipped
+    from modelcheck.support.diagnostics import SpecError
+    from modelcheck.support.text import visible
+
+    width = _width(node.config)
+    path = shipped.shown(node.path).as_posix()
+    match excinfo.value:
+        case NotPassed(report=report):
+            text = report.text(width)
+            message = report.summary
+            if report.status is Status.UNDECIDED and isinstance(node, CheckItem):
+                text += "\n\n" + UNDECIDED
+        case SpecError() as error:
+            text = describe(error, width=width)
+            first, *others = error.diagnostics
+            message = f"{first.severity.value}[{first.id}]: {first.headline}"
+            message += f" (and {len(others)} more)" if others else ""
+            if first.primary is not None:
+                path = first.primary.span.source.path
+                line = first.primary.span.line
+        case SpecificationWarning() as warning:  # warnings are errors in this run
+            text = str(warning)
+            message = text.partition("\n")[0]
+        case TimeoutError() as error:
+            text = message = f"undecided: {error} (--modelcheck-seconds)"
+        case MemoryError():
+            text = message = f"undecided: out of memory in {node.nodeid}"
+        case Exception():
+            text = f"{BUG}\n\n{excinfo.getrepr(style='short')}"
+            message = f"a bug in modelcheck: {excinfo.exconly()}".partition("\n")[0]
+        case _:  # what pytest has for skipping, failing and leaving
+            return None
+    return _FailureText(text, FailureLocation(path, line, visible(message)))
+
+
+UNDECIDED = "the search ended without a verdict; an undecided check counts as a failed test"
+
+BUG = """\
+this is a bug in modelcheck, not in the specification
+please report it, with the file, the command line and these lines"""
+
+
+def _width(config: pytest.Config) -> int:
+    """Return the width of pytest's terminal, or the default width if there is no terminal."""
+    from modelcheck.support.text import WIDTH
+
+    reporter = config.pluginmanager.get_plugin("terminalreporter")
+    if reporter is not None and reporter.isatty:
+        return max(config.get_terminal_writer().fullwidth, _NARROWEST)
+    return max(get_terminal_size((WIDTH, 24)).columns, _NARROWEST)

@@ -1,0 +1,18 @@
+"""The names by which the proofs of a file are selected."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from modelcheck.language.loading.file import File
+
+if TYPE_CHECKING:
+    from modelcheck.language.resolve.file import CheckInfo, ProofInfo
+
+
+def named_proofs(file: File) -> Sequence[ProofInfo | CheckInfo]:
+    """Return the `proof` blocks, or the checks of a pipeline that get a proof of their name."""
+    from modelcheck.pipelines.proofs.claims import checks_to_prove, is_pipeline
+
+    return checks_to_prove(file.resolved) if is_pipeline(file.resolved) else file.proofs

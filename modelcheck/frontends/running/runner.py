@@ -1,0 +1,255 @@
+"""The sequence of stages that checks a file. It prints nothing, but tells a `RunReporter`.
+
+For each check: instantiate it, run its scenarios, search, explain the traces, find the causes of a
+failure, and try other sizes. Then, for the file: find vacuous properties and unused actions.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import AbstractContextManager, contextmanager
+from functools import partial
+from threading import Event
+from typing import Protocol
+
+from attrs import Factory, evolve, field
+
+from modelcheck.checking import other_sizes
+from modelcheck.checking.causes import cause_search
+from modelcheck.checking.faults.causes import CauseSearch
+from modelcheck.checking.options import CheckOptions
+from modelcheck.checking.search import search_and_explain
+from modelcheck.checking.smaller_instances import is_too_large
+from modelcheck.core.model.model import ERROR_KINDS, Check, ExpectHolds
+from modelcheck.core.results import expectations
+from modelcheck.core.results.caveats import Gap
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.core.results.progress import ANY_VIOLATION
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.frontends.running.reporter import RunReporter
+from modelcheck.frontends.running.result import FileResult
+from modelcheck.frontends.running.vacuity import vacuity_gap, vacuity_of
+from modelcheck.language.loading.file import File, selected_checks
+from modelcheck.pipelines.symptom_causes import with_symptom_causes
+from modelcheck.report.lint.lint import no_fairness
+from modelcheck.support.deadline import Deadline
+from modelcheck.support.diagnostics import Diagnostic
+from modelcheck.support.lazy_attrs import define
+from modelcheck.support.stopping import TRACE_GRACE_SECONDS, stopping_when
+
+
+class Flag(Protocol):
+    """A Boolean that starts false, like `threading.Event`."""
+
+    def is_set(self) -> bool: ...
+
+    def set(self) -> None: ...
+
+
+@define
+class Runner:
+    """Runs the checks of one command, one pytest process or one call of the API.
+
+    A method returns None only if the reporter's `guard` has swallowed an error.
+
+    tried_smaller  set once a check has searched smaller instances; several runners may share it
+    """
+
+    options: CheckOptions
+    reporter: RunReporter = Factory(RunReporter)
+    tried_smaller: Flag = Factory(Event)
+    # The time limit starts again for each instantiation and each search. The causes of a failure
+    # get what its search has left.
+    _deadline: Deadline = field(factory=Deadline, init=False)
+
+    def run_file(self, file: File, names: Sequence[str] = ()) -> FileResult:
+        """Run the named checks of a file, or all, and examine their outcomes together."""
+        arriving = (self.run_check(file, name) for name in selected_checks(file, names))
+        return self.collect_file(file, arriving, names)
+
+    def collect_file(
+        self, file: File, arriving: Iterable[Outcome | None], names: Sequence[str] = ()
+    ) -> FileResult:
+        """Wait for the outcomes of a file's checks, and finish the file even if interrupted."""
+        outcomes: list[Outcome] = []
+        try:
+            for outcome in arriving:
+                if outcome is not None:
+                    outcomes.append(outcome)
+        except KeyboardInterrupt:
+            self.finish_file(file, outcomes, names)  # the verdicts so far need their assumptions
+            raise
+        return self.finish_file(file, outcomes, names)
+
+    def run_check(self, file: File, name: str) -> Outcome | None:
+        """Take the check `name` through all stages."""
+        check = self.instantiate(file, name)
+        if check is None:
+            return None
+        return self.run_instance(file, check)
+
+    def run_instance(self, file: File, check: Check) -> Outcome | None:
+        """Take a check that was instantiated with `options.settings` through the other stages."""
+        outcome = self.search(file, check)
+        if outcome is None:
+            return None
+        subject = f"{check.name} of {file.path}"
+        # A failure that needs no fault opens the report, so this search precedes the verdict.
+        outcome, causes = self._without_faults(file, outcome)
+        if outcome.failed_modules:
+            with self._finding_causes(check.name, subject) as is_over:
+                outcome = with_symptom_causes(file, outcome, self.options, is_over)
+        self.reporter.verdict(file, outcome)
+        try:
+            if causes is None:
+                outcome = self._with_other_sizes(file, outcome, subject)
+            else:
+                with self._finding_causes(check.name, subject) as is_over:
+                    outcome = causes.with_all(is_over)
+        finally:
+            self.reporter.check_finished(file, outcome)
+        return outcome
+
+    def with_leading_run(self, file: File, outcome: Outcome) -> Outcome:
+        """Add the runs without faults to an outcome, so that it leads as in `check`."""
+        return self._without_faults(file, outcome)[0]
+
+    def _without_faults(self, file: File, outcome: Outcome) -> tuple[Outcome, CauseSearch | None]:
+        """Begin the search for the causes of a failure; None if there is nothing to look for."""
+        name = outcome.check.name
+        causes: CauseSearch | None = None
+        with self._finding_causes(name, f"{name} of {file.path}") as is_over:
+            if not self._is_over():
+                causes = cause_search(file, outcome, self.options)
+            if causes is not None:
+                outcome = causes.without_faults(is_over)
+        return outcome, causes
+
+    def instantiate(self, file: File, name: str) -> Check | None:
+        """Build the check `name` with the settings of the options."""
+        options = self.options
+        self.reporter.check_started()
+        self._deadline = Deadline(options.limits.seconds)
+        with self.reporter.guard(f"instance {name} of {file.path}"), self._time_limit():
+            return file.instance(
+                name, options.settings, shown=options.shown, private=options.private
+            )
+        return None
+
+    def search(
+        self,
+        file: File,
+        check: Check,
+        *,
+        until: Sequence[str] = (),
+        traced: tuple[str, ...] | None = None,
+    ) -> Outcome | None:
+        """Search a check and explain its traces. `trace` and `record` need no later stage.
+
+        until   properties and errors; the search may stop once all of them are violated.
+                If the check expects that, its other expectations are then dropped
+        traced  if given, only these properties need a trace
+        """
+        if (unfair := no_fairness(check)) is not None:
+            self.reporter.warning(unfair)
+        if self.options.search.keep_going or not _are_known(check, until):
+            until = ()
+        options = evolve(self.options.search, until=tuple(until), traced=traced)
+        if not self.options.all_traces:
+            options = options.for_text(check)
+        with self.reporter.guard(f"search of {check.name} of {file.path}"), self._time_limit():
+            outcome = expectations.narrowed_to(self._search(check, check.name, options), until)
+            self.reporter.searched(outcome)
+            return outcome
+        return None
+
+    def finish_file(
+        self, file: File, outcomes: Sequence[Outcome], names: Sequence[str] = ()
+    ) -> FileResult:
+        """Examine the outcomes of a file's checks together, wherever these have run.
+
+        names  the checks that were selected; none means all
+        """
+        by_name = {outcome.check.name: outcome for outcome in outcomes}
+        missing = [name for name in selected_checks(file, names) if name not in by_name]
+        gaps = [Gap(None, f"the check `{name}` did not finish") for name in missing]
+        vacuity: list[Diagnostic] | None = None
+        self._deadline = Deadline(self.options.limits.seconds)
+        with self.reporter.guard(f"warnings of {file.path}"), self._time_limit():
+            # A check that did not finish may be the one that exercises an action or a property.
+            vacuity = [] if missing else vacuity_of(file, outcomes, self.options)
+        if vacuity is None:
+            gaps.append(Gap(None, "the properties were not examined for vacuity"))
+        result = FileResult(
+            file=file,
+            options=self.options,
+            outcomes=by_name,
+            vacuity=tuple(vacuity or ()),
+            vacuity_gap=vacuity_gap(outcomes, self.options),
+            gaps=tuple(gaps),
+        )
+        self.reporter.file_finished(result)
+        return result
+
+    def _search(self, check: Check, label: str, options: SearchOptions) -> Outcome:
+        self._deadline = Deadline(options.limits.seconds)
+        with self.reporter.searching(label, options.limits.seconds) as progress:
+            return search_and_explain(check, options, progress)
+
+    @contextmanager
+    def _finding_causes(self, name: str, subject: str) -> Iterator[Callable[[], bool]]:
+        """Open a stage of the search for causes, and provide the function that ends it."""
+        with (
+            self.reporter.finding_causes(name) as should_stop,
+            self.reporter.guard_optional(f"causes of {subject}"),
+            self._time_limit(),
+        ):
+            yield lambda: should_stop() or self._is_over()
+
+    def _with_other_sizes(self, file: File, outcome: Outcome, subject: str) -> Outcome:
+        """Search larger or smaller instances, if any are called for, and add them to `outcome`."""
+        options = self.options
+        search = partial(self._search_resized, file, outcome.check.name)
+        if options.grow is not None and outcome.verdict == "holds":
+            with self.reporter.guard(f"larger instances of {subject}"), self._time_limit():
+                return other_sizes.with_larger(outcome, options, options.grow, search)
+        # Smaller instances can take a minute, and one proposal is enough to show the way.
+        elif is_too_large(outcome) and not self.tried_smaller.is_set():
+            with (
+                self.reporter.guard_optional(f"smaller instances of {subject}"),
+                self._time_limit(),
+            ):
+                outcome = other_sizes.with_smaller(outcome, options, file.path, search)
+                if outcome.smaller_instances is not None:
+                    self.tried_smaller.set()
+        return outcome
+
+    def _search_resized(
+        self, file: File, name: str, options: CheckOptions, adapt: Callable[[Check], Check]
+    ) -> Outcome:
+        """Search another instance of the check `name`: see `other_sizes.SearchResized`."""
+        self._deadline = Deadline(options.limits.seconds)
+        check = adapt(file.instance(name, options.settings))
+        should_hold = ExpectHolds() in expectations.wanted(check.expectations)
+        search = evolve(
+            options.search,
+            keep_going=False,
+            stop_at_failure=False,
+            unexpected_only=True,
+            until=(ANY_VIOLATION,) if should_hold else (),
+            hunt=None,
+        )
+        return self._search(check, f"{name} {' '.join(options.words)}", search)
+
+    def _time_limit(self) -> AbstractContextManager[None]:
+        """Searches watch their limit themselves. This stops all that is evaluated around them."""
+        return stopping_when(self._is_over, TRACE_GRACE_SECONDS)
+
+    def _is_over(self) -> bool:
+        return self.reporter.should_stop() or self._deadline.has_expired
+
+
+def _are_known(check: Check, names: Sequence[str]) -> bool:
+    """Return true if every name is a property of the check, `deadlock` or a runtime error."""
+    known = [*(each.name for each in check.model.properties), "deadlock", *ERROR_KINDS]
+    return all(name in known for name in names)

@@ -1,0 +1,96 @@
+"""Finds the vacuous properties and unused actions of a file, from the outcomes of its checks.
+
+The checks may have run in workers of pytest. An outcome cannot be sent, because its check holds
+functions, so `coverage_data` extracts the part that these warnings depend on.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from attrs import astuple, evolve
+
+from modelcheck.checking.options import CheckOptions
+from modelcheck.core.model.model import Check, has_only_scenarios
+from modelcheck.core.results.caveats import Gap
+from modelcheck.core.results.outcome import Coverage, Outcome, PropertyResult, Stats, Verdict
+from modelcheck.language.loading.file import File
+from modelcheck.report.lint.accepted import acceptance_of
+from modelcheck.report.lint.hollow import hollow_warnings
+from modelcheck.report.lint.vacuity import file_warnings
+from modelcheck.support.diagnostics import Diagnostic, Severity
+from modelcheck.support.limits import Stop, StopReason
+
+
+def vacuity_of(file: File, outcomes: Sequence[Outcome], options: CheckOptions) -> list[Diagnostic]:
+    """Return the findings as warnings or as errors, as `options.vacuity` says."""
+    is_whole_file = len(outcomes) == len(file.checks) and not options.settings
+    if options.vacuity == "off" or (options.vacuity is None and not is_whole_file):
+        return []
+    as_errors = options.vacuity == "error"
+    found = file_warnings(outcomes, error=as_errors)
+    return found + [
+        evolve(warning, severity=Severity.ERROR) if as_errors else warning
+        for warning in hollow_warnings(outcomes, file.rule_guards, found)
+        if warning.primary is None or acceptance_of(warning.id, warning.primary.span) is None
+    ]
+
+
+def vacuity_gap(outcomes: Sequence[Outcome], options: CheckOptions) -> Gap | None:
+    """Return a gap if vacuity is to be an error, but a limit has prevented its analysis.
+
+    A check that has found its expected violation passes even if a limit then stops it. If some
+    check does not pass, the file does not either, and no gap is needed.
+    """
+    if options.vacuity != "error" or not all(each.as_expected for each in outcomes):
+        return None
+    for outcome in outcomes:
+        check = outcome.check
+        if outcome.limits and not has_only_scenarios(check.expectations):
+            return Gap(None, f"vacuity was not examined, because a limit stopped `{check.name}`")
+    return None
+
+
+def coverage_data(outcome: Outcome) -> dict[str, Any]:
+    """Return all that `vacuity_of` reads of an outcome, apart from its check, as JSON data."""
+    return {
+        "complete": outcome.complete,
+        "limits": [stop.reason.name for stop in outcome.limits],
+        "as_expected": outcome.as_expected,
+        "outside": outcome.outside,
+        "enabled": dict(outcome.stats.enabled),
+        "results": [
+            {
+                "name": result.name,
+                "kind": result.kind,
+                "verdict": result.verdict.value,
+                "steps": result.steps,
+                "coverage": [astuple(line) for line in result.coverage],
+            }
+            for result in outcome.results
+        ],
+    }
+
+
+def from_coverage_data(check: Check, data: dict[str, Any]) -> Outcome:
+    """Rebuild an outcome for `vacuity_of`. It has no traces and no counts of states."""
+    results = (
+        PropertyResult(
+            each["name"],
+            each["kind"],
+            Verdict(each["verdict"]),
+            steps=each["steps"],
+            coverage=tuple(Coverage(*line) for line in each["coverage"]),
+        )
+        for each in data["results"]
+    )
+    return Outcome(
+        check=check,
+        stats=Stats(distinct=0, generated=0, depth=0, enabled=tuple(data["enabled"].items())),
+        complete=data["complete"],
+        limits=tuple(Stop(StopReason[name]) for name in data["limits"]),
+        results=tuple(results),
+        as_expected=data["as_expected"],
+        outside=data["outside"],
+    )

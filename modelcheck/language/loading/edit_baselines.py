@@ -1,0 +1,91 @@
+"""Lists the baselines of a check in which recent edits of its files are undone.
+
+Edits are undone one at a time, so that a harmless edit is not blamed together with a harmful one.
+Then come combinations, for edits that belong together, such as the two halves of a moved line.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import cache, partial
+from itertools import combinations
+
+from modelcheck.core.model.model import Action, Baseline, Check
+from modelcheck.core.model.settings import Undone
+from modelcheck.core.model.visit import walk
+from modelcheck.language.loading import import_paths, shipped
+from modelcheck.language.loading.edits import LineEdit, edits_since, without_edits
+from modelcheck.language.loading.long_chains import rejecting_long_chains
+from modelcheck.language.loading.versions import Texts, Versions
+from modelcheck.language.parse.stored import parse, parse_library
+from modelcheck.language.resolve.baselines import use_at
+from modelcheck.language.resolve.file import Parsed, ResolvedFile, resolve
+from modelcheck.language.resolve.instance import Overrides, instantiate
+from modelcheck.support.source import Spanned, real_path
+
+_MOST_BASELINES = 16
+"""Each costs as much as loading the file. This is enough for every combination of four edits."""
+
+
+def edit_baselines(
+    file: ResolvedFile,
+    versions: Versions,
+    name: str,
+    overrides: Overrides,
+    actions: Sequence[Action],
+) -> Iterator[Baseline]:
+    """Yield the baselines of the check `name`: fewest edits first, then the newest version first.
+
+    actions  those of the trace. The edits in their code are tried before the others
+    """
+    spans = (each.span for each in walk(tuple(actions)) if isinstance(each, Spanned))
+    executed = {(each.source, each.line) for each in spans if each is not None}
+
+    def is_elsewhere(edit: LineEdit) -> bool:
+        nearby = range(edit.lines.start - 1, edit.lines.stop + 1)
+        return executed.isdisjoint((edit.source, line) for line in nearby)
+
+    by_version = [sorted(_edits(file, each), key=is_elsewhere) for each in versions.earlier]
+    for edits in _combinations(by_version):
+        places = tuple(each.span for each in edits)
+        before = " ".join(line.strip() for each in edits for line in each.old)
+        stage = use_at(file.module, places)
+        undone = Undone("edit", "edit", before=before, places=places, stage=stage)
+        yield undone, partial(_check_without, file, edits, name, overrides)
+
+
+def _edits(file: ResolvedFile, earlier: Texts) -> Iterator[LineEdit]:
+    for source in file.sources:
+        yield from edits_since(earlier.get(source.real_path, source.text), source)
+
+
+def _combinations(by_version: Sequence[Sequence[LineEdit]]) -> list[tuple[LineEdit, ...]]:
+    """List the sets of edits to undo. Those of different versions may overlap, and do not mix."""
+    found: list[tuple[LineEdit, ...]] = []
+    for size in range(1, max(map(len, by_version)) + 1):
+        for edits in (each for version in by_version for each in combinations(version, size)):
+            if edits not in found:
+                found.append(edits)
+            if len(found) == _MOST_BASELINES:
+                return found
+    return found
+
+
+@rejecting_long_chains()
+def _check_without(
+    file: ResolvedFile, edits: Sequence[LineEdit], name: str, overrides: Overrides
+) -> Check | None:
+    """Build a check with edits undone; None if they have added it. Raises SpecError."""
+    sources = {each.real_path: each for each in file.sources}
+
+    @cache
+    def parsed(path: str) -> Parsed:
+        source = without_edits(sources[path], edits)
+        return source, (parse_library if shipped.is_library(source) else parse)(source)
+
+    def read(importing: str, path: str) -> Parsed | None:
+        found = import_paths.find_import(importing, path)
+        return parsed(real_path(found)) if found and real_path(found) in sources else None
+
+    earlier = resolve(*parsed(file.source.real_path), read, is_verified=shipped.is_library)
+    return instantiate(earlier, name, overrides) if name in earlier.table.checks else None

@@ -1,0 +1,340 @@
+"""A loaded model file, and the instantiation of its checks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cache, partial
+from typing import TYPE_CHECKING
+
+from attrs import evolve, field
+
+from modelcheck.core.model.model import Action, Baseline, Check, ExpectProperty
+from modelcheck.core.model.settings import Settings, SettingsLike, as_names
+from modelcheck.language.loading import shipped
+from modelcheck.language.loading.long_chains import rejecting_long_chains
+from modelcheck.support.diagnostics import Diagnostic, SpecError, hint
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.recursion import deep_recursion
+from modelcheck.support.source import Span
+
+if TYPE_CHECKING:
+    from modelcheck.core.model.capacities import Inferred
+    from modelcheck.core.model.view import Change
+    from modelcheck.language.loading.versions import Versions
+    from modelcheck.language.parse import tree
+    from modelcheck.language.resolve.file import CheckInfo, ProofInfo, ResolvedFile
+
+
+@frozen
+class File:
+    """A parsed and resolved model file, from which checks can be instantiated.
+
+    Iterating goes through the names of its checks, and `file[name]` is a check.
+
+    >>> file = load("fencing/fenced_leader")
+    >>> file.protocol, list(file)
+    ('FencedLeader', ['fenced', 'read_before_fence', 'reused_token'])
+    """
+
+    path: str
+    resolved: ResolvedFile
+    versions: Versions | None = field(default=None, eq=False, repr=False)
+
+    @property
+    def protocol(self) -> str | None:
+        """The protocol's name, None for a library."""
+        return self.resolved.protocol
+
+    @property
+    def syntax(self) -> tree.File:
+        """The file's syntax tree."""
+        assert self.resolved.module.file is not None
+        return self.resolved.module.file
+
+    @property
+    def about(self) -> str:
+        """The first paragraph of the file's doc comment, in one line; "" without one.
+
+        >>> load("fencing/fenced_leader").about.partition(":")[0]
+        'Fencing tokens'
+        """
+        return " ".join((self.syntax.doc or "").split("\n\n")[0].split())
+
+    @property
+    def checks(self) -> tuple[CheckInfo, ...]:
+        """The descriptions of the file's checks, in source order."""
+        return self.resolved.checks
+
+    @property
+    def proofs(self) -> tuple[ProofInfo, ...]:
+        """The descriptions of the file's proofs, in source order."""
+        return self.resolved.proofs
+
+    @property
+    def warnings(self) -> tuple[Diagnostic, ...]:
+        """The warnings that were found while resolving the file."""
+        return self.resolved.warnings
+
+    @property
+    def reachable(self) -> frozenset[str]:
+        """The names of the file's own `reachable` properties."""
+        from modelcheck.language.parse import tree
+
+        declared = self.syntax.declarations
+        return frozenset(each.name.name for each in declared if isinstance(each, tree.Reachable))
+
+    @property
+    def properties(self) -> frozenset[str]:
+        """The names of the file's properties, not including deadlock and runtime errors."""
+        return frozenset(self.resolved.table.properties)
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(each.name for each in self.checks)
+
+    def require_checks(self) -> None:
+        """Raises SpecError if the file has no checks: running nothing must not count as success.
+
+        >>> load("fencing/fenced_leader").require_checks()
+        """
+        if not self.checks:
+            library = self.protocol is None
+            raise SpecError([no_checks(self.path, library=library, unset=self.resolved.unset)])
+
+    @rejecting_long_chains()
+    def proof_errors(self) -> tuple[Diagnostic, ...]:
+        """Return the errors for which `prove` would reject a proof. They do not affect checks.
+
+        >>> load("commit/two_phase").proof_errors()
+        ()
+        """
+        from modelcheck.language.resolve.proof import open_proof
+
+        errors: dict[object, Diagnostic] = {}
+        for each in self.proofs:
+            try:
+                open_proof(self.resolved, each.name)
+            except SpecError as spec_error:
+                for error in spec_error.diagnostics:
+                    errors.setdefault(error.order, error)
+        return tuple(errors.values())
+
+    def __getitem__(self, name: str) -> Check:
+        """Instantiate the check `name` with the file's own settings. Raises SpecError."""
+        return self.instance(name)
+
+    @rejecting_long_chains()
+    def instance(
+        self,
+        name: str,
+        settings: SettingsLike = None,
+        *,
+        shown: Sequence[str] = (),
+        private: bool = False,
+        changes: Sequence[Change] = (),
+    ) -> Check:
+        """Instantiate the check `name`, overriding some of its settings. Raises SpecError.
+
+        settings  parameters and sorts by name, each with a number, a Boolean or the text of an
+                  expression; or `Settings`, which can also remove rules and set fault budgets
+        shown     expressions that traces show beside the state; they may name members, `n1.role`
+        private   whether traces show the private variables of modules
+        changes   each replaces an argument of a `use`, as the `changes` of the check's model do
+
+        Raises TypeError if `settings` has another shape, and ValueError if it has restrictions.
+
+        >>> file = load("fencing/fenced_leader")
+        >>> file.instance("fenced", {"Node": 1}).model.settings.values
+        {'Node': 1, 'MAX_TOKEN': 2, 'MAX_VALUE': 2}
+        >>> print(file.instance("fenced", Settings(budgets={"crash": 1})).model.settings)
+        Node = 2, MAX_TOKEN = 2, MAX_VALUE = 2, faults crash = 1
+        """
+        from modelcheck.language.loading.settings import as_overrides
+        from modelcheck.language.loading.stage_baselines import stage_baselines
+        from modelcheck.language.parse.fragments import parse_term
+        from modelcheck.language.resolve.instance import instantiate
+
+        check_info(self, name)
+        overrides = as_overrides(Settings.of(settings))
+        overrides = evolve(overrides, changed=tuple(map(_as_argument, changes)))
+        terms = tuple((text, parse_term(text, f"--show {text}")) for text in as_names(shown))
+        check = instantiate(self.resolved, name, evolve(overrides, shown=terms, private=private))
+        if changes:  # the settings alone would not give this check again
+            return check
+
+        def edits(actions: Sequence[Action]) -> Iterator[Baseline]:
+            from modelcheck.language.loading.edit_baselines import edit_baselines
+
+            if self.versions is not None:
+                yield from edit_baselines(self.resolved, self.versions, name, overrides, actions)
+
+        @cache  # a sink often violates several properties
+        def changed(change: Change) -> Check:
+            sinks = frozenset(check.model.summaries)
+            for_replay = evolve(overrides, changed=(_as_argument(change),), compared_modules=sinks)
+            with rejecting_long_chains():
+                return instantiate(self.resolved, name, for_replay)
+
+        return evolve(
+            check,
+            edits=edits,
+            stage_settings=partial(stage_baselines, self.syntax, check.model, changed),
+            origin=CheckOrigin(self, Settings.of(settings)),
+        )
+
+    @property
+    def rules(self) -> tuple[str, ...]:
+        """The names of the rules that a check may remove.
+
+        >>> load("zoo/commit_broadcast").rules
+        ('tells_first',)
+        """
+        return tuple(self.resolved.table.rules)
+
+    @property
+    @deep_recursion()
+    def rule_guards(self) -> dict[str, list[Span]]:
+        """The lines of each of the file's own named rules that consists only of `when` lines.
+
+        >>> file = load("zoo/commit_broadcast")
+        >>> set(file.rule_guards) <= set(file.rules)
+        True
+        """
+        from modelcheck.language.resolve.declarations.rules import rule_guards
+
+        return rule_guards(self.resolved.module)
+
+
+@frozen
+class CheckOrigin:
+    """The value of `Check.origin`: a check's file, and the settings that override the file's."""
+
+    file: File
+    settings: Settings
+
+
+def saved_after(file: File, previous: File | None) -> File:
+    """Return a file that remembers its previous save, so that a failure can name the edit."""
+    if previous is None or previous.versions is None:
+        return file
+    return evolve(file, versions=previous.versions.followed_by(file.resolved.sources))
+
+
+def check_info(file: File, name: str) -> CheckInfo:
+    """Return the description of the check `name`. Raises SpecError."""
+    for each in file.checks:
+        if each.name == name:
+            return each
+    raise SpecError([unknown_check(name, [file])])
+
+
+def selected_checks(file: File, names: Sequence[str]) -> list[str]:
+    """Return the named checks in file order, or all checks if there are no names."""
+    return [check.name for check in file.checks if not names or check.name in names]
+
+
+@rejecting_long_chains()
+def interpreted_instance(
+    file: File,
+    name: str,
+    settings: Settings,
+    capacities: Mapping[Inferred, int],
+) -> Check:
+    """Instantiate a check for the interpreter alone, without the native engine's size limits.
+
+    capacities  the sizes of inferred bounds; those that are missing get a default
+    """
+    from modelcheck.language.loading.settings import as_overrides
+    from modelcheck.language.resolve.instance import instantiate
+
+    check_info(file, name)
+    overrides = evolve(as_overrides(settings), interpreted=True)
+    return instantiate(file.resolved, name, overrides, dict(capacities))
+
+
+@rejecting_long_chains()
+def instance_for_verdicts(
+    file: File,
+    name: str,
+    settings: Settings,
+    changes: Sequence[Change],
+    *,
+    is_described: bool = True,
+) -> Check:
+    """Instantiate a check with other arguments for its modules. Raises SpecError.
+
+    It is faster than `File.instance`, because it leaves out what only the report of a trace needs.
+
+    is_described  if false, the model has no `module_settings` and no assumptions either
+    """
+    from modelcheck.language.loading.settings import as_overrides
+    from modelcheck.language.resolve.instance import instantiate
+
+    check_info(file, name)
+    changed = tuple(map(_as_argument, changes))
+    overrides = evolve(
+        as_overrides(settings), changed=changed, verdicts_only=True, is_described=is_described
+    )
+    return instantiate(file.resolved, name, overrides)
+
+
+def _as_argument(change: Change) -> tuple[str, tree.ValueBinding]:
+    from modelcheck.language.parse import tree
+    from modelcheck.language.parse.fragments import parse_term
+
+    value = parse_term(change.value, str(change))
+    setting = tree.Identifier(change.setting, span=value.span)
+    return change.module, tree.ValueBinding(setting, None, value, span=value.span)
+
+
+def sort_sizes(file: File, name: str) -> dict[str, int]:
+    """Return the sizes that a check gives to the sorts, without building it. Raises SpecError."""
+    from modelcheck.language.resolve.instance import sizes_and_budgets
+
+    sizes, _ = sizes_and_budgets(file.resolved, name)
+    return {each: size for each, size in sizes.items() if file.resolved.unset.get(each)}
+
+
+def unknown_check(name: str, files: Sequence[File]) -> Diagnostic:
+    """Build the error for an unknown check name, with a hint if the name is a property's."""
+    from modelcheck.support.text import command_line
+
+    names = [each for file in files for each in file]
+    for file in files:
+        if name in file.properties and file.checks:
+            about = [
+                check
+                for check in file.checks
+                for each in check.expectations
+                if isinstance(each, ExpectProperty) and each.name == name
+            ]
+            having = [each for each in file.checks if name not in each.settings.left_out]
+            check = (about or having or file.checks)[0].name
+            trace = command_line(["modelcheck", "trace", shipped.called(file.path), check, name])
+            return Diagnostic(
+                "unknown-check",
+                f"`{name}` is a property, not a check",
+                help=(f"`{trace}` shows its result in a check",),
+            )
+    help = hint(name, names)
+    return Diagnostic("unknown-check", f"no check `{name}`", help=(help,) if names else ())
+
+
+def no_checks(path: str, *, library: bool, unset: Mapping[str, bool] | None = None) -> Diagnostic:
+    """Build the error for a file that has no checks.
+
+    unset  the names that a check must set, each with true if it is a sort
+    """
+    if library:
+        return Diagnostic(
+            "no-checks",
+            f"`{path}` is a library: it has no checks",
+            notes=("it is checked by the protocols that import it",),
+            help=("a protocol begins with `protocol Name`; `modelcheck new` creates an example",),
+        )
+    settings = [f"{name} = {2 if is_sort else '...'}" for name, is_sort in (unset or {}).items()]
+    lines = ["check small", *filter(None, [", ".join(settings)]), "expect holds"]
+    return Diagnostic(
+        "no-checks",
+        f"`{path}` has no checks",
+        help=("a check says what to search and what to expect; add one:\n\n" + "\n  ".join(lines),),
+    )

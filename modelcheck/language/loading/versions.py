@@ -1,0 +1,47 @@
+"""The earlier versions of a model file and its imports: previous saves, and Git's `HEAD`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import cached_property
+from pathlib import Path
+from typing import TypeAlias
+
+from modelcheck.language.loading import shipped
+from modelcheck.support.lazy_attrs import define
+from modelcheck.support.source import Source
+
+_MOST_SAVES = 5
+"""More than one save is kept, so that an edit is still named after a later, unrelated one."""
+
+Texts: TypeAlias = Mapping[str, str]
+"""One version of a model: the text of each of its files, by real path."""
+
+
+@define(eq=False)
+class Versions:
+    """The history of a model that was read from disk. Git is not asked before `earlier` is read.
+
+    sources  the file and its imports, as they are now
+    saves    the versions that this process has loaded before, newest first
+    """
+
+    sources: Sequence[Source]
+    saves: Sequence[Texts] = ()
+
+    def followed_by(self, sources: Sequence[Source]) -> Versions:
+        """Return the history after the model was loaded again."""
+        last = {each.real_path: each.text for each in self.sources}
+        older = [each for each in self.saves if each != last]
+        return Versions(sources, [last, *older][:_MOST_SAVES])
+
+    @cached_property
+    def earlier(self) -> list[Texts]:
+        """The saves, newest first, and then the committed version. Each may lack some files."""
+        from modelcheck.language.loading.git_head import committed
+
+        head: dict[str, str] = {}
+        for source in self.sources:
+            if not shipped.is_library(source) and (data := committed(Path(source.real_path))):
+                head[source.real_path] = data.decode("utf-8-sig", errors="replace")
+        return [*self.saves, head]

@@ -1,0 +1,166 @@
+"""Elaborates fairness declarations: `fair`, `fair per`, `fair one of` and `fair process`.
+
+Each fair action gets a `Fairness(strong, per, among)`. `per` has the positions of the parameters
+for whose values fairness is assumed separately; a plain `fair` means all of them. `among` names the
+actions that share one assumption, which a step of any of them satisfies.
+
+For `send(n in Node, m in Msg)`, a plain `fair` has `per == (0, 1)`: no message of any node is put
+off for ever. `fair per n` has `per == (0,)`: each node sends something, but may avoid one message.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from attrs import evolve
+
+from modelcheck.core.model import terms as core
+from modelcheck.core.model.model import Action, Fairness
+from modelcheck.core.model.types import identity
+from modelcheck.language.parse import tree
+from modelcheck.support.diagnostics import Collector, Label, Severity, hint
+
+
+def fairness_of(
+    declared: tree.Action, binders: tuple[core.Binder, ...], collector: Collector
+) -> Fairness | None:
+    """Return the fairness that an action's own declaration asks for; None if it is not fair."""
+    fairness = declared.fairness
+    if fairness is None:
+        return None
+    if fairness.per is None:
+        _warn_of_wide_fairness(collector, declared, binders)
+        return Fairness(fairness.strong, tuple(range(len(binders))))
+    return Fairness(fairness.strong, _positions(fairness, declared.name.name, binders, collector))
+
+
+def share_fairness(group: tree.FairGroup, actions: list[Action], collector: Collector) -> None:
+    """Give the actions named by a `fair one of` their shared fairness, in place in `actions`."""
+    numbers = {action.name: number for number, action in enumerate(actions)}
+    among = tuple(name for name in numbers if any(each.name == name for each in group.actions))
+    types = set[tuple[object, ...]]()
+    for each in group.actions:
+        if each.name not in numbers:
+            help_ = hint(each.name, numbers)
+            collector.error(
+                "unknown-action", f"unknown action `{each.name}`", each.span, help=(help_,)
+            )
+            continue
+        action = actions[numbers[each.name]]
+        per = _positions(group.fairness, each.name, action.binders, collector)
+        if len(per) == len(group.fairness.per or ()):
+            types.add(tuple(identity(action.binders[position].type) for position in per))
+        if action.fault:
+            _reject_action(
+                each,
+                "is a fault and cannot be fair",
+                "remove it from the list: a fault is never guaranteed to happen",
+                collector,
+            )
+        elif action.fairness is not None:
+            _reject_action(
+                each,
+                "is already fair",
+                "declare the fairness of an action in only one place",
+                collector,
+            )
+        elif len(types) > 1:
+            advice = "give the parameters named after `per` the same types in all listed actions"
+            _reject_action(each, "has `per` parameters of different types", advice, collector)
+        fairness = Fairness(group.fairness.strong, per, among)
+        actions[numbers[each.name]] = evolve(action, fairness=fairness)
+
+
+def make_process_fair(process: tree.Process, actions: list[Action], collector: Collector) -> None:
+    """Apply `fair process`, in place in `actions`, to the steps that have no fairness of their own.
+
+    They share one assumption for each member. So the process does not stop while it can take a
+    step, but it need not be fair to the branches of an `either` or to the values of a parameter.
+    A step that changes nothing satisfies the assumption too, or else an endless retry would count
+    as unfair just because its loop has only one action.
+    """
+    if process.fairness is None:
+        return
+    steps = {each.name.name for each in process.actions if not each.fault}
+    among = tuple(each.name for each in actions if each.name in steps and each.fairness is None)
+    _validate_alternatives(process, steps, among, collector)
+    # If each member runs the process, the member is the first parameter of every step.
+    per = (0,) if process.member else ()
+    fairness = Fairness(process.fairness.strong, per, among, counts_stuttering=True)
+    actions[:] = (evolve(e, fairness=fairness) if e.name in among else e for e in actions)
+
+
+def _validate_alternatives(
+    process: tree.Process, steps: Collection[str], among: Collection[str], collector: Collector
+) -> None:
+    """Report a step with its own fairness that the process can repeat in place of those `among`.
+
+    Such a run is fair to the process, but not to the steps `among`, so it would be ignored. Under
+    weak fairness they must stay enabled meanwhile, which takes an `either` that offers both.
+    """
+    assert process.fairness is not None
+    eithers = (each for each in tree.nodes(process.body) if isinstance(each, tree.Either))
+    offers = [[b[0] for b in each.branches if isinstance(b[0], tree.Action)] for each in eithers]
+    for offer in [list(process.actions)] if process.fairness.strong else offers:
+        names = [each.name for each in offer if each.name.name in steps]
+        own = next((each for each in names if each.name not in among), None)
+        other = next((each for each in names if each.name in among), None)
+        if own and other:
+            collector.error(
+                "mixed-fairness",
+                f"`{own.span.text}` has its own fairness, but its alternative "
+                f"`{other.span.text}` has that of the process",
+                own.span,
+                labels=(Label(other.span, "this would be assumed to happen eventually"),),
+                notes=(f"a fair process may prefer `{own.span.text}` forever",),
+                help=(
+                    f"remove the fairness of `{own.span.text}`, or declare the fairness of each "
+                    "action in place of that of the process",
+                ),
+            )
+
+
+def _reject_action(name: tree.Identifier, reason: str, advice: str, collector: Collector) -> None:
+    collector.error("fair-one-of", f"`{name.name}` {reason}", name.span, help=(advice,))
+
+
+def _positions(
+    fairness: tree.Fairness, action: str, binders: tuple[core.Binder, ...], collector: Collector
+) -> tuple[int, ...]:
+    """Return the positions of the parameters named after `per`; report and omit unknown ones."""
+    names = [binder.name for binder in binders]
+    per = fairness.per or ()
+    for each in per:
+        if each.name not in names:
+            collector.error(
+                "unknown-per",
+                f"`{action}` has no parameter `{each.name}`",
+                each.span,
+                help=("`per` must name parameters of the action",),
+            )
+    return tuple(names.index(each.name) for each in per if each.name in names)
+
+
+def _warn_of_wide_fairness(
+    collector: Collector, declared: tree.Action, binders: tuple[core.Binder, ...]
+) -> None:
+    for written, binder in zip(declared.binders, binders, strict=True):
+        if isinstance(binder.domain, core.Subsets | core.Interval):
+            what = "a subset" if isinstance(binder.domain, core.Subsets) else "an index"
+            others = [b.name for b in binders if b is not binder]
+            collector.error(
+                "fairness-per-choice",
+                f"fairness applies separately to each value of `{binder.name}`, which is {what}",
+                written.span,
+                notes=(
+                    "this assumes that every single value is eventually chosen, which a real "
+                    "scheduler does not guarantee",
+                ),
+                help=(
+                    f"name only the parameters that need fairness: `fair per {', '.join(others)} "
+                    "action`"
+                    if others
+                    else f"make the action fair as a whole: `fair one of {declared.name.name}`",
+                ),
+                severity=Severity.WARNING,
+            )

@@ -1,0 +1,319 @@
+"""Decides which connections each `lose` of a process crashes, from the calls of that process.
+
+A module may keep state, such as locks, for each value of a client type. If the process `relay`
+calls `db.begin(Relay)` and nothing else uses `Relay`, then the process *owns* that *connection*,
+and the crash `lose relay` applies to `Relay` too.
+
+Where the calls do not decide it, the file must say what it means: by a `lose` of the connection
+beside that of the process, or by `lose only`. To guess would be unsound either way: state that
+survives a crash hides bugs, and so does a lock that a crash releases by mistake.
+
+use     a call of a module, or an access to a volatile variable, for some client
+shape   what the text shows of that client's value: a pattern such as `Pooled(_, true)`
+rival   a use of a possibly equal value by another process, or by an action outside processes
+beside  in the same block, or in one around or inside it
+
+A part of a shape is `Known` (a literal or constructor), `Unknown.MEMBER` (the member that runs the
+process), `Unknown.VARYING` (a constant that depends on a setting or on the path taken) or
+`Unknown.ANY`. `parts` yields the whole shape first. `use.module` is the module instance that is
+called, or "" for a variable, and `use.writes` is false for a read or the call of a `let`.
+
+A `Crash` is one `lose`. Its `member` is the expression `n` of `lose n`, or None if it names a group
+or a module. `groups` are those whose processes it restarts, `module` is the instance that it
+crashes, if any, and `place.instance` is the one in whose text it stands ("" for the protocol).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import cached_property
+
+from modelcheck.core.model import statements as stmt
+from modelcheck.core.model import terms as core
+from modelcheck.core.model.model import Action
+from modelcheck.core.model.types import Type, Union, origin_of
+from modelcheck.core.model.variables import is_named_after
+from modelcheck.core.model.visit import walk
+from modelcheck.language.resolve.declarations.client_uses import ClientUse, ClientUses
+from modelcheck.language.resolve.declarations.lose import Crash
+from modelcheck.language.resolve.expressions.context import shortened
+from modelcheck.language.resolve.symbols.facts import Declared
+from modelcheck.language.resolve.symbols.names import Module
+from modelcheck.language.resolve.symbols.processes import ProcessEntity
+from modelcheck.language.resolve.symbols.shapes import (
+    Known,
+    OwnedConnection,
+    Shape,
+    Unknown,
+    overlap,
+    parts,
+    shown,
+)
+from modelcheck.language.resolve.symbols.types import spelled
+from modelcheck.language.resolve.symbols.variables import is_member
+from modelcheck.support.diagnostics import Collector, Label, Severity
+from modelcheck.support.lazy_attrs import define
+from modelcheck.support.source import one_line
+
+
+@define(eq=False)
+class Ownership:
+    """The analysis of one protocol, whose actions have been type-checked without errors.
+
+    crashes  all its `lose` statements, also those of modules
+    keys     each type with volatile variables or an `on lose` block, and the instance with these
+    """
+
+    protocol: Module
+    actions: Sequence[Action]
+    crashes: Sequence[Crash]
+    keys: Sequence[tuple[Type, str]]
+    collector: Collector
+
+    @cached_property
+    def _finder(self) -> ClientUses:
+        nodes = walk(tuple(self.actions), terms=False)
+        effects = (each for each in nodes if isinstance(each, stmt.Effect))
+        return ClientUses(self.keys, {Declared(each.module, each.span): each for each in effects})
+
+    def connections(self) -> dict[Declared, list[OwnedConnection]]:
+        """Return the connections of each `lose` that has any, and report the undecided ones."""
+        found = {}
+        if any(not self._has_owner(key) for key, _ in self.keys):
+            for crash in self.crashes:
+                if not crash.statement.only and (owned := self._connections_of(crash)):
+                    found[crash.place] = owned
+        return found
+
+    def _connections_of(self, crash: Crash) -> list[OwnedConnection]:
+        """Return the connections that a `lose` crashes implicitly; none after an ambiguity."""
+        processes = [each for each in self.protocol.processes if each.owner in crash.groups]
+        owned: list[OwnedConnection] = []
+        undecided: list[tuple[ClientUse, ClientUse | None]] = []
+        for use in (use for each in processes for use in self._uses_by_process[each]):
+            if self._belongs_to_member(use) or not _may_be_own(use, crash):
+                continue
+            rivals = [
+                each for each in self._uses_by_other_processes(processes) if _contests(each, use)
+            ]
+            if not use.writes and any(e.writes and isinstance(e.shape, Known) for e in rivals):
+                continue  # it only looks at the connection of another process
+            rivals += (each for _, each in self._uses_by_plain_actions if _contests(each, use))
+            # The declaration of the type. Only a union or a named range has one.
+            origin = origin_of(use.type)
+            if origin is None or rivals or not _is_definite(use, crash):
+                undecided.append((use, next(iter(rivals), None)))
+            elif self._is_sometimes_named(use, crash):
+                self._reject(crash, use, None)
+                return []
+            elif other := self._overlapping_lose(use, crash):
+                self._reject_overlap(crash, use, other)
+                return []
+            else:
+                owned.append(OwnedConnection(origin, use.shape))
+        if crash.member is None:
+            undecided += ((use, None) for use in self._possible_uses_by_group(crash))
+
+        named = [e.member for e in self.crashes if e.member and e.is_beside(crash)]
+        # The file settles an undecided use by a `lose` of that value beside this one.
+        for use, rival in undecided:
+            shapes = (shape for _, shape in self._loses_beside(crash, use.type))
+            if not any(overlap(each, use.shape) for each in shapes):
+                self._reject(crash, use, rival)
+                return []
+        if crash.member is None:
+            self._warn_of_spared_state(crash, owned, named)
+        # An `on lose` block must not run twice for a connection that the file crashes itself.
+        written = [(origin_of(each.type), self._finder.shape(each, {})) for each in named]
+        return [each for each in dict.fromkeys(owned) if each not in written]
+
+    def _is_sometimes_named(self, use: ClientUse, crash: Crash) -> bool:
+        """Return true if a value has its own `lose` beside a crash, which may not be executed."""
+        for other, shape in self._loses_beside(crash, use.type):
+            # It must be in the same block or one around it, and no named rule that a check can
+            # remove.
+            is_certain = other.block.contains(crash.block) and other.statement.rule is None
+            if shape == use.shape and not is_certain:
+                return True
+        return False
+
+    def _overlapping_lose(self, use: ClientUse, crash: Crash) -> Crash | None:
+        """Return a `lose` beside a crash that may or may not name an owned connection.
+
+        To crash the connection as well could run its `on lose` block twice, and not to crash it
+        could let its state survive.
+        """
+        for other, shape in self._loses_beside(crash, use.type):
+            if overlap(shape, use.shape):
+                is_same_value = shape == use.shape and not _has_part(use, Unknown.ANY)
+                if not is_same_value:
+                    return other
+        return None
+
+    def _loses_beside(self, crash: Crash, type_: Type) -> Iterator[tuple[Crash, Shape]]:
+        """Yield each `lose` of a value of a type beside a crash, with the shape of that value."""
+        for other in self.crashes:
+            if other.member and other.is_beside(crash) and is_member(other.member.type, type_):
+                yield other, self._finder.shape(other.member, {})
+
+    @cached_property
+    def _uses_by_process(self) -> dict[ProcessEntity, list[ClientUse]]:
+        found = {}
+        for process, lowered in zip(self.protocol.processes, self.protocol.lowered, strict=True):
+            steps = [each for each in self.actions if each.name in lowered.steps]
+            found[process] = self._finder.of_process(process, steps)
+        return found
+
+    def _uses_by_other_processes(self, processes: Sequence[ProcessEntity]) -> Iterator[ClientUse]:
+        for process, uses in self._uses_by_process.items():
+            if process not in processes:
+                yield from uses
+
+    @cached_property
+    def _uses_by_plain_actions(self) -> list[tuple[Action, ClientUse]]:
+        """The uses by the protocol's own actions outside processes. A fault is nobody's step."""
+        steps = {name for each in self.protocol.lowered for name in each.steps}
+        own = (each for each in self.actions if "." not in each.name and not each.fault)
+        plain = (each for each in own if each.name not in steps)
+        return [(action, use) for action in plain for use in self._finder.of_action(action)]
+
+    def _possible_uses_by_group(self, crash: Crash) -> list[ClientUse]:
+        """Return the calls by actions that may be those of a group, as they use its variables."""
+        found = []
+        for action, use in self._calls_outside_processes():
+            nodes = (each for each in walk(action) if isinstance(each, core.Read | stmt.Place))
+            if any(e.variable.owner in crash.groups and not e.variable.module for e in nodes):
+                found.append(use)
+        return found
+
+    def _calls_outside_processes(self) -> Iterator[tuple[Action, ClientUse]]:
+        """Yield the calls of modules whose client is a constant that no process or member owns."""
+        of_processes = [use for uses in self._uses_by_process.values() for use in uses]
+        for action, use in self._uses_by_plain_actions:
+            if not use.module or not isinstance(use.shape, Known) or self._belongs_to_member(use):
+                continue
+            if not any(each.writes and _contests(each, use) for each in of_processes):
+                yield action, use
+
+    def _possible_connections(self, crash: Crash, key: Union) -> Iterator[str]:
+        """Yield the values that a reader may take for connections of a group, without evidence."""
+        target = crash.statement.owner.span.text
+        yield from (each.name for each in key.variants if is_named_after(each.name, target))
+        has_process = any(each.owner in crash.groups for each in self.protocol.processes)
+        if not (has_process or crash.module or crash.place.instance):
+            # Nothing says which actions are those of such a group.
+            for _, use in self._calls_outside_processes():
+                if is_member(use.type, key):
+                    yield shown(use.shape, key)
+
+    def _has_owner(self, type_: Type) -> bool:
+        """Return true if each value of a type runs a process, or is a part of a module."""
+        if (origin := origin_of(type_)) and origin.instance:
+            return True
+        keys = (each.owner.key for each in self.protocol.processes)
+        return any(key is not None and is_member(type_, key) for key in keys)
+
+    def _belongs_to_member(self, use: ClientUse) -> bool:
+        """Return true if a value is or contains a member, whose `lose` applies to it anyway."""
+        lost = [each.member.type for each in self.crashes if each.member]
+        for position, (shape, type_) in enumerate(parts(use.shape, use.type)):
+            if self._has_owner(type_):
+                return True
+            # A fault that cuts any connection says nothing about whose the connection is.
+            is_connection = position == 0 and isinstance(type_, Union)
+            is_lost = any(is_member(each, type_) for each in lost)
+            if shape is Unknown.ANY and is_lost and not is_connection:
+                return True
+        return False
+
+    def _reject(self, crash: Crash, use: ClientUse, rival: ClientUse | None) -> None:
+        target = shortened(crash.statement.owner.span)
+        value = f"a `{spelled(use.type)}`"
+        statement = "a `lose` of that value"
+        if isinstance(use.shape, Known):
+            value = f"`{shown(use.shape, use.type)}`"
+        if all(isinstance(shape, Known) for shape, _ in parts(use.shape, use.type)):
+            statement = f"`lose {shown(use.shape, use.type)}`"
+        labels = [Label(one_line(use.span), "used here")] if use.span else []
+        if rival is not None and rival.span is not None and rival.span != use.span:
+            labels.append(Label(one_line(rival.span), "and by another process or action here"))
+        advice = [
+            f"if it is a connection of `{target}`, add {statement} beside this line",
+            f"if it is not, write `lose only {target}`, which crashes no connection",
+        ]
+        if crash.place.instance:
+            advice = ["if the process owns it, make the member a field of the connection: `Of(w)`"]
+        self.collector.error(
+            "ambiguous-connection",
+            f"cannot tell whether `lose {target}` also crashes {value}",
+            one_line(crash.statement.span),
+            labels=labels,
+            notes=("a process owns a connection if it names that value, and nothing else uses it",),
+            help=advice,
+            # The user of a module cannot change its `lose`.
+            severity=Severity.WARNING if crash.place.instance else Severity.ERROR,
+        )
+
+    def _reject_overlap(self, crash: Crash, use: ClientUse, other: Crash) -> None:
+        target = shortened(crash.statement.owner.span)
+        value = shown(use.shape, use.type)
+        self.collector.error(
+            "ambiguous-connection",
+            f"`lose {target}` crashes `{value}`, which another `lose` may crash too",
+            one_line(crash.statement.span),
+            labels=[Label(one_line(other.statement.span), "this may be the same connection")],
+            help=(f"write `lose only {target}`, and one `lose` for each connection that crashes",),
+        )
+
+    def _warn_of_spared_state(
+        self, crash: Crash, owned: Sequence[OwnedConnection], named: Sequence[core.Term]
+    ) -> None:
+        """Warn of what a reader would take for a part of a group or module, but is not reset."""
+        target = crash.statement.owner.span.text
+        lost = [each.member.type for each in self.crashes if each.member]
+        for key, instance in self.keys:
+            if any(is_member(each.type, key) for each in named) or self._has_owner(key):
+                continue
+            spared = None
+            if crash.covers(instance) and not any(is_member(each, key) for each in lost):
+                spared = f"what `{instance}` keeps for each `{spelled(key)}`"
+            elif isinstance(key, Union) and all(each.type != key.origin for each in owned):
+                names = self._possible_connections(crash, key)
+                spared = next((f"the volatile state of `{name}`" for name in names), None)
+            if spared is not None:
+                self.collector.error(
+                    "survives-lose",
+                    f"`lose {target}` does not reset {spared}",
+                    one_line(crash.statement.span),
+                    help=(
+                        f"to reset it, add a `lose` of the `{spelled(key)}` beside this line",
+                        f"if it is meant to survive, write `lose only {target}`",
+                    ),
+                    severity=Severity.WARNING,
+                )
+
+
+def _may_be_own(use: ClientUse, crash: Crash) -> bool:
+    """Return false for a use that is no sign of ownership, such as a read of any client's state."""
+    if crash.member is None and _has_part(use, Unknown.VARYING):
+        return use.writes or bool(use.module)
+    return (use.writes and bool(use.module)) or _is_definite(use, crash)
+
+
+def _is_definite(use: ClientUse, crash: Crash) -> bool:
+    """Return true if a value tells the crashing process from others, and from its other members."""
+    if _has_part(use, Unknown.VARYING):
+        return False
+    if crash.member is None:
+        return isinstance(use.shape, Known)
+    return _has_part(use, Unknown.MEMBER)
+
+
+def _has_part(use: ClientUse, unknown: Unknown) -> bool:
+    return any(shape is unknown for shape, _ in parts(use.shape, use.type))
+
+
+def _contests(other: ClientUse, use: ClientUse) -> bool:
+    """Return true if another process or action has as good a claim to a value."""
+    is_claim = other.writes or (not use.writes and isinstance(other.shape, Known))
+    return is_claim and is_member(other.type, use.type) and overlap(other.shape, use.shape)

@@ -1,0 +1,584 @@
+"""Elaborates properties from syntax trees into a model, and binds template parameters.
+
+`use Template(...)` gets a symbol table (`Module`) of its own, called `instance` here, in which each
+parameter stands for its argument. The arguments are resolved in the table `user`, which contains
+the `use`. To check a template without any use, its parameters are left *open*: they are bound to
+placeholders that have a type but no value.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from pathlib import PurePath
+from typing import TypeAlias, assert_never
+
+from attrs import Factory, evolve
+
+from modelcheck.core.model import terms as core
+from modelcheck.core.model.model import AlwaysPossible as CoreAlwaysPossible
+from modelcheck.core.model.model import (
+    EventPattern,
+    Invariant,
+    Liveness,
+    Obligation,
+    Property,
+    Reachable,
+    StepProperty,
+)
+from modelcheck.core.model.size_conditions import SizeCondition
+from modelcheck.core.model.subtypes import agree, join
+from modelcheck.core.model.types import BOOL, INT, NOTHING, Range, Sort, Type
+from modelcheck.core.model.view import View
+from modelcheck.core.model.visit import hygienic
+from modelcheck.language.parse import tree
+from modelcheck.language.resolve.declarations.messages import messages_of
+from modelcheck.language.resolve.declarations.views import add_view
+from modelcheck.language.resolve.expressions.binders import bind
+from modelcheck.language.resolve.expressions.calls import function_alone
+from modelcheck.language.resolve.expressions.constructors import number_of
+from modelcheck.language.resolve.expressions.terms import Elaborator
+from modelcheck.language.resolve.symbols.duplicates import is_new, twice
+from modelcheck.language.resolve.symbols.intervals import constant
+from modelcheck.language.resolve.symbols.names import (
+    BoundType,
+    BoundValue,
+    LetEntity,
+    Module,
+    OpaqueFunction,
+    ProtocolEntity,
+    TemplateEntity,
+)
+from modelcheck.language.resolve.symbols.scope import Bound, ExpressionSite, Scope, TypedCondition
+from modelcheck.language.resolve.symbols.types import describe
+from modelcheck.support.diagnostics import Collector, Label, did_you_mean, hint, listing
+from modelcheck.support.lazy_attrs import define
+from modelcheck.support.source import Span
+
+ARGUMENT = ExpressionSite("an argument", ghosts=True)
+PROPERTY = ExpressionSite("a property", ghosts=True)
+STEP = ExpressionSite("a `step` property", ghosts=True, next=True)
+
+Lines: TypeAlias = dict[int, tuple[Scope, TypedCondition | None]]
+
+
+@define(eq=False)
+class Properties:
+    """Type-checks property declarations and builds the model's properties.
+
+    arguments  the names and types of each action's arguments
+    returns    the types of the values that each action returns
+    lines      output: the scope and the premise of each liveness obligation, by its `id`
+    views      output: the view of each `use` whose templates have lines for one
+    """
+
+    terms: Elaborator
+    arguments: Mapping[str, tuple[tuple[str, Type], ...]]
+    returns: Mapping[str, Sequence[Type]]
+    lines: Lines = Factory(dict)
+    views: dict[str, View] = Factory(dict)
+
+    def property(self, declared: tree.Property, module: Module, prefix: str = "") -> Property:
+        """Elaborate one property declaration; `prefix` qualifies the name of one in a template."""
+        name = prefix + declared.name.name
+        scope = Scope(module, PROPERTY)
+        made: Invariant | Reachable | CoreAlwaysPossible | StepProperty | Liveness
+        match declared:
+            case tree.Invariant():
+                parts, _ = self.terms.conjunction(declared.body, scope)
+                made = Invariant(name, parts, declared.lemma)
+            case tree.Reachable():
+                made = Reachable(name, self.terms.conjunction(declared.body, scope)[0])
+            case tree.AlwaysPossible():
+                made = CoreAlwaysPossible(name, self.terms.conjunction(declared.body, scope)[0])
+            case tree.Step():
+                made, scope = self._step(declared, name, scope)
+            case tree.Liveness():
+                made = Liveness(name, tuple(self._obligation(e, scope, ()) for e in declared.body))
+            case _:
+                assert_never(declared)
+        user = name.partition(".")[0] if "." in name else None
+        messages = messages_of(self.terms, declared, scope, user)
+        return evolve(made, messages=messages, doc=declared.doc, span=declared.name.span)
+
+    # --- steps ----------------------------------------------------------------------
+
+    def _step(self, declared: tree.Step, name: str, scope: Scope) -> tuple[StepProperty, Scope]:
+        """Elaborate a step property; also return the scope of its messages.
+
+        The *events* are the actions after `on`, as in `on send(n, _), retry(n)`; None means every
+        step. All must bind the same names, here `n`. `result` gets the common type of what these
+        actions return.
+        """
+        events: tuple[EventPattern, ...] | None = None
+        returned = [each for types in self.returns.values() for each in types]
+        if declared.events is not None:
+            made: list[EventPattern] = []
+            returned = []
+            bound: dict[str, Bound] = {}
+            for position, event in enumerate(declared.events):
+                each, names = self._event(event)
+                if each is not None:
+                    made.append(each)
+                    returned += self.returns.get(each.action, ())
+                if position == 0:
+                    bound = names
+                    continue
+                bound = self._same_names(bound, names, declared.events[0], event)
+            events = tuple(made)
+            for each_name, what in bound.items():
+                self.terms.reject_shadowing(each_name, what.span, scope)
+                scope = scope.bind(each_name, what)
+        result = _common_type(returned) if returned else None
+        differ = bool(returned) and result is None
+        step_site = evolve(STEP, result=NOTHING if differ else result)
+        with self.terms.watch() as reads:
+            parts, _ = self.terms.conjunction(declared.body, scope.at(step_site))
+        if differ and reads.result is not None:
+            self.terms.error(
+                "type-mismatch",
+                "`result` has more than one possible type here",
+                reads.result,
+                notes=(
+                    "the actions return " + " or ".join(dict.fromkeys(map(describe, returned))),
+                ),
+                help=("after `on`, list only actions that return the same type",),
+            )
+        # Only a property that reads `result` is limited to the steps that have one.
+        made_step = StepProperty(name, events, parts, reads.result is not None)
+        return made_step, scope.at(step_site if made_step.reads_result else STEP)
+
+    def _event(self, event: tree.Event) -> tuple[EventPattern | None, dict[str, Bound]]:
+        """Elaborate an event after `on` (None after an error) and the names that it binds."""
+        action = event.action.name
+        written = event.names or ()
+        seen: dict[str, Span] = {}
+        for each in written:
+            if each.name != "_":
+                is_new("repeated-binding", each, seen, self.terms.collector)
+        names = {name: Bound(NOTHING, span) for name, span in seen.items()}
+        if action not in self.arguments:
+            self.terms.error(
+                "unknown-action",
+                f"unknown action or fault `{action}`",
+                event.action.span,
+                help=(hint(action, self.arguments),),
+            )
+            return None, names
+        arguments = self.arguments[action]
+        if event.names is None:
+            return EventPattern(action, tuple(None for _ in arguments)), {}
+        if len(event.names) != len(arguments):
+            self.terms.error(
+                "event-arguments",
+                f"`{action}` takes {number_of(len(arguments), 'argument')}, not {len(event.names)}",
+                event.span,
+                help=(
+                    f"write `{action}({', '.join((name for name, _ in arguments))})`; use `_` to "
+                    "ignore an argument",
+                ),
+            )
+            return None, names
+        for each, (_, type_) in zip(written, arguments, strict=True):
+            if each.name != "_":
+                names[each.name] = Bound(type_, each.span)
+        return EventPattern(
+            action, tuple(n.name if n.name != "_" else None for n in written)
+        ), names
+
+    def _same_names(
+        self,
+        first: dict[str, Bound],
+        second: dict[str, Bound],
+        first_event: tree.Event,
+        event: tree.Event,
+    ) -> dict[str, Bound]:
+        """Merge the names that two events after `on` bind; report it if they differ."""
+        joined: dict[str, Bound] = {}
+        same = set(first) == set(second)
+        for name, bound in {**second, **first}.items():
+            type_: Type | None = NOTHING
+            if name in first and name in second:
+                type_ = _common_type([first[name].type, second[name].type])
+            same = same and type_ is not None
+            joined[name] = evolve(bound, type=type_ or NOTHING)
+        if not same:
+            self.terms.error(
+                "event-names",
+                "the actions after `on` bind different names",
+                event.span,
+                labels=(Label(first_event.span, "the first action"),),
+                notes=(
+                    "the property is evaluated with the arguments of whichever action takes the "
+                    "step",
+                ),
+                help=(
+                    "bind the same names, with the same types, for every action; use `_` for "
+                    "other arguments",
+                ),
+            )
+        return joined
+
+    # --- liveness -------------------------------------------------------------------
+
+    def _obligation(
+        self, line: tree.Temporal, scope: Scope, outer: tuple[core.Binder, ...]
+    ) -> Obligation:
+        """Elaborate one line of a liveness property; `outer` has the binders of its `forall`s.
+
+        `forall n in Node: P ~> Q` has the binder `n`, the premise `P` and the goal `Q`. A `Modal`,
+        such as `eventually Q`, has no premise.
+        """
+        match line:
+            case tree.ForallTemporal(binders, body):
+                with self.terms.watch() as reads:
+                    made, inner = bind(self.terms, binders, scope)
+                if reads.state is not None:
+                    self.terms.error(
+                        "temporal-domain",
+                        "the `forall` of a liveness property cannot range over the state",
+                        reads.state,
+                        notes=("its values are chosen once, for the whole run",),
+                        help=(
+                            "range over a type, and put the condition on the left of `~>`: "
+                            "`forall m in Msg: m in net ~> ...`",
+                        ),
+                    )
+                return self._obligation(body, inner, outer + made)
+            case tree.LeadsTo(premise, conclusion):
+                condition = self.terms.condition(premise, scope)
+                # Names bound in the premise belong to the state in which it is true, not to the
+                # later one in which the goal is.
+                goal = self.terms.condition(conclusion, scope)
+                obligation = Obligation(
+                    "leads to", outer, condition.term, goal.term, span=line.span
+                )
+                self.lines[id(obligation)] = scope, condition
+                return obligation
+            case tree.Modal(operator, body):
+                goal = self.terms.condition(body, scope)
+                obligation = Obligation(operator, outer, None, goal.term, span=line.span)
+                self.lines[id(obligation)] = scope, None
+                return obligation
+            case _:
+                assert_never(line)
+
+    # --- templates ------------------------------------------------------------------
+
+    def use(self, use: tree.Use, module: Module, wants: Callable[[str], bool]) -> list[Property]:
+        """Instantiate a template and elaborate the properties whose names `wants` accepts.
+
+        They are named `Instance.Property`.
+        """
+        entity = module.find_upper(use.template.name)
+        if not isinstance(entity, TemplateEntity):
+            self._reject_use(use.template, module)
+            return []
+        instance = Module(module.source, None, entity.module, use=module.use)
+        bind_parameters(
+            entity.name,
+            entity.declaration.parameters,
+            use.bindings,
+            instance,
+            module,
+            use.template.span,
+            self.terms,
+        )
+        prefix = (use.alias or use.template).name + "."
+        add_view(self.views, self.terms, entity.declaration, instance, prefix[:-1])
+        return [
+            self.property(each, instance, prefix)
+            for each in entity.declaration.properties
+            if wants(prefix + each.name.name)
+        ]
+
+    def _reject_use(self, name: tree.Identifier, module: Module) -> None:
+        """Report a `use` of something that is not a template."""
+        headline = f"unknown template `{name.name}`"
+        help_ = (
+            did_you_mean(name.name, module.names_of(TemplateEntity))
+            or 'import it: `import "exactly_once.model" (ExactlyOnce)`'
+        )
+        if isinstance(entity := module.find_upper(name.name), ProtocolEntity):
+            headline = f"`{name.name}` is a protocol, and `use` needs a module"
+            help_ = f"to compare this protocol with it, write `refines {name.name} with (...)`"
+            for each in entity.module.declarations:
+                refined = each.protocol.name if isinstance(each, tree.Refines) else ""
+                if isinstance(template := entity.module.find_upper(refined), TemplateEntity):
+                    file = PurePath(template.module.source.path).name
+                    help_ = f"use the module that it refines: `{refined}`, of `{file}`"
+        self.terms.error("unknown-template", headline, name.span, subject=name.name, help=(help_,))
+
+    def template_alone(self, entity: TemplateEntity) -> None:
+        """Type-check a template with opaque parameters, so that unused ones are checked too."""
+        instance = Module(entity.module.source, None, entity.module)
+        open_parameters(entity.declaration.parameters, instance, self.terms)
+        add_view({}, self.terms, entity.declaration, instance, entity.name)
+        for each in entity.declaration.properties:
+            self.property(each, instance, f"{entity.name}.")
+
+
+def _common_type(types: Sequence[Type]) -> Type | None:
+    """Return a type that holds the values of all `types` without conversion, or None.
+
+    `T` and `T?` have no such type.
+    """
+    common: Type | None = NOTHING
+    for each in types:
+        common = join(common, each) if common and agree(common, each) else None
+    return common
+
+
+def open_parameters(
+    parameters: Sequence[tree.FormalParameter], instance: Module, terms: Elaborator
+) -> None:
+    """Bind the parameters of a template or object to opaque placeholders in `instance`.
+
+    Their defaults are type-checked, so that an error in one is found even if no use needs it.
+    """
+    _reject_duplicates(parameters, instance, terms.collector)
+    for position, each in enumerate(parameters):
+        if default := default_argument(each):
+            header = _header(instance, parameters[:position])
+            # The default is bound in a copy of the table, which is then thrown away.
+            trial = evolve(instance, upper=dict(instance.upper), lower={})
+            _bind_one(each, default, trial, header, terms, ARGUMENT)
+            if isinstance(let := trial.lower.get(each.name.name), LetEntity):
+                function_alone(terms, let)
+        _open_one(each, instance, terms)
+
+
+def _reject_duplicates(
+    parameters: Sequence[tree.FormalParameter], instance: Module, collector: Collector
+) -> None:
+    """Report the parameters that share a name with each other or with a declaration in the body."""
+    seen: dict[str, Span] = {}
+    for name in (each.name for each in parameters):
+        is_new("duplicate-name", name, seen, collector)
+        if other := instance.upper.get(name.name) or instance.lower.get(name.name):
+            twice("duplicate-name", name.name, other.span, name.span, collector)
+
+
+def default_argument(parameter: tree.FormalParameter) -> tree.Binding | None:
+    """Return the default of a parameter as the argument that a use would write, or None."""
+    name = parameter.name
+    value = parameter.default
+    span = parameter.span
+    if value is None:
+        return None
+    if isinstance(value, tree.BasicType) or name.name[0].isupper():
+        return tree.TypeBinding(name, value, span=span)
+    if isinstance(parameter, tree.FunctionParameter):
+        names = tuple(each.name for each in parameter.parameters)
+        return tree.ValueBinding(name, names, value, span=span)
+    return tree.ValueBinding(name, None, value, span=span)
+
+
+def _header(instance: Module, earlier: Sequence[tree.FormalParameter]) -> Module:
+    """Return the symbol table in which the default of a parameter is resolved.
+
+    It has the `earlier` parameters, the template's types and the names of its file. It lacks the
+    template's state and `let`s, which depend on the parameters.
+    """
+    names = {each.name.name for each in earlier}
+    lower = {name: entity for name, entity in instance.lower.items() if name in names}
+    upper = dict(instance.upper)
+    return Module(instance.source, None, instance.parent, upper, lower, is_header=True)
+
+
+def _open_one(parameter: tree.FormalParameter, instance: Module, terms: Elaborator) -> None:
+    name = parameter.name.name
+    span = parameter.name.span
+    match parameter:
+        case tree.TypeParameter():
+            instance.upper[name] = BoundType(name, span, Sort(name))
+        case tree.FunctionParameter():
+            instance.lower[name] = OpaqueFunction(name, span, instance, parameter)
+        case tree.ValueParameter(_, type_):
+            term = core.Parameter(name, type=terms.types.of(type_, instance), span=span)
+            instance.lower[name] = BoundValue(name, span, term)
+        case tree.UpperParameter(_, type_):
+            term = core.Parameter(name, type=terms.types.of(type_, instance), span=span)
+            instance.upper[name] = BoundValue(name, span, term)
+        case _:
+            assert_never(parameter)
+
+
+def bind_parameters(
+    what: str,
+    parameters: Sequence[tree.FormalParameter],
+    bindings: Sequence[tree.Binding],
+    instance: Module,
+    user: Module,
+    at: Span,
+    terms: Elaborator,
+    site: ExpressionSite = ARGUMENT,
+) -> None:
+    """Bind the parameters of a template or object to their arguments in the table `instance`.
+
+    A parameter without an argument gets its default. Unknown, repeated, missing and ill-typed
+    arguments are reported.
+
+    what  the name of the template or object, for messages
+    user  the symbol table in which the arguments are resolved
+    at    where a missing argument is reported
+    """
+    collector = terms.collector
+    _reject_duplicates(parameters, instance, collector)
+    given = {each.name.name: each for each in bindings}
+    known = [each.name.name for each in parameters]
+    for binding in bindings:
+        if (last := given[binding.name.name]) is not binding:
+            twice("set-twice", last.name.name, last.name.span, binding.name.span, collector)
+        elif binding.name.name not in known:
+            collector.error(
+                "unknown-argument",
+                f"`{what}` has no parameter `{binding.name.name}`",
+                binding.name.span,
+                help=(
+                    did_you_mean(binding.name.name, known)
+                    or (
+                        f"its parameters are {listing(known)}" if known else "it has no parameters"
+                    ),
+                ),
+            )
+    for position, parameter in enumerate(parameters):
+        name = parameter.name.name
+        if found := given.get(name):
+            terms.uses.add(found.name.span, parameter.name.span)
+            _bind_one(parameter, found, instance, user, terms, site)
+        elif default := default_argument(parameter):
+            header = _header(instance, parameters[:position])
+            _bind_one(parameter, default, instance, header, terms, site)
+        else:
+            collector.error(
+                "missing-argument",
+                f"missing argument `{name}` for `{what}`",
+                at,
+                labels=(Label(parameter.span, "declared here"),),
+                help=(f"add `{_signature(parameter)} = ...` in the parentheses",),
+            )
+            _open_one(parameter, instance, terms)
+
+
+def _bind_one(
+    parameter: tree.FormalParameter,
+    binding: tree.Binding,
+    instance: Module,
+    user: Module,
+    terms: Elaborator,
+    site: ExpressionSite,
+) -> None:
+    """Enter one argument into `instance`, among its `upper` or `lower` case names.
+
+        Client = Node          TypeParameter       a `BoundType`
+        MAX = 2                UpperParameter      a `BoundValue`, elaborated now at `site`
+        done = db.closed       ValueParameter      a `let`, elaborated when it is read
+        inside(c) = c.holds    FunctionParameter   a `let` with parameters
+
+    The body of such a `let` is resolved in `user`, and its declared types in `instance`.
+    """
+    name = parameter.name.name
+    span = binding.span
+    match parameter, binding:
+        case tree.TypeParameter(), _:
+            instance.upper[name] = BoundType(name, span, _bound_type(binding, user, terms))
+        case tree.UpperParameter(_, ref), _ if not isinstance(binding.value, tree.BasicType):
+            type_ = terms.types.of(ref, instance)
+            value = terms.wanted(binding.value, Scope(user, site), type_)
+            # The finite instances of a proof try any small value for a number that is open.
+            if not terms.for_proof:
+                _validate_range(name, parameter.span, type_, value, span, terms.collector)
+            elif terms.general and isinstance(type_, Range):
+                terms.types.open_ranges.append(SizeCondition.at_least(type_.low, value))
+            instance.upper[name] = BoundValue(name, span, hygienic(value, name))
+        case tree.ValueParameter(_, ref), tree.ValueBinding(_, None, body):
+            instance.lower[name] = LetEntity(
+                name, span, module=user, parameters=(), result=ref, value=body, signature=instance
+            )
+        case tree.FunctionParameter(_, own, ref), tree.ValueBinding(_, names, body) if (
+            names is not None and len(names) == len(own)
+        ):
+            instance.lower[name] = LetEntity(
+                name,
+                span,
+                module=user,
+                parameters=own,
+                result=ref,
+                value=body,
+                renamed=names,
+                signature=instance,
+            )
+        case _:
+            _reject_kind(parameter, binding, terms.collector)
+            _open_one(parameter, instance, terms)
+
+
+def _reject_kind(
+    parameter: tree.FormalParameter, binding: tree.Binding, collector: Collector
+) -> None:
+    is_function = isinstance(binding, tree.ValueBinding) and binding.parameters is not None
+    wanted = "a value"
+    given = "a function" if is_function else "a type"
+    if isinstance(parameter, tree.FunctionParameter):
+        wanted = "a function"
+        given = "a function with different parameters" if is_function else "a value"
+    collector.error(
+        "argument-kind",
+        f"expected {wanted} for `{binding.name.name}`, found {given}",
+        binding.span,
+        labels=(Label(parameter.span, "declared here"),),
+        help=(f"write `{_signature(parameter)} = ...`, with an expression after `=`",),
+    )
+
+
+def validate_values(instance: Module, terms: Elaborator) -> None:
+    """Type-check the value arguments of a module instance, even those that nothing has read."""
+    for name, let in instance.lower.items():
+        # An argument has the instance as its `signature`, unlike a `let` of the module itself.
+        if not isinstance(let, LetEntity) or let.signature is not instance or let.parameters:
+            continue
+        if let.result and (made := function_alone(terms, let)):
+            type_ = terms.types.of(let.result, instance)
+            _validate_range(name, let.result.span, type_, made.body, let.span, terms.collector)
+
+
+def _validate_range(
+    name: str, declared: Span, type_: Type, value: core.Term, span: Span, collector: Collector
+) -> None:
+    """Report a constant argument that is known to lie outside the range of its parameter."""
+    number = constant(value.type)
+    if isinstance(type_, Range) and number is not None and not type_.low <= number <= type_.high:
+        collector.error(
+            "setting-range",
+            f"`{name}` is set to {number}, outside {type_.low}..{type_.high}",
+            span,
+            labels=(Label(declared, "declared here"),),
+            help=("choose a value within the parameter's type",),
+        )
+
+
+def _signature(parameter: tree.FormalParameter) -> str:
+    """Format the left side of an argument for the parameter, such as `inside(c)` or `done`."""
+    if not isinstance(parameter, tree.FunctionParameter):
+        return parameter.name.name
+    return f"{parameter.name.name}({', '.join(p.name.name for p in parameter.parameters)})"
+
+
+def _bound_type(binding: tree.Binding, user: Module, terms: Elaborator) -> Type:
+    value = binding.value
+    if isinstance(value, tree.BasicType):
+        return BOOL if value.name == "bool" else INT
+    if isinstance(value, tree.Upper):
+        return terms.types.named(value.name, value.span, user)
+    advice = "write the name of a type or sort, or `bool`"
+    if isinstance(value, tree.TupleTerm):
+        advice = (
+            "a tuple is not a type: declare a record, `type Pair(a: A, b: B)`, and use its name"
+        )
+    terms.error(
+        "not-a-type-argument",
+        f"expected a type for `{binding.name.name}`, found an expression",
+        value.span,
+        help=(advice,),
+    )
+    return NOTHING

@@ -1,0 +1,203 @@
+"""Warns of unused declarations.
+
+Names are compared as text in the syntax tree, without regard to scopes. Variables are looked for in
+the type-checked model, where `s.n := s.n + 1` does not count as a read of `s.n`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from modelcheck.core.model import statements as stmt
+from modelcheck.core.model import terms as core
+from modelcheck.core.model.model import Invariant, Property, Refinement
+from modelcheck.core.model.variables import Variable
+from modelcheck.core.model.visit import walk
+from modelcheck.language.parse import tree
+from modelcheck.language.resolve.declarations.protocol import Protocol
+from modelcheck.language.resolve.symbols.names import (
+    Module,
+    ParameterEntity,
+    ProtocolEntity,
+    SortEntity,
+    VariantEntity,
+)
+from modelcheck.language.resolve.symbols.variables import written
+from modelcheck.support.diagnostics import Severity
+
+
+def warn_of_unused(protocol: Protocol) -> None:
+    """Warn of each name that nothing uses, and each variable that nothing reads.
+
+    A file without a property or without a check is still being written, so it gets no warnings.
+    """
+    checked = any(isinstance(each, tree.Check) for each in protocol.module.declarations)
+    if all(map(_is_lemma_of_module, protocol.properties)) or not checked:
+        return
+    for what, name in _unused_names(protocol.module):
+        protocol.collector.error(
+            "unused-name",
+            f"unused {what} `{name.name}`",
+            name.span,
+            help=("remove it, or add the missing use",),
+            severity=Severity.WARNING,
+        )
+    read = _read(protocol)
+    for variable in protocol.module.variables:
+        if (
+            variable not in read
+            and not variable.is_process
+            and variable.span
+            and variable.span.source is protocol.module.source
+        ):
+            note, help = _advice(variable)
+            protocol.collector.error(
+                "never-read",
+                f"`{written(variable)}.{variable.name}` is never read",
+                variable.span,
+                notes=(note,),
+                help=(help,),
+                severity=Severity.WARNING,
+            )
+
+
+def _is_lemma_of_module(each: Property) -> bool:
+    """Return true for a lemma that comes with a `use`, and so is no claim of the file's author."""
+    return isinstance(each, Invariant) and each.lemma and "." in each.name
+
+
+def _advice(variable: Variable) -> tuple[str, str]:
+    """The note and the help for a variable that nothing reads. They name only what may read it."""
+    if variable.for_proofs:
+        return (
+            "no lemma and no other `proof` variable depends on it; traces still show it",
+            "remove the variable and its updates, or read it in a lemma",
+        )
+    if variable.ghost:
+        return (
+            "no property and no other ghost variable depends on it",
+            "read it in a property, or declare it `proof`: traces then show it, and it adds no "
+            "states",
+        )
+    return (
+        "no guard, no property and no other variable depends on it",
+        "remove the variable and its updates, or read it in a guard or a property",
+    )
+
+
+# --- names ---------------------------------------------------------------------------
+
+
+def _unused_names(module: Module) -> Iterator[tuple[str, tree.Identifier]]:
+    """Yield the kind, in words, and the declaring identifier of each unused name."""
+    used = set(_used(module))
+    for each in module.declarations:
+        for what, name in _declared(each):
+            if used.isdisjoint([name.name, *_variants(module, name.name)]):
+                yield what, name
+        parts = tree.nodes((each, tree.messages(each)))
+        inside = {part.name for part in parts if isinstance(part, tree.Name)}
+        # A local may be read only from outside its process, as `h.k` in a property.
+        # `observed.locals` has these as (process, control point, name).
+        if isinstance(each, tree.Process):
+            inside |= {
+                local for process, _, local in module.observed.locals if process == each.name.name
+            }
+        elif isinstance(each, tree.Procedure):
+            inside |= {local for _, _, local in module.observed.locals}
+        yield from ((what, name) for what, name in _bound(each) if name.name not in inside)
+
+
+def _declared(each: tree.AnyDeclaration) -> Iterator[tuple[str, tree.Identifier]]:
+    """Yield the file-level names that a declaration introduces, except actions and properties."""
+    match each:
+        case tree.Import():
+            yield from (("import", name) for name in each.names)
+        case tree.Parameter():
+            yield from (("parameter", name) for name in each.names)
+        case tree.Sort():
+            yield from (("sort", name) for name in each.names)
+        case tree.Alias() | tree.Union():
+            yield "type", each.name
+        case tree.Let():
+            yield "`let`", each.name
+        case tree.Effect() | tree.Procedure() | tree.Template() | tree.Object():
+            yield type(each).__name__.lower(), each.name
+
+
+def _bound(each: tree.AnyDeclaration) -> Iterator[tuple[str, tree.Identifier]]:
+    """Yield the local `let`s of a declaration, and the parameters of one that is called."""
+    if isinstance(each, tree.Let | tree.Effect | tree.Procedure):
+        yield from (("parameter", parameter.name) for parameter in each.parameters or ())
+    for part in tree.nodes(each):
+        if isinstance(part, tree.LocalLet | tree.LetTerm):
+            yield "`let`", part.name
+
+
+def _variants(module: Module, name: str) -> list[str]:
+    """Return the variant names of a type; a use of a variant counts as a use of the type."""
+    type_ = module.upper.get(name)
+    return [n for n, e in module.upper.items() if isinstance(e, VariantEntity) and type_ in e.types]
+
+
+def _used(module: Module) -> Iterator[str]:
+    """Yield every name that occurs other than where it is declared or set."""
+    for each in tree.nodes((module.declarations, tree.messages(module.declarations))):
+        match each:
+            case (
+                tree.Name(name)
+                | tree.Upper(name)
+                | tree.NamedType(name)
+                | tree.Call(tree.Identifier(name))
+                | tree.Make(tree.Identifier(name))
+                | tree.VariantPattern(tree.Identifier(name))
+                | tree.EffectCall(tree.Identifier(name))
+                | tree.ProcedureCall(tree.Identifier(name))
+                | tree.Group("each", tree.Identifier(name))
+                | tree.Use(tree.Identifier(name))
+                | tree.Linearizable(_, tree.Identifier(name))
+                | tree.SequentiallyConsistent(_, tree.Identifier(name))
+            ):
+                yield name
+            case tree.Refines(tree.Identifier(name)):
+                yield name
+                yield from _taken_over(module.find_upper(name), each)
+
+
+def _taken_over(abstract: object, declared: tree.Refines) -> Iterator[str]:
+    """Yield the abstract sorts and parameters that a refinement maps implicitly, by equal name."""
+    mapped = {each.name.name for each in declared.mappings if each.field is None}
+    mapped |= {each.name.name for each in declared.bindings}
+    if isinstance(abstract, ProtocolEntity):
+        for name, entity in abstract.module.upper.items():
+            if isinstance(entity, SortEntity | ParameterEntity) and name not in mapped:
+                yield name
+
+
+# --- variables -----------------------------------------------------------------------
+
+
+def _read(protocol: Protocol) -> set[Variable]:
+    """Return the variables that are read anywhere other than in their own update."""
+    # Only the mapping of a refinement reads this protocol's state.
+    properties = (e.mapping if isinstance(e, Refinement) else e for e in protocol.properties)
+    everything = (
+        *protocol.actions,
+        *properties,
+        *protocol.messages,
+        *protocol.axioms,
+        *protocol.alone,
+        *protocol.init,
+        *protocol.computed,
+        protocol.stops,
+        protocol.constraint,
+    )
+    nodes = list(walk(everything))
+    in_own_update = {
+        id(each)
+        for update in nodes
+        if isinstance(update, stmt.Assign | stmt.Change)
+        for each in walk(update.value, called=False)
+        if isinstance(each, core.Read) and each.variable == update.place.variable
+    }
+    return {e.variable for e in nodes if isinstance(e, core.Read) and id(e) not in in_own_update}

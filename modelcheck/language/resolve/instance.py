@@ -1,0 +1,354 @@
+"""Builds the finite model of one check from a resolved file and the check's settings.
+
+A type without a written bound, such as `int`, gets an *inferred* bound, whose current size is in
+`capacities`. The `Check` that is returned can build its model again: with other such sizes
+(`resized`), and with one setting undone, to explain a violation (`baselines`).
+
+An `Instantiation` has the settings of one attempt, with its own symbol table (`module`), type
+checker (`terms`) and errors (`collector`). Its `everything()` evaluates all sorts and parameters.
+`Protocol` then elaborates the declarations with these values.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import cache, partial
+
+from attrs import evolve
+
+from modelcheck.core.analysis.exceeded import too_small
+from modelcheck.core.model.capacities import MODERATE, SIZES, Inferred
+from modelcheck.core.model.model import Action, Baseline, Check, Model
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.terms import Number, Term, Truth
+from modelcheck.core.model.types import Bag, Range, Seq, Set, Sort
+from modelcheck.core.model.values import cardinality
+from modelcheck.language.parse import tree
+from modelcheck.language.resolve.absent_modules import (
+    absent_modules,
+    applied_settings,
+    is_absent,
+    requested_names,
+    validate_presence,
+)
+from modelcheck.language.resolve.axes import axis_names
+from modelcheck.language.resolve.baselines import undone_settings
+from modelcheck.language.resolve.budgets import fault_budgets
+from modelcheck.language.resolve.checks import changed
+from modelcheck.language.resolve.declarations.axioms import validate_axioms, validate_choices
+from modelcheck.language.resolve.declarations.protocol import Budgets, Protocol
+from modelcheck.language.resolve.declarations.refinement import refine
+from modelcheck.language.resolve.declarations.views import SHOWN
+from modelcheck.language.resolve.file import ResolvedFile
+from modelcheck.language.resolve.inferred_ranges import with_inferred_ranges
+from modelcheck.language.resolve.instantiate import Instantiation
+from modelcheck.language.resolve.misused_modules import one_for_each_use
+from modelcheck.language.resolve.scenarios import members_in, scenarios_of
+from modelcheck.language.resolve.settings import settings_of
+from modelcheck.language.resolve.sizes import growth_of, sizes_of
+from modelcheck.language.resolve.symbols.scope import Bound, Scope, wrap
+from modelcheck.support.diagnostics import Collector, Diagnostic, SpecError
+from modelcheck.support.effort import charged_to
+from modelcheck.support.lazy_attrs import frozen
+
+
+@frozen
+class Overrides:
+    """What overrides the settings of a check, as syntax.
+
+    settings  values of parameters and sorts, and what `with` and `without` name
+    faults    budgets that replace the file's; empty for `none`, None if not given
+    shown     extra expressions to show in traces, each with its source text
+    private   whether reports show the private variables of modules
+    interpreted  if true, the model is only for the interpreter, and may exceed the sizes of sorts,
+              numbers and domains that the native engine supports. It serves to follow a real
+              system, so it lacks scenarios, and the properties that one finite run cannot violate
+    changed   arguments that replace those of the file, by the name of their `use`
+    verdicts_only  leave out the messages of properties, the `show` lines of modules, and the
+              check's other sizes and baselines
+    is_described  if false, leave out the `setting` lines of modules and the assumptions
+    compared_modules  if given, the model only serves to replay a trace. It has no messages, no
+              incidents and no `setting` lines, and only these modules have a view
+    """
+
+    settings: tuple[tree.Setting, ...] = ()
+    faults: tuple[tree.Budget, ...] | None = None
+    shown: tuple[tuple[str, tree.Term], ...] = ()
+    interpreted: bool = False
+    private: bool = False
+    changed: tuple[tuple[str, tree.ValueBinding], ...] = ()
+    verdicts_only: bool = False
+    is_described: bool = True
+    compared_modules: frozenset[str] | None = None
+
+
+@charged_to("reading")
+def instantiate(
+    file: ResolvedFile,
+    name: str | tree.Check,
+    overrides: Overrides | None = None,
+    capacities: dict[Inferred, int] | None = None,
+) -> Check:
+    """Build the check `name` with its finite model, by applying its settings to the file.
+
+    Raises SpecError with all errors that the settings cause, and KeyError if there is no such
+    check.
+
+    name        or a `check` block that the file does not have
+    capacities  the sizes of inferred bounds; raised in place if a constant needs more
+    """
+    overrides = overrides or Overrides()
+    declared = file.table.checks[name] if isinstance(name, str) else name
+    # Elaboration adds each inferred bound that it meets to this dict, even if it then fails.
+    used = {} if capacities is None else capacities
+    instantiation = _instantiation(file, declared, overrides, used)
+    if overrides.verdicts_only:
+        file.library.fill_in(instantiation)
+    try:
+        made = _built(file, declared, overrides, instantiation)
+    except SpecError as error:
+        if enlarge_for_constant(error.diagnostics[0], used):
+            return instantiate(file, name, overrides, used)
+        if capacities is None and used:
+            # The generous default bounds may give too many values to enumerate: try the smallest.
+            return instantiate(file, name, overrides, {e: SIZES[e.kind][0] for e in used})
+
+        def errors_with(sizes: dict[Inferred, int]) -> Sequence[Diagnostic]:
+            try:
+                _built(file, declared, overrides, _instantiation(file, declared, overrides, sizes))
+            except SpecError as other:
+                return other.diagnostics
+            return ()
+
+        explained = (with_inferred_ranges(each, used, errors_with) for each in error.diagnostics)
+        blamed = one_for_each_use(list(explained), file.module)
+        raise SpecError(map(instantiation.with_settings, blamed)) from None
+    check = evolve(
+        made,
+        model=evolve(made.model, inferred=tuple(used)),
+        resized=lambda sizes: instantiate(file, name, overrides, sizes).model,
+    )
+    if overrides.verdicts_only:
+        file.library.keep(instantiation)
+        return check  # the functions below would keep the symbol tables of many variants alive
+    return evolve(
+        check,
+        sizes=lambda **how: sizes_of(made.model, instantiation, **how),
+        growth=lambda: growth_of(made.model, instantiation, file.table.restrictions(declared)),
+        baselines=cache(
+            lambda violated: [*_baselines(file, declared, overrides, instantiation, violated)]
+        ),
+    )
+
+
+def _baselines(
+    file: ResolvedFile,
+    declared: tree.Check,
+    overrides: Overrides,
+    instantiation: Instantiation,
+    violated: str,
+) -> Iterator[Baseline]:
+    """Yield the entries of `Check.baselines`. Each check is built at most once, on demand."""
+    has_other_faults = overrides.faults is not None
+    blocks = undone_settings(
+        file.table, declared, instantiation.settings, has_other_faults, violated
+    )
+    for undone, block in blocks:
+        faults = None if undone.kind == "faults" else overrides.faults
+        kept = Overrides(faults=faults, changed=overrides.changed)
+        yield undone, cache(partial(instantiate, file, block, kept))
+
+
+def model_with(file: ResolvedFile, proof: tree.Proof, settings: Sequence[tree.Setting]) -> Model:
+    """Build the model of a check with these settings and the faults of a proof. Raises SpecError.
+
+    Inferred bounds get their default sizes, which no search will raise.
+    """
+    declared = tree.Check(
+        proof.name,
+        like=None,
+        settings=tuple(settings),
+        faults=proof.faults,
+        expectations=(),
+        span=proof.name.span,
+    )
+    overrides = Overrides(faults=file.proof_table.given_faults)
+    return evolve(instantiate(file, declared, overrides, capacities={}).model, inferred=())
+
+
+def sizes_and_budgets(file: ResolvedFile, name: str) -> tuple[dict[str, int], Budgets]:
+    """Evaluate the settings of the check `name` without building its model. Raises SpecError.
+
+    Return the values of all sorts, numbers and Booleans (as 0 or 1), including the defaults, and
+    the fault budgets that the check sets.
+    """
+    declared = file.table.checks[name]
+    instantiation = _instantiation(file, declared, Overrides(), {})
+    instantiation.everything()
+    budgets, _ = fault_budgets(file.table, file.table.faults(declared), None, instantiation)
+    instantiation.collector.raise_if_errors()
+    sizes = {
+        key: each.size or 0 for key, each in instantiation.sorts.items() if isinstance(each, Sort)
+    }
+    for entity, term in instantiation.values.items():
+        if (
+            isinstance(term, Number | Truth)
+            and instantiation.module.upper.get(entity.name) is entity
+        ):
+            sizes[entity.name] = int(term.value)
+    return sizes, budgets
+
+
+def _instantiation(
+    file: ResolvedFile, declared: tree.Check, overrides: Overrides, capacities: dict[Inferred, int]
+) -> Instantiation:
+    """Combine a check's settings with the overrides and the sizes of inferred bounds."""
+    collector = Collector()
+    known = [e for e in overrides.settings if file.table.validate_setting(e, collector)]
+    settings = changed(file.table.settings(declared), known)
+    file.table.validate_left_out(declared, settings, collector)
+    lines = tuple(file.table.restrictions(declared))
+    instantiation = Instantiation(
+        file.module, declared, settings, collector, lines=lines, changed=overrides.changed
+    )
+    instantiation.terms.types.uses = file.uses.of_check(declared.name.name)
+    instantiation.terms.is_for_check = True
+    instantiation.terms.verdicts_only = overrides.verdicts_only
+    instantiation.terms.is_described = overrides.is_described
+    instantiation.terms.compared_modules = overrides.compared_modules
+    instantiation.terms.types.interpreted = overrides.interpreted
+    instantiation.terms.types.capacities = capacities
+    return instantiation
+
+
+def _built(
+    file: ResolvedFile, declared: tree.Check, overrides: Overrides, instantiation: Instantiation
+) -> Check:
+    """Build a check with the given sizes of inferred bounds. Raises SpecError."""
+    table = file.table
+    collector = instantiation.collector
+    interpreted = overrides.interpreted
+    instantiation.everything()
+    collector.raise_if_errors()
+    budgets, written_budgets = fault_budgets(
+        table, table.faults(declared), overrides.faults, instantiation
+    )
+    collector.raise_if_errors()
+    restrictions = table.restrictions(declared)
+    settings = settings_of(
+        instantiation.settings.values(), written_budgets, restrictions, table.omittable
+    )
+    protocol = Protocol(
+        instantiation.module,
+        instantiation.terms,
+        collector,
+        budgets,
+        refine,
+        left_out=settings.left_out,
+        safety_only=interpreted,
+        changed=overrides.changed,
+    )
+    protocol.elaborate()
+    for line in restrictions:
+        protocol.restrict(line)
+    collector.raise_if_errors()
+    validate_axioms(protocol.axioms, collector)
+    # A check must not expect a property of a `refines ... if` or `use ... if` that it lacks.
+    present = {*protocol.skipped, *(each.name for each in protocol.properties)}
+    table.validate_conditions(declared, present, collector)
+    # These are the modules whose `use ... if` is false under the check's settings.
+    if protocol.absent:
+        requested = _requested_for_this_design(file, declared, overrides)
+        validate_presence(
+            requested, protocol.absent, f"the check `{declared.name.name}`", collector
+        )
+    if not interpreted:
+        validate_choices(protocol.properties, collector)
+    collector.raise_if_errors()
+    model = evolve(
+        protocol.model(applied_settings(settings, protocol.absent)),
+        shown=tuple((text, _shown(term, protocol)) for text, term in overrides.shown),
+        shows_private=overrides.private,
+        scenarios=() if interpreted else scenarios_of(declared, protocol),
+    )
+    if any(each.for_proofs for each in model.variables):
+        actions = () if interpreted else _actions_with_proof_updates(instantiation, model, budgets)
+        model = evolve(model, actions_with_proof_updates=actions)
+    collector.raise_if_errors()
+    return Check(
+        declared.name.name,
+        model,
+        table.expectations(declared),
+        removed=tuple(instantiation.terms.removed.values()),
+        skipped=tuple(protocol.skipped),
+        doc=declared.doc,
+        span=declared.name.span,
+    )
+
+
+def _requested_for_this_design(
+    file: ResolvedFile, declared: tree.Check, overrides: Overrides
+) -> Iterator[tree.Identifier]:
+    """Yield the rules and faults whose modules the check must have.
+
+    A *design* is a choice of settings that decides which `use ... if` are present. To name
+    `cache.evict` is an error in a design that has no `cache`.
+    """
+    if file.table.checks.get(declared.name.name) is not declared:
+        return  # a derived check, such as a baseline, copies the settings of another design
+    # An override may select another design, but it excuses no mistake in the check itself.
+    absent = absent_modules(file.module, file.table.settings(declared))
+    own = requested_names(declared.settings, declared.faults)
+    yield from (each for each in own if is_absent(each.name, absent))
+    # All cells of a matrix get the same overrides, whichever modules they have.
+    if axis_names(file).isdisjoint(each.name.name for each in overrides.settings):
+        yield from requested_names(overrides.settings, overrides.faults)
+
+
+def enlarge_for_constant(error: Diagnostic, capacities: dict[Inferred, int]) -> bool:
+    """Raise the inferred bounds that a constant does not fit; return whether any was raised."""
+    # An error about a value that does not fit has the exceeded type as its `subject`.
+    if not isinstance(error.subject, Range | Set | Bag | Seq):
+        return False
+    small = too_small(error.subject, capacities)
+    larger = {each: size for each in small if (size := each.after(capacities[each]))}
+    capacities |= larger
+    return bool(larger)
+
+
+def _actions_with_proof_updates(
+    first: Instantiation, model: Model, budgets: Budgets
+) -> tuple[Action, ...]:
+    """Elaborate the actions again, keeping their updates of `proof` variables.
+
+    An error in these updates must not make the check fail, so the result is () then.
+    """
+    errors = Collector()
+    instantiation = Instantiation(
+        first.file, first.declared, first.settings, errors, lines=first.lines, changed=first.changed
+    )
+    # No search enlarges the capacities of `proof` variables, so they get large ones at once.
+    names = {(each.owner.name, each.name) for each in model.variables if each.for_proofs}
+    instantiation.terms.types.capacities = {
+        each: MODERATE[each.kind] if (each.owner, each.name) in names else size
+        for each, size in (first.terms.types.capacities or {}).items()
+    }
+    try:
+        instantiation.everything()
+        protocol = Protocol(
+            instantiation.module, instantiation.terms, errors, budgets, formulas=False
+        )
+        protocol.elaborate()
+        errors.raise_if_errors()
+        return protocol.model(Settings()).actions
+    except SpecError:
+        return ()
+
+
+def _shown(term: tree.Term, protocol: Protocol) -> Term:
+    """Elaborate an expression to show in traces; it may name sort members as traces do."""
+    members = {n: e for n, e in members_in(term, protocol) if e.value < cardinality(e.type)}
+    scope = Scope(protocol.module, SHOWN)
+    for name, member in members.items():
+        scope = scope.bind(name, Bound(member.type, term.span))
+    return wrap(tuple(members.items()), protocol.terms.term(term, scope))

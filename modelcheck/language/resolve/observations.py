@@ -1,0 +1,85 @@
+"""Records what a file reads, and separately what each line of a `check` block reads.
+
+A model leaves out the locals of processes and the features of modules that nothing reads. A
+scenario or a constraint that reads them must not change the model of another check. So the
+*observations* of the file go to `facts.common`, and those of each such line to `facts.of_lines`:
+
+locals          the locals that are read from outside their process, as in `h.k`
+decisive_reads  the reads that can affect the protocol, and not only its ghosts and properties
+used            the declarations of modules on which something depends, which `used(...)` asks
+"""
+
+from __future__ import annotations
+
+from modelcheck.core.model.scenario import Scenario
+from modelcheck.core.model.terms import Function, Term
+from modelcheck.language.parse import tree
+from modelcheck.language.resolve.declarations.protocol import Protocol
+from modelcheck.language.resolve.declarations.usage import Usage
+from modelcheck.language.resolve.scenarios import scenarios_of
+from modelcheck.language.resolve.symbols.facts import Observations
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Span
+
+
+@frozen
+class CheckLines:
+    """The elaborated lines of all checks, and what the protocol had before they were added.
+
+    lines        each `init`, `constraint` and `scenario` of a check, by its position
+    constraints  those of `lines` that are constraints
+    """
+
+    own_init: tuple[Term, ...]
+    own_constraint: Term | None
+    own_lets: list[Function]
+    lines: dict[Span, Term | Scenario]
+    constraints: dict[Span, Term]
+
+
+def elaborate_check_lines(protocol: Protocol) -> CheckLines:
+    """Type-check the lines of all checks, and add them to an elaborated protocol."""
+    found = CheckLines(
+        own_init=tuple(protocol.init),
+        own_constraint=protocol.constraint,
+        own_lets=protocol.terms.elaborated_lets,
+        lines={},
+        constraints={},
+    )
+    for check in protocol.module.declarations:
+        if not isinstance(check, tree.Check):
+            continue
+        for line in check.restrictions:
+            condition = protocol.restrict(line)
+            found.lines[line.span] = condition
+            if line.word == "constraint":
+                found.constraints[line.span] = condition
+        for written, scenario in zip(check.scenarios, scenarios_of(check, protocol), strict=True):
+            found.lines[written.span] = scenario
+            protocol.alone.append(scenario)
+    return found
+
+
+def record_observations(protocol: Protocol, checks: CheckLines) -> None:
+    """Store in the file's facts what its lines observe, once all of them are type-checked."""
+    if protocol.collector.errors:
+        return
+    facts = protocol.module.facts
+    facts.of_lines = {span: Observations() for span in checks.lines}
+
+    for local, reads in protocol.module.observed.locals.items():
+        for read in reads:
+            lines = (each for span, each in facts.of_lines.items() if span.contains(read))
+            next(lines, facts.common).locals.setdefault(local, set()).add(read)
+
+    facts.common.decisive_reads = protocol.decisive_reads(checks.own_constraint)
+    for span, constraint in checks.constraints.items():
+        facts.of_lines[span].decisive_reads = protocol.decisive_reads(constraint)
+
+    for instance in protocol.terms.asking_modules:
+        usage = Usage(protocol, instance)
+        facts.common.used |= usage.of_protocol(
+            (checks.own_init, checks.own_constraint), checks.own_lets
+        )
+        for span, line in checks.lines.items():
+            facts.of_lines[span].used |= usage.of_line(line)

@@ -1,0 +1,158 @@
+"""Entry points that build a file's proofs: the general proof, and finite instances of it.
+
+The *general* proof leaves the sorts and parameters after `for any` *open*, that is, symbolic. A
+*finite instance* gives them sizes, such as `{"Node": 3}`, so that its states can be enumerated.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from functools import cache
+
+from attrs import evolve
+
+from modelcheck.core.model.model import ExpectProperty, Model
+from modelcheck.core.model.proof import CheckModels, CheckScope, Instances, Proof
+from modelcheck.core.model.settings import LINES, WITH, Settings, value_text
+from modelcheck.core.model.types import INT, Option, Union
+from modelcheck.language.parse import tree
+from modelcheck.language.resolve.file import CheckInfo, ResolvedFile
+from modelcheck.language.resolve.instance import model_with, sizes_and_budgets
+from modelcheck.language.resolve.proof_model import elaborate_proof
+from modelcheck.language.resolve.symbols.names import ParameterEntity
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.source import Source, Span
+
+
+def with_faults(file: ResolvedFile, budgets: tuple[tree.Budget, ...]) -> ResolvedFile:
+    """Return the file with budgets that override those of its proofs; empty for `faults none`."""
+    return evolve(file, proof_table=evolve(file.proof_table, given_faults=budgets))
+
+
+def open_proof(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = ()) -> Proof:
+    """Build the proof `name` with its `for any` sorts and parameters left symbolic.
+
+    Raises KeyError if the file has no such proof, and SpecError if the proof has errors.
+
+    others  settings that override the proof's; the names that they set are no longer left open
+    """
+    proof = elaborate_proof(file.proof_table, name, None, others)
+    checked = (tuple(check.settings.excluding_faults().numbers.items()) for check in file.checks)
+    return evolve(
+        proof, checked=tuple(dict.fromkeys(checked)), uncovered=file.proof_table.uncovered()
+    )
+
+
+def check_scopes(file: ResolvedFile, proof: Proof) -> list[CheckScope]:
+    """Return the sizes and fault budgets of the file's checks, for a search of the proof's goals.
+
+    The checks whose other settings differ least from the proof's come first. A check with invalid
+    settings is left out.
+    """
+    # A size that the command line fixes does not make another variant of the protocol.
+    open_names = {each.name for each in file.proof_table.proofs[proof.name].generalised}
+    defaults = {
+        name: entity.default.span.text
+        for name, entity in file.module.upper.items()
+        if isinstance(entity, ParameterEntity) and entity.default is not None
+    }
+
+    def variant(settings: Settings) -> set[tuple[str, str]]:
+        """Return the settings, as (name, text), that distinguish variants of the protocol."""
+        values = (defaults | settings.excluding_properties().written()).items()
+        return {(n, text) for n, text in values if n not in (*open_names, *LINES) and text != WITH}
+
+    def differences(check: CheckInfo) -> int:
+        return len(variant(check.settings) ^ variant(proof.settings))
+
+    removed = set(proof.settings.removed_rules)
+    scopes = []
+    for check in sorted(file.checks, key=differences):
+        try:
+            values, budgets = sizes_and_budgets(file, check.name)
+        except SpecError:
+            continue
+        # A check's expected failures carry over if it has the proof's variant of the protocol, or
+        # at least removes the same rules.
+        is_alike = not differences(check) or (
+            removed and removed == set(check.settings.removed_rules)
+        )
+        expected = (each for each in check.expectations if isinstance(each, ExpectProperty))
+        failures = frozenset(each.name for each in expected if is_alike and each.verdict == "fails")
+        sizes = {name: values[name] for name in proof.general if name in values}
+        scopes.append(CheckScope(sizes, budgets, failures))
+    return scopes
+
+
+def check_models(
+    file: ResolvedFile, proof: Proof, others: Sequence[tree.Setting] = ()
+) -> CheckModels:
+    """Return a function from sizes to the model that `check` builds for that instance of a proof.
+
+    A check needs a value for each open set or map. They are taken from the first check of the file
+    whose values the axioms allow, or else from the defaults.
+    """
+    declared = file.proof_table.proofs[proof.name]
+    open_values = {proof.model.variables[position].name for position in proof.fixed}
+    in_checks = (file.table.settings(each) for each in file.table.checks.values() if open_values)
+    samples = [[each[name] for name in open_values & each.keys()] for each in in_checks]
+
+    def model(sizes: Mapping[str, int]) -> Model | None:
+        sized = [_setting(name, size, name in proof.truths) for name, size in sizes.items()]
+        for sample in (*samples, []):
+            with suppress(SpecError):
+                settings = (*declared.settings, *others, *sized, *sample)
+                return model_with(file, declared, settings)
+        return None
+
+    return model
+
+
+def _setting(name: str, size: int, is_boolean: bool) -> tree.Setting:
+    text = value_text(bool(size) if is_boolean else size)
+    span = Span(Source(name, text), 0, len(text))
+    value = (
+        tree.BoolLiteral(bool(size), span=span) if is_boolean else tree.IntLiteral(size, span=span)
+    )
+    return tree.Setting(tree.Identifier(name, span=span), value, span=span)
+
+
+def instances(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = ()) -> Instances:
+    """Return a memoised function from sizes to the finite instance of the proof `name`.
+
+    A Boolean is given as 0 or 1. Parameters that are sets or maps remain variables that no step
+    writes. The function returns None for sizes that are rejected, or that the proof excludes.
+    """
+
+    @cache
+    def general() -> Proof:
+        return open_proof(file, name, others)
+
+    @cache
+    def instance(sizes: tuple[tuple[str, int], ...]) -> Proof | None:
+        try:
+            if not all(each.is_met(dict(sizes)) for each in general().nonempty_ranges):
+                return None
+            unbounded = _unbounded_locals(general().model)
+            return elaborate_proof(file.proof_table, name, dict(sizes), others, None, unbounded)
+        except SpecError:
+            return None
+
+    return lambda sizes: instance(tuple(sizes.items()))
+
+
+def _unbounded_locals(model: Model) -> frozenset[tuple[str, str]]:
+    """Return the locals that are an `int` at every action of their process, with that process.
+
+    After `let x = N`, an instance would give `x` the type `N..N`. It would then lack the
+    counterexamples to induction that the proof for any `N` has.
+    """
+    is_int: dict[tuple[str, str], bool] = {}
+    for variable in model.variables:
+        if variable.is_process and isinstance(variable.type, Union):
+            process = variable.owner.name if variable.owner.key is None else variable.name
+            for local in (each for variant in variable.type.variants for each in variant.fields):
+                key = process, local.name
+                is_int[key] = is_int.get(key, True) and local.type in (INT, Option(INT))
+    return frozenset(filter(is_int.__getitem__, is_int))

@@ -1,0 +1,340 @@
+"""Builds the model, goals and lemmas of a `proof` block, in general or for a finite instance.
+
+The *general* proof leaves the sorts and parameters after `for any` *open*, that is, symbolic. A
+*finite instance* gives them sizes. Each line such as `Safe by induction using L` becomes one
+`Argument`: its goals, its lemmas and its method.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from pathlib import Path
+
+from attrs import evolve
+
+from modelcheck.core.model.capacities import SIZES, Inferred
+from modelcheck.core.model.model import Invariant, Model, StepProperty
+from modelcheck.core.model.proof import Argument, Goal, Proof
+from modelcheck.core.model.settings import Settings, value_from_text
+from modelcheck.core.model.size_conditions import assumed_ranges, implied_conditions
+from modelcheck.core.model.terms import Function, Parameter
+from modelcheck.core.model.types import Bool, TypeOrigin
+from modelcheck.core.model.visit import dependencies, walk
+from modelcheck.language.parse import tree
+from modelcheck.language.resolve.absent_modules import requested_names, validate_presence
+from modelcheck.language.resolve.budgets import fault_budgets
+from modelcheck.language.resolve.declarations.axioms import validate_axioms, validate_choices
+from modelcheck.language.resolve.declarations.protocol import Protocol
+from modelcheck.language.resolve.declarations.rank import rankings
+from modelcheck.language.resolve.expressions.calls import function_alone
+from modelcheck.language.resolve.instance import enlarge_for_constant
+from modelcheck.language.resolve.instantiate import Instantiation
+from modelcheck.language.resolve.misused_modules import one_for_each_use
+from modelcheck.language.resolve.proof_table import ProofTable, reject_goal_as_lemma
+from modelcheck.language.resolve.settings import settings_of
+from modelcheck.language.resolve.symbols.names import (
+    LetEntity,
+    Module,
+    SortEntity,
+    TypeEntity,
+    VariantEntity,
+)
+from modelcheck.support.diagnostics import Collector, SpecError
+from modelcheck.support.lazy_attrs import define
+
+_MOST_CHOICES = 1 << 16
+"""The most choices of a temporal `forall` that are enumerated to validate an instance."""
+
+
+def elaborate_proof(
+    table: ProofTable,
+    name: str,
+    sizes: Mapping[str, int] | None = None,
+    others: Sequence[tree.Setting] = (),
+    capacities: dict[Inferred, int] | None = None,
+    unbounded: frozenset[tuple[str, str]] = frozenset(),
+) -> Proof:
+    """Build the proof `name`, either in general or as a finite instance.
+
+    Raises SpecError with all its errors, and KeyError if there is no such proof.
+
+    sizes       for an instance, the value of each open sort, number and Boolean; otherwise None
+    others      settings that override the proof's; the names that they set are no longer open
+    capacities  for an instance, the bounds of types that have none. The defaults are the smallest
+                that fit the file's constants. The general proof leaves such types unbounded
+    unbounded   for an instance, the locals that are an `int` in the general proof, by process
+    """
+    module = table.checks.module
+    declared = _with_overrides(table.proofs[name], others)
+    collector = Collector()
+    for each in others:
+        table.checks.validate_proof_setting(each, collector)
+    table.validate_constraint(declared, collector)
+    collector.raise_if_errors()
+    instantiation = Instantiation(
+        module,
+        declared,
+        {each.name.name: each for each in declared.settings},
+        collector,
+        frozenset(each.name for each in declared.generalised),
+        sizes or {},
+    )
+    # For an instance, the elaborator shares this dictionary and fills it: each type without a bound
+    # gets an entry, from `first_sizes` (the smallest of each kind) unless it has one already.
+    used = dict(capacities or {})
+    if sizes is not None:
+        instantiation.terms.types.capacities = used
+        instantiation.terms.types.unbounded_locals = unbounded
+        instantiation.terms.types.first_sizes = {kind: each[0] for kind, each in SIZES.items()}
+
+    def resized(new: dict[Inferred, int]) -> Proof | None:
+        try:
+            return elaborate_proof(table, name, sizes, others, new, unbounded)
+        except SpecError:
+            return None
+
+    try:
+        proof = _Proving(
+            instantiation.module, table, declared, instantiation, sizes is not None
+        ).proof()
+    except SpecError as error:
+        # If a constant does not fit an inferred bound, this raises that bound in `used`.
+        if enlarge_for_constant(error.diagnostics[0], used):
+            return elaborate_proof(table, name, sizes, others, used, unbounded)
+        # A wrong `use` of a module is reported once, without the errors that follow from it.
+        blamed = one_for_each_use(error.diagnostics, module)
+        raise SpecError(map(instantiation.with_settings, blamed)) from None
+    if not used:
+        return proof
+    return evolve(
+        proof, capacities=tuple(used.items()), resized=resized, sampled=instantiation.truncated
+    )
+
+
+def _with_overrides(declared: tree.Proof, others: Sequence[tree.Setting]) -> tree.Proof:
+    """Return the proof declaration with `others` overriding its settings and `for any` names."""
+    names = {each.name.name for each in others}
+    kept = tuple(each for each in declared.settings if each.name.name not in names)
+    general = tuple(each for each in declared.generalised if each.name not in names)
+    return evolve(declared, settings=(*kept, *others), generalised=general)
+
+
+@define(eq=False)
+class _Proving:
+    """Builds one `Proof` from its declaration; `finite` is true for a finite instance.
+
+    module         the symbol table that elaboration fills. `upper` maps upper-case names (such as
+                   sorts and parameters) to their declarations, and `lower` the others (such as
+                   `let`s)
+    table          the file's proofs and properties, whose names are validated already
+    instantiation  applies the settings. `terms` is its elaborator of expressions, and `values` has
+                   the expression for each parameter. An open number or Boolean is a `Parameter`
+                   there, or a literal in an instance. Any other open parameter becomes a variable
+                   that no step writes, and is listed in `fixed`
+    """
+
+    module: Module
+    table: ProofTable
+    declared: tree.Proof
+    instantiation: Instantiation
+    finite: bool
+
+    def proof(self) -> Proof:
+        """Elaborate the protocol and the goals, and build the `Proof`. Raises SpecError."""
+        # Sizes and values are computed on demand. This computes them all, to report their errors.
+        self.instantiation.everything()
+        self.instantiation.collector.raise_if_errors()
+        budgets, written_budgets = fault_budgets(
+            self.table.checks, self.declared.faults, self.table.given_faults, self.instantiation
+        )
+        self.instantiation.collector.raise_if_errors()
+        protocol = Protocol(
+            self.module,
+            self.instantiation.terms,
+            self.instantiation.collector,
+            budgets,
+            # The names of the goals, of the lemmas that they use, and of those of modules.
+            only=self.table.wanted(self.declared),
+        )
+        protocol.elaborate()
+        # Only a default proof, made for a file without a `proof` block, adds axioms of its own.
+        for axiom in self.table.added_axioms:
+            protocol.add_axiom(axiom)
+        subject = f"the proof `{self.declared.name.name}`"
+        mentioned = self._mentioned(written_budgets)
+        validate_presence(mentioned, protocol.absent, subject, self.instantiation.collector)
+        self.instantiation.collector.raise_if_errors()
+        settings = settings_of(self.declared.settings, written_budgets)
+        model = self._model(protocol, settings)
+        arguments = tuple(self._argument(each, model, protocol) for each in self.declared.goals)
+        self.instantiation.collector.raise_if_errors()
+        general = tuple(each.name for each in self.declared.generalised)
+        numbers = tuple(
+            term
+            for term in dict.fromkeys(self.instantiation.values.values())
+            if isinstance(term, Parameter) and not isinstance(term.type, Bool)
+        )
+        truths = [
+            e for e, value in self.instantiation.values.items() if isinstance(value.type, Bool)
+        ]
+        # The `let`s that the model calls, identified by the positions of their declarations.
+        called = {each.span for each in walk(model) if isinstance(each, Function)}
+        types = self.instantiation.terms.types
+        implied = tuple(implied_conditions(model, numbers))
+        axioms = (line for each in protocol.axioms for line in each.parts)
+        nonempty_ranges = assumed_ranges(types.open_ranges, axioms, implied)
+        proof = Proof(
+            name=self.declared.name.name,
+            general=general,
+            settings=settings,
+            model=model,
+            axioms=tuple(protocol.axioms),
+            arguments=arguments,
+            fixed=tuple(each.position for each in self.instantiation.fixed),
+            sorts=tuple(n for n in general if isinstance(self.module.upper.get(n), SortEntity)),
+            truths=tuple(n for n in general if self.module.upper.get(n) in truths),
+            numbers=numbers,
+            lets=tuple(self._functions(lambda _, let: let.span in called)),
+            names=self._names(),
+            origins=frozenset(self._origins()),
+            process_locals=frozenset(self._process_locals()),
+            defaults=self._defaults(),
+            size_conditions=(*implied, *nonempty_ranges, *types.size_conditions),
+            nonempty_ranges=nonempty_ranges,
+            module_lemmas=self._module_lemmas(model, arguments),
+            doc=self.declared.doc,
+            span=self.declared.name.span,
+        )
+        # Last, so that what the proof assumes does not depend on a `let` that it does not use.
+        return proof if self.finite else evolve(proof, lets=(*proof.lets, *self._hints(proof)))
+
+    def _mentioned(self, budgets: Sequence[tree.Budget] | None) -> Iterator[tree.Identifier]:
+        """Yield the qualified names of the proof's removed rules, enabled faults and goals."""
+        yield from requested_names(self.declared.settings, budgets)
+        for goal in self.declared.goals:
+            for path in goal.names:
+                name = ".".join(part.name for part in path)
+                yield tree.Identifier(name, span=path[0].span.to(path[-1].span))
+
+    def _functions(self, wanted: Callable[[str, LetEntity], bool]) -> Iterator[Function]:
+        """Yield the wanted `let`s, for their declared parameter types, until one has an error.
+
+        What a proof cannot express is no hint for lemma inference, and no error either.
+        """
+        for name, entity in self.module.lower.items():
+            if isinstance(entity, LetEntity) and wanted(name, entity):
+                made = function_alone(self.instantiation.terms, entity)
+                if self.instantiation.collector.errors:
+                    return
+                if made is not None:
+                    yield evolve(made, name=name)
+
+    def _hints(self, proof: Proof) -> Iterator[Function]:
+        """Yield the file's own `let`s that the model does not use, as hints for lemma inference.
+
+        One is left out if it depends on anything but the open names and the model's variables.
+        """
+        used = {each.name for each in proof.lets}
+        available = {*proof.general, *(each.name for each in proof.model.variables)}
+        others = self._functions(lambda name, let: let.module is self.module and name not in used)
+        return (each for each in others if dependencies(each.body) <= available)
+
+    def _module_lemmas(self, model: Model, written: Sequence[Argument]) -> tuple[Argument, ...]:
+        """Return, for each `use` of a module with lemmas, an argument that proves them together.
+
+        A module is left out if the written lines name all its lemmas, and so choose their place.
+        """
+        present = {each.name: each for each in model.properties if isinstance(each, Invariant)}
+        by_module: dict[str, list[Invariant]] = {}
+        for name in self.table.template_lemmas:
+            if name in present:
+                by_module.setdefault(name.rpartition(".")[0], []).append(present[name])
+        named = {name for line in written for name in line.names}
+        return tuple(
+            Argument(tuple(lemmas), (), "induction", span=lemmas[0].span)
+            for lemmas in by_module.values()
+            if any(each.name not in named for each in lemmas)
+        )
+
+    def _defaults(self) -> Settings:
+        """Return the parameters that have their default values, those of imported files too."""
+        mentioned = self.instantiation.general | self.instantiation.settings.keys()
+        texts = {}
+        for entity in self.instantiation.values:
+            is_own = self.module.upper.get(entity.name) is entity
+            if entity.default is None or (is_own and entity.name in mentioned):
+                continue
+            # Another file may use the same name for a parameter of its own.
+            name = entity.name if is_own else f"{Path(entity.span.source.path).stem}.{entity.name}"
+            if name in texts:  # a local file may have the name of a shipped one
+                name = f"{entity.span.source.path}:{entity.name}"
+            texts[name] = " ".join(entity.default.span.text.split())
+        return Settings({name: value_from_text(text) for name, text in texts.items()})
+
+    def _names(self) -> frozenset[str]:
+        """Return the names that the file defines, which a generated lemma must not declare."""
+        module = self.module
+        claims = (
+            e.name.name for e in module.declarations if isinstance(e, tree.Property | tree.Axiom)
+        )
+        return frozenset((*module.lower_names(), *module.upper_names(), *claims))
+
+    def _origins(self) -> Iterator[tuple[str, TypeOrigin]]:
+        """Yield the file's names of types and variants, each with the declaration of its type."""
+        for name in self.module.upper_names():
+            entity = self.module.find_upper(name)
+            if isinstance(entity, TypeEntity):
+                yield name, entity.origin
+            elif isinstance(entity, VariantEntity):
+                yield from ((name, each.origin) for each in entity.types)
+
+    def _process_locals(self) -> Iterator[tuple[int, str]]:
+        """Yield (position of a process's variable in the state, name) for each of its locals."""
+        for process in self.module.processes:
+            if process.variable is not None:
+                yield from ((process.variable.position, name) for name in process.locals)
+
+    def _model(self, protocol: Protocol, written: Settings) -> Model:
+        """Build the model. For an instance, raise SpecError if an axiom is false at its sizes.
+
+        An axiom about a parameter that has become a variable cannot be evaluated yet, so in an
+        instance it restricts the initial states.
+        """
+        model = protocol.model(Settings(self.instantiation.sizes) | written)
+        if not self.finite:
+            return model
+        axioms_on_variables = validate_axioms(protocol.axioms, self.instantiation.collector)
+        validate_choices(protocol.properties, self.instantiation.collector, _MOST_CHOICES)
+        self.instantiation.collector.raise_if_errors()
+        return evolve(model, init=(*model.init, *axioms_on_variables))
+
+    def _argument(self, goal: tree.Goal, model: Model, protocol: Protocol) -> Argument:
+        """Look up the goals and lemmas of one line of the proof; report a lemma that is a goal.
+
+        A line `by rank` has no `goals`: its liveness properties are in its rankings. `goal.k` is
+        the depth of a k-induction, or None for the usual depth of 1.
+        """
+        found = {each.name: each for each in model.properties}
+        goals: list[Goal] = []
+        if goal.rank is None:
+            for path in goal.names:
+                each = found[".".join(part.name for part in path)]
+                assert isinstance(each, Invariant | StepProperty), "validated by the table"
+                goals.append(each)
+        lemmas: list[Invariant] = []
+        for used in self.table.lemmas(goal):
+            lemma = found[used.name]
+            assert isinstance(lemma, Invariant), "validated by the table"
+            same = [e for e in goals if isinstance(e, Invariant) and e.parts == lemma.parts]
+            if not same:
+                lemmas.append(lemma)
+            elif not self.table.is_default:  # which uses every lemma of the file, unasked
+                headline = f"the lemma `{lemma.name}` is the same as the goal `{same[0].name}`"
+                advice = "remove it from `using`, or change it to state an additional fact"
+                reject_goal_as_lemma(
+                    headline, used, same[0].span, advice, self.instantiation.collector
+                )
+        ranked = tuple(rankings(protocol, goal))
+        return Argument(
+            tuple(goals), tuple(lemmas), goal.method, goal.k or 1, ranked, span=goal.span
+        )

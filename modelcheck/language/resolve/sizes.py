@@ -1,0 +1,152 @@
+"""The sizes of an instance: its sorts, its fault budgets, and the parameters that bound it.
+
+A parameter counts as a size if a `limit` or the member type of an `each` group depends on it, as on
+`MAX` in `limit term < MAX`. This is decided from the names in the syntax tree. `--grow` also raises
+the other upper bounds, such as that of `0..MAX`.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Container, Sequence
+
+from modelcheck.core.model import terms as core
+from modelcheck.core.model.model import Growth, Model
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.types import Sort
+from modelcheck.language.parse import tree
+from modelcheck.language.resolve.declarations.module_uses import ModuleUse, module_uses
+from modelcheck.language.resolve.instantiate import Instantiation
+from modelcheck.language.resolve.symbols.names import LetEntity, Module, ParameterEntity, TypeEntity
+from modelcheck.language.resolve.upper_bounds import upper_bounds
+
+
+def sizes_of(model: Model, instantiation: Instantiation, *, ranges: bool = False) -> Settings:
+    """Return the sort sizes, bounding parameters and fault budgets of a model, as numbers.
+
+    A budget of 0 is left out, because it is meant to switch the fault off.
+
+    ranges  also return the parameters that are upper bounds of range types
+    """
+    return _sizes(model, instantiation, size_names(instantiation.module, ranges))
+
+
+def growth_of(
+    model: Model, instantiation: Instantiation, restrictions: Sequence[tree.Restriction]
+) -> Growth:
+    """Return the sizes that `--grow` raises, and the number parameters that it leaves alone.
+
+    restrictions  the check's own `init` and `constraint` lines
+    """
+    module = instantiation.module
+    settable = (each for each in instantiation.values if module.upper.get(each.name) is each)
+    numbers = {e.name: e for e in settable if isinstance(instantiation.values[e], core.Number)}
+    written = {name: _written_value(entity, instantiation) for name, entity in numbers.items()}
+    # A parameter such as `TOP = MAX + 1` follows `MAX`. Setting it would break that relation.
+    derived = {
+        name: value
+        for name, value in written.items()
+        if value is not None and names_in([value]) & (numbers.keys() | instantiation.sorts.keys())
+    }
+    # Other checks do not apply, and the type of a parameter bounds no run.
+    own = [e for e in module.declarations if not isinstance(e, tree.Check | tree.Parameter)]
+    bounds = upper_bounds([*own, *restrictions], list(module_uses(module)), derived)
+    # As with a fault budget, 0 is usually meant to switch something off.
+    bounds -= {name for name, each in numbers.items() if _is_zero(instantiation.values[each])}
+    bounds |= size_names(module, ranges=False)
+    while sources := names_in([derived[name] for name in bounds & derived.keys()]) - bounds:
+        bounds |= sources
+    sizes = _sizes(model, instantiation, bounds - derived.keys())
+    others = numbers.keys() - sizes.values.keys() - derived.keys()
+    left_alone = (name for name in module.upper if name in others)
+    return Growth(sizes, tuple(left_alone))
+
+
+def _is_zero(value: core.Term) -> bool:
+    return isinstance(value, core.Number) and value.value == 0
+
+
+def _written_value(parameter: ParameterEntity, instantiation: Instantiation) -> tree.Term | None:
+    setting = instantiation.settings.get(parameter.name)
+    return parameter.default if setting is None else setting.value
+
+
+def _sizes(model: Model, instantiation: Instantiation, named: Container[str]) -> Settings:
+    """Return the sizes of sorts, the number parameters among `named`, and the fault budgets."""
+    values = {}
+    for name, entity in instantiation.module.upper.items():
+        if isinstance(sort := instantiation.sorts.get(name), Sort) and sort.size:
+            values[name] = sort.size
+        elif isinstance(entity, ParameterEntity) and name in named:
+            value = instantiation.values[entity]
+            if isinstance(value, core.Number):
+                values[name] = value.value
+    budgets = {action.name: action.at_most for action in model.actions if action.at_most}
+    return Settings(values, budgets=budgets)
+
+
+def size_names(module: Module, ranges: bool, *, all_types: bool = False) -> set[str]:
+    """Return the names that `limit` lines and the keys of `each` groups depend on, transitively.
+
+    ranges     also those on which the upper bounds of the file's range types depend
+    all_types  also those on which any range type or capacity depends, in modules too
+    """
+    assert module.file is not None
+    waiting = _bounds(module.file, all_types)
+    if ranges:
+        waiting += (e.high for e in tree.nodes(module.file) if isinstance(e, tree.RangeType))
+    # For each module, and None for the file: the arguments that it passes on as sizes to its own
+    # modules. The file's list is `waiting` itself, which therefore grows in this loop.
+    passed = defaultdict[ModuleUse | None, list[tree.Node]](list, {None: waiting})
+    # Inner modules come first, because their arguments may be parameters of the outer ones.
+    for module_use in reversed(module_uses(module)):
+        used_lets = (
+            e
+            for e in module_use.members
+            if isinstance(e, tree.Let) and e.name.name in names_in(waiting)
+        )
+        inner = names_in(
+            [*_bounds(module_use.template.declaration, all_types), *used_lets, *passed[module_use]]
+        )
+        inner = _with_aliases(inner, module_use.template.declaration)
+        for default in reversed(module_use.defaults):  # a default can name the parameters before it
+            if default.name.name in inner:
+                inner |= names_in([default.value])
+        passed[module_use.outer] += (
+            each.value for each in module_use.use.bindings if each.name.name in inner
+        )
+    found = set[str]()
+    while new := names_in(waiting) - found:
+        found = found | new
+        waiting = []
+        for name in new:
+            match module.upper.get(name) or module.lower.get(name):
+                case TypeEntity(declaration=node) | LetEntity(value=node):
+                    waiting.append(node)
+    return found
+
+
+def _with_aliases(names: set[str], template: tree.Node) -> set[str]:
+    """Add what these names depend on through a template's types, as in `type Slot = 1..MAX`."""
+    aliases = [each for each in tree.nodes(template) if isinstance(each, tree.Alias)]
+    while more := names_in([each for each in aliases if each.name.name in names]) - names:
+        names = names | more
+    return names
+
+
+def _bounds(whole: tree.Node, all_types: bool) -> list[tree.Node]:
+    nodes = list(tree.nodes(whole))
+    limits = (each for each in nodes if isinstance(each, tree.When) and each.limit)
+    groups = (e.name for e in nodes if isinstance(e, tree.Group) and e.kind == "each")
+    bounds: list[tree.Node] = [*limits, *groups]
+    if all_types:
+        bounds += (each.high for each in nodes if isinstance(each, tree.RangeType))
+        sized = (e for e in nodes if isinstance(e, tree.SetType | tree.BagType | tree.SeqType))
+        bounds += (each.bound for each in sized if each.bound is not None)
+    return bounds
+
+
+def names_in(nodes: Sequence[tree.Node]) -> set[str]:
+    """Return all names that occur in the syntax trees, whatever they refer to."""
+    words = tree.Name | tree.Upper | tree.NamedType | tree.Identifier
+    return {each.name for each in tree.nodes(tuple(nodes)) if isinstance(each, words)}

@@ -1,0 +1,77 @@
+"""What type-checking a file finds out for the models of its checks and proofs.
+
+A file is elaborated several times: once without settings, to type-check it, and then once for each
+check or proof. The later passes need answers that depend on the whole file, such as which locals of
+a process must be stored because a property reads them. The first pass writes these answers into
+`FileFacts`. Nothing else passes from one elaboration to another, but for `library_cache.py`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from attrs import Factory
+
+from modelcheck.language.resolve.symbols.shapes import OwnedConnection
+from modelcheck.support.lazy_attrs import define
+from modelcheck.support.source import Span
+
+
+class Declared(NamedTuple):
+    """Identifies a declaration or statement in a model.
+
+    instance  the module instance that has it, such as `orders.rpc`; "" for a file
+    span      the position of the declared name, or of the statement
+    """
+
+    instance: str
+    span: Span | None
+
+
+@define(eq=False)
+class Observations:
+    """What some lines of a file read, and so what a model with these lines must keep.
+
+    locals          the locals that are read from outside their process, as in `h.k`: the positions
+                    of the reads of each (process, control point, local)
+    decisive_reads  the reads that can affect the protocol, and not only its ghosts and properties
+    used            the declarations of modules for which `used(...)` is true
+    """
+
+    locals: dict[tuple[str, int, str], set[Span]] = Factory(dict)
+    decisive_reads: set[Span] = Factory(set)
+    used: set[Declared] = Factory(set)
+
+    def add(self, other: Observations) -> None:
+        """Add the observations of other lines."""
+        for local, reads in other.locals.items():
+            self.locals.setdefault(local, set()).update(reads)
+        self.decisive_reads |= other.decisive_reads
+        self.used |= other.used
+
+
+@define(eq=False)
+class FileFacts:
+    """The results of type-checking one file.
+
+    common       what the file observes outside its `check` blocks
+    of_lines     what each `init`, `constraint` and `scenario` of a check observes, by its position
+    rules        the name of each named rule outside modules that the file reaches, by its position
+    connections  for each `lose` of a process, the connections that follow from its calls
+    """
+
+    common: Observations = Factory(Observations)
+    of_lines: dict[Span, Observations] = Factory(dict)
+    rules: dict[Span, str] = Factory(dict)
+    connections: dict[Declared, list[OwnedConnection]] = Factory(dict)
+
+    def observations(self, check: Iterable[Span]) -> Observations:
+        """Return the observations of a model that has the lines of checks within these spans."""
+        merged = Observations()
+        merged.add(self.common)
+        for span in check:
+            for line, observed in self.of_lines.items():
+                if span.contains(line):
+                    merged.add(observed)
+        return merged

@@ -1,0 +1,154 @@
+"""Enters the names that an `import` brings into the symbol table of the importing file.
+
+An import without a list brings all names of a library, including those that the library imports.
+The file's own names hide these, so a library can grow without breaking its users.
+
+Names that come in this way are called *unlisted*. A symbol table (`Module`) keeps upper-case names,
+such as types and parameters, in `upper`, and lower-case ones, such as `let`s, in `lower`.
+"""
+
+from __future__ import annotations
+
+from typing import TypeVar
+
+from attrs import evolve
+
+from modelcheck.language.parse import tree
+from modelcheck.language.resolve.symbols.names import (
+    GroupEntity,
+    LowerEntity,
+    Module,
+    ParameterEntity,
+    ProtocolEntity,
+    TypeEntity,
+    UpperEntity,
+    VariantEntity,
+)
+from modelcheck.support.diagnostics import Collector, Label, Severity, did_you_mean, listing
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Span
+
+_Entity = TypeVar("_Entity", bound=UpperEntity | LowerEntity)
+
+
+@frozen
+class Importer:
+    """Enters imported names into the symbol table `module`, and reports those that clash."""
+
+    module: Module
+    collector: Collector
+
+    def enter(self, declared: tree.Import, imported: Module) -> None:
+        """Enter the names of one import. Imports with a list must come before those without."""
+        for name in declared.names:
+            self._listed(name, declared, imported)
+        if not declared.names:
+            self._all(declared, imported)
+
+    def _listed(self, name: tree.Identifier, declared: tree.Import, imported: Module) -> None:
+        upper = imported.upper.get(name.name)
+        lower = imported.lower.get(name.name)
+        if name.name == imported.protocol:
+            upper = ProtocolEntity(name.name, name.span, imported)
+        if upper is not None:
+            self._put_upper(upper, name.span)
+            if isinstance(upper, TypeEntity):
+                for each in imported.upper.values():
+                    if isinstance(each, VariantEntity) and upper in each.types:
+                        self._put_upper(each, name.span)
+        elif lower is not None and not isinstance(lower, GroupEntity):
+            self._put(self.module.lower, lower, name.span)
+        else:
+            self._reject_unknown(name, declared, imported)
+
+    def _all(self, declared: tree.Import, imported: Module) -> None:
+        if imported.protocol is not None:
+            self.collector.error(
+                "unknown-import",
+                f"`{declared.path}` is a protocol, so its import needs a list of names",
+                declared.path_span,
+                subject=declared.path,
+                help=(f"end the line with `({imported.protocol})`",),
+            )
+            return
+        module = self.module
+        own = {*module.upper, *module.lower, *self._declared_later()} - module.unlisted
+        for name, upper in imported.upper.items():
+            if name not in own:
+                module.unlisted.add(name)
+                self._put_upper(upper, declared.path_span)
+            elif isinstance(upper, ParameterEntity):
+                self._warn_if_hidden(upper, declared)
+        for name, lower in imported.lower.items():
+            if name not in own:
+                module.unlisted.add(name)
+                self._put(module.lower, lower, declared.path_span)
+
+    def _warn_if_hidden(self, parameter: ParameterEntity, declared: tree.Import) -> None:
+        """Warn of a parameter whose setting looks as if it applied to a library, but does not."""
+        own = self.module.upper[parameter.name]
+        if isinstance(own, ParameterEntity) and own is not parameter:
+            self.collector.error(
+                "hidden-parameter",
+                f"`{own.name}` hides the parameter of that name in `{declared.path}`",
+                own.span if own.module is self.module else declared.path_span,
+                labels=(Label(parameter.span, "a check cannot set this one"),),
+                help=("remove the other declaration to set the library's parameter, or rename it",),
+                severity=Severity.WARNING,
+            )
+
+    def _declared_later(self) -> list[str]:
+        """Return the file's names that are entered after its imports: instances and procedures."""
+        declarations = self.module.declarations
+        names = [each.alias for each in declarations if isinstance(each, tree.Use)]
+        names += (each.name for each in declarations if isinstance(each, tree.Procedure))
+        return [each.name for each in names if each and each.name[0].islower()]
+
+    def _put_upper(self, entity: UpperEntity, at: Span) -> None:
+        """Enter an upper-case name. Variants of one name share an entry."""
+        table = self.module.upper
+        old = table.get(entity.name)
+        if isinstance(old, VariantEntity) and isinstance(entity, VariantEntity):
+            types = tuple(dict.fromkeys((*old.types, *entity.types)))
+            table[entity.name] = evolve(old, others=types[1:])
+        elif old is None or entity.name not in self.module.unlisted:
+            self._put(table, entity, at)
+        # A variant gives way to another unlisted name, because its type can still select it.
+        elif isinstance(old, VariantEntity):
+            table[entity.name] = entity
+        elif not isinstance(entity, VariantEntity):
+            self._put(table, entity, at)
+
+    def _put(self, table: dict[str, _Entity], entity: _Entity, at: Span) -> None:
+        old = table.setdefault(entity.name, entity)
+        if old is entity:
+            return
+        what = "both imported and declared in this file"
+        help_ = "the declaration in this file"
+        if old.span.source is not self.module.source:
+            what = "imported from two files"
+            help_ = "one of the two, or import only one"
+        self.collector.error(
+            "import-clash",
+            f"`{entity.name}` is {what}",
+            at,
+            labels=(Label(old.span, "the other declaration"),),
+            help=(f"rename {help_}",),
+        )
+
+    def _reject_unknown(
+        self, name: tree.Identifier, declared: tree.Import, imported: Module
+    ) -> None:
+        lower = (each for each, what in imported.lower.items() if not isinstance(what, GroupEntity))
+        names = [*imported.upper, *lower, *filter(None, [imported.protocol])]
+        self.collector.error(
+            "unknown-import",
+            f"`{declared.path}` does not declare `{name.name}`",
+            name.span,
+            notes=("types, `let`s, effects, templates, objects and protocols can be imported",),
+            subject=name.name,
+            help=(
+                did_you_mean(name.name, names)
+                or (f"it declares {listing(names[:8])}" if names else "it declares none of these"),
+            ),
+        )

@@ -1,0 +1,98 @@
+"""Shapes: partly known values, for the analysis of which clients of a module a process owns.
+
+A shape says what the text shows about a value before a check sets any parameter. With
+`type Client = Relay | Pooled(slot: Slot, busy: bool)`:
+
+    Relay              Known(0)
+    Pooled(s, true)    Known(1, (Unknown.ANY, Known(1))), if the step chooses `s`
+
+A *connection* is a value under which a process calls a module, and which crashes with the process.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from enum import Enum, auto
+from typing import NamedTuple, TypeAlias
+
+from modelcheck.core.model.types import Bool, Option, Type, TypeOrigin, Union
+
+
+class Unknown(Enum):
+    """A value that the text does not give."""
+
+    ANY = auto()
+    """One that a step chooses, or takes from the state."""
+    VARYING = auto()
+    """A constant, but which one depends on a setting or on the path through the process."""
+    MEMBER = auto()
+    """The member that runs the process."""
+
+
+class Known(NamedTuple):
+    """A number, a Boolean as 0 or 1, or the position of a variant with the shapes of its fields.
+
+    An option is `Known(0)` if it is `none`, and otherwise has its item as the field of `Known(1)`.
+    """
+
+    tag: int
+    fields: tuple[Shape, ...] = ()
+
+
+Shape: TypeAlias = Unknown | Known
+
+
+class OwnedConnection(NamedTuple):
+    """The values of a declared type that a crash of a process also applies to."""
+
+    type: TypeOrigin
+    shape: Shape
+
+
+def merged(left: Shape, right: Shape) -> Shape:
+    """Return the most specific shape that has the values of both."""
+    if left == right:
+        return left
+    if isinstance(left, Known) and isinstance(right, Known) and left.tag == right.tag:
+        return Known(left.tag, tuple(map(merged, left.fields, right.fields)))
+    return Unknown.ANY if Unknown.ANY in (left, right) else Unknown.VARYING
+
+
+def overlap(left: Shape, right: Shape) -> bool:
+    """Return true if some value may have both shapes."""
+    if isinstance(left, Unknown) or isinstance(right, Unknown):
+        return True
+    return left.tag == right.tag and all(map(overlap, left.fields, right.fields))
+
+
+def typed_fields(shape: Known, type_: Type) -> list[tuple[Shape, Type]]:
+    """Return the fields of a shape with their types."""
+    if isinstance(type_, Union):
+        types = (each.type for each in type_.variants[shape.tag].fields)
+        return list(zip(shape.fields, types, strict=True))
+    return [(each, type_.item) for each in shape.fields if isinstance(type_, Option)]
+
+
+def parts(shape: Shape, type_: Type) -> Iterator[tuple[Shape, Type]]:
+    """Yield a shape, and then all shapes inside it, with their types."""
+    yield shape, type_
+    if isinstance(shape, Known):
+        for each in typed_fields(shape, type_):
+            yield from parts(*each)
+
+
+def shown(shape: Shape, type_: Type) -> str:
+    """Write a shape as a pattern, with `_` for what is not constant."""
+    if isinstance(shape, Unknown):
+        return "_"
+    fields = ", ".join(shown(*each) for each in typed_fields(shape, type_))
+    match type_:
+        case Union(_, variants):
+            name = variants[shape.tag].name
+            return f"{name}({fields})" if fields else name
+        case Option():
+            return fields or "none"
+        case Bool():
+            return "true" if shape.tag else "false"
+        case _:
+            return str(shape.tag)

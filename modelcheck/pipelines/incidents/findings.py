@@ -1,0 +1,85 @@
+"""Makes a finding of each proposed change, and a gap of each incident without a verdict."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from modelcheck.core.model.view import ModuleSetting
+from modelcheck.core.results.caveats import Gap
+from modelcheck.language.loading.file import File
+from modelcheck.language.parse import tree
+from modelcheck.pipelines.incidents.phrases import assignments, harm_sentences, short_names
+from modelcheck.pipelines.incidents.result import Doubt, PipelineAudit, ProposedChange
+from modelcheck.pipelines.repairs.instructions import instruction_lines
+from modelcheck.report.lint.accepted import Acceptance, acceptances
+from modelcheck.support.diagnostics import Diagnostic, Label
+from modelcheck.support.source import Span
+
+PREVENTABLE = "preventable"
+"""The id of the finding."""
+
+_DOUBTS = {
+    Doubt.REJECTED: ("a stage rejects the arguments", "give the incident a `when` line"),
+    Doubt.UNFINISHED: ("the search did not finish", "raise `--states`"),
+    Doubt.ERROR: (
+        "the search met a runtime error, a deadlock, or a property that never applies",
+        "switch the incident on in the file, and run `modelcheck check`",
+    ),
+    Doubt.LIMIT: ("a limit or a constraint cut off some runs", "use fewer events or failures"),
+    Doubt.HIDDEN: (
+        "a property fails even without them",
+        "if you can live with that symptom, leave its property out of the check with `without`",
+    ),
+    Doubt.NEVER_HAPPENED: ("no run has them", "see whether the check disables their faults"),
+    Doubt.NO_FAILURES: ("a stage never fails in it", "see whether the check disables its faults"),
+    Doubt.REPAIR_UNDECIDED: (
+        "a change may help, but the search with the safest settings has no verdict",
+        "raise `--states`, or switch the incident on in the file and run `modelcheck matrix`",
+    ),
+}
+
+
+def finding_of(file: File, proposal: ProposedChange) -> Diagnostic:
+    """Return the finding that a pipeline lacks a change."""
+    first, *others = harm_sentences(proposal.prevents) or ["the other changes need this one"]
+    setting = proposal.settings[0]
+    return Diagnostic(
+        "preventable",
+        first,
+        Label(_use_of(file, setting.module)),
+        notes=tuple(others),
+        help=(
+            f"set {assignments(proposal.settings)}",
+            *(line for each in proposal.settings for line in instruction_lines(each)),
+            f"or accept it with: # audit({PREVENTABLE}) `{_full_name(setting)}`: REASON",
+        ),
+    )
+
+
+def accepting_comments(file: File, settings: Sequence[ModuleSetting]) -> list[Acceptance]:
+    """Return the comments that quote one of the settings, or stand at the `use` of one."""
+    names = {_full_name(each) for each in settings}
+    uses = [_use_of(file, each.module) for each in settings]
+    lines = {use.line + below for use in uses for below in range(use.text.count("\n") + 1)}
+    return [
+        each
+        for each in acceptances(file.resolved.source)
+        if each.id == PREVENTABLE and each.reason
+        if (each.quoted in names if each.quoted else each.line in lines)
+    ]
+
+
+def gaps_of(pipeline: PipelineAudit) -> Iterator[Gap]:
+    """Yield a gap for each reason why a harm or a change may have been missed."""
+    for doubt, (reason, advice) in _DOUBTS.items():
+        if incidents := [each.incident for each in pipeline.results if each.doubt is doubt]:
+            yield Gap(None, f"{short_names(incidents, most=3)}: {reason}", advice)
+
+
+def _full_name(setting: ModuleSetting) -> str:
+    return f"{setting.module}.{setting.name}"
+
+
+def _use_of(file: File, stage: str) -> Span:
+    uses = (each for each in file.syntax.declarations if isinstance(each, tree.Use))
+    return next(each.span for each in uses if (each.alias or each.template).name == stage)

@@ -1,0 +1,259 @@
+"""Audits the pipeline of one check.
+
+1. One set of changes is found against the routine failures and all incidents of a well-run
+   pipeline. Defects and mistakes lead to no change: the remedy is not to make them.
+2. Each change is described by the harm that returns without it.
+3. Every incident, of any kind, gets a verdict in the changed pipeline.
+"""
+
+from __future__ import annotations
+
+import gc
+from collections.abc import Iterator
+from contextlib import contextmanager
+from functools import partial
+
+from attrs import evolve
+
+from modelcheck.checking.audit_progress import AuditProgress, Monitor
+from modelcheck.checking.variants.variants import Variants, merged
+from modelcheck.core.model.assumption import Assumption
+from modelcheck.core.model.incident import Incident, IncidentKind
+from modelcheck.core.model.model import Check
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.view import Changes, ModuleSetting
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.language.loading.file import File, instance_for_verdicts
+from modelcheck.pipelines.incidents.attribution import Attribution
+from modelcheck.pipelines.incidents.findings import accepting_comments
+from modelcheck.pipelines.incidents.result import (
+    Doubt,
+    IncidentResult,
+    PipelineAudit,
+    ProposedChange,
+)
+from modelcheck.pipelines.incidents.trials import IncidentTrials
+from modelcheck.pipelines.repairs.result import settings_of
+from modelcheck.pipelines.repairs.safest import safest_changes
+from modelcheck.pipelines.repairs.search import find_changes
+
+_NO_INCIDENT = "crashes"
+"""The name of the situation without an incident. That of an incident has a dot."""
+
+
+def audit_pipeline(
+    file: File, check: Check, options: SearchOptions, monitor: Monitor, states: int
+) -> PipelineAudit | None:
+    """Audit a check of a file, with these options for each search. None if it was stopped.
+
+    A stopped audit has no partial result, because its changes were not checked together.
+
+    states  the size of the check as it is written, or 0; it only selects the first engine
+    """
+    try:
+        with _only_young_collections():
+            result = _PipelineSearch(file, check, options, monitor, states).run()
+    except _AuditStopped:
+        return None
+    return None if monitor.stopped else result
+
+
+@contextmanager
+def _only_young_collections() -> Iterator[None]:
+    """Make the garbage collector look at each object about once.
+
+    The models of all variants stay alive until the end, and consist of millions of objects.
+    """
+    thresholds = gc.get_threshold()
+    gc.set_threshold(50_000, 1_000)
+    try:
+        yield
+    finally:
+        gc.set_threshold(*thresholds)
+
+
+class _AuditStopped(Exception):
+    """Leaves the search for changes when the time is over or the user has interrupted it."""
+
+
+class _PipelineSearch:
+    def __init__(
+        self, file: File, check: Check, options: SearchOptions, monitor: Monitor, states: int
+    ) -> None:
+        self.file = file
+        self.check = check
+        self.options = options
+        self.monitor = monitor
+        self.states = states
+        self.trials = IncidentTrials(check, self._variants_with)
+
+    def run(self) -> PipelineAudit:
+        basic, fixed = self._routine_changes()
+        changes = self._all_changes(basic, fixed)
+        self.monitor.so_far = AuditProgress("what each change prevents", 0, None)
+        proposals = sorted(self._proposals(basic, changes), key=_importance)
+        incidents = [None, *self.trials.incidents(changes).values()]
+        results = []
+        for done, incident in enumerate(incidents):
+            self.monitor.so_far = AuditProgress("verdicts", done, len(incidents))
+            results.append(self._result(changes, incident))
+        results += self.trials.never_happened(changes)
+        not_tried = self._not_tried(changes)
+        simpler = self._simpler(basic, changes)
+        return PipelineAudit(self.check.name, tuple(proposals), tuple(results), not_tried, simpler)
+
+    def _variants_with(self, settings: Settings) -> Variants:
+        def build(changes: Changes, *, is_described: bool = True) -> Check:
+            if self.monitor.is_over():
+                raise _AuditStopped
+            return instance_for_verdicts(
+                self.file, self.check.name, settings, changes, is_described=is_described
+            )
+
+        return Variants(
+            build,
+            self.options,
+            lambda _: self.monitor.is_over(),
+            states=0 if settings.budgets else self.states,  # failures cause nearly all states
+            build_quickly=partial(build, is_described=False),
+        )
+
+    def _routine_changes(self) -> tuple[Changes, Changes]:
+        """Return the changes that need no incident, and those of them that failures would hide."""
+        trials = self.trials
+        basic = self._changes_against([])
+        fixed = self._changes_hidden_by_failures(basic)
+        if not fixed:
+            return basic, ()
+        extended = self._changes_against([], fixed)
+        # `fixed` was found without failures. With it, a crash might lose what it only repeated.
+        worst = trials.worst_of(trials.properties).intersection(trials.properties)
+        avoided = worst - trials.violated(basic, None)
+        if trials.variants.all_hold(extended + trials.switches(None), avoided):
+            return extended, fixed
+        return basic, ()
+
+    def _changes_hidden_by_failures(self, basic: Changes) -> Changes:
+        """Find the changes against a symptom of ordinary runs that a crash causes in any case.
+
+        A source that repeats rows after a crash should still not repeat them in every poll.
+        """
+        trials = self.trials
+        if not trials.violated(basic, None):
+            return ()
+        situations = {_NO_INCIDENT: lambda _: basic + trials.switches(None)}
+        return find_changes(
+            trials.without_failures, situations, trials.properties, self._may_change
+        )
+
+    def _all_changes(self, basic: Changes, fixed: Changes) -> Changes:
+        """Extend the changes that crashes need, until no further incident does harm.
+
+        A change can open another hole: only a transaction can time out.
+        """
+        changes = basic
+        harmful: list[str] = []
+        while further := [each for each in self._harmful(changes) if each not in harmful]:
+            harmful += further
+            changes = self._changes_against(harmful, fixed)
+        return changes
+
+    def _harmful(self, changes: Changes) -> Iterator[str]:
+        usual = self.trials.violated(changes, None)
+        names = self.trials.preventable(changes)
+        for done, name in enumerate(names):
+            self.monitor.so_far = AuditProgress("incidents", done, len(names))
+            violated = self.trials.violated(changes, name) - usual
+            if violated and not self._is_hopeless(changes, name, violated):
+                yield name
+
+    def _is_hopeless(self, changes: Changes, name: str, violated: frozenset[str]) -> bool:
+        """Return true if each harmed sink has its worst symptom even with the safest settings.
+
+        A change that only keeps the remaining events in order is then not worth proposing.
+        """
+        worst = self.trials.worst_of(violated)
+        return worst <= violated and self.trials.variants.all_fail(
+            self._safest(changes, name), worst
+        )
+
+    def _safest(self, changes: Changes, name: str | None) -> Changes:
+        """Return the arguments for the safest settings, with the named incident if any."""
+        variants = self.trials.variants
+        situation = partial(self.trials.switches_of, name)
+        start = merged(safest_changes(variants, may_change=self._may_change) + changes)
+        safest = safest_changes(variants, situation, self._may_change, start)
+        return safest + situation(safest)
+
+    def _result(self, changes: Changes, incident: Incident | None) -> IncidentResult:
+        """Try an incident. Harm is only left as it is if the search for a change had a verdict."""
+        result = self.trials.result(changes, incident)
+        needs_change = incident is None or incident.kind is IncidentKind.INCIDENT
+        if result.doubt or not (result.harms and needs_change):
+            return result
+        name = None if incident is None else incident.name
+        violated = frozenset(each.property for each in result.harms)
+        if name is not None and self._is_hopeless(changes, name, violated):
+            return result
+        variants = self.trials.variants
+        safest = self._safest(changes, name)
+        if variants.all_fail(safest, violated - variants.holding(safest, violated)):
+            return result
+        return evolve(result, doubt=Doubt.REPAIR_UNDECIDED)
+
+    def _changes_against(self, incidents: list[str], fixed: Changes = ()) -> Changes:
+        """Add to the `fixed` changes those that the routine failures and these incidents need."""
+        trials = self.trials
+
+        def situation(name: str | None, changes: Changes) -> Changes:
+            return fixed + trials.switches_of(name, changes + fixed)
+
+        situations = {e or _NO_INCIDENT: partial(situation, e) for e in (None, *incidents)}
+
+        def show(name: str) -> None:
+            self.monitor.so_far = AuditProgress(
+                "changes", [*situations].index(name), len(situations)
+            )
+
+        found = find_changes(trials.variants, situations, trials.properties, self._may_change, show)
+        return merged(found + fixed)
+
+    def _may_change(self, setting: ModuleSetting) -> bool:
+        """Move a threshold only if the file says that it is crossed, and so by how much."""
+        return not setting.is_threshold or any(
+            each.is_switched_on and each.stage == setting.module and setting.name in each.watched
+            for each in self.check.model.incidents
+        )
+
+    def _proposals(self, basic: Changes, changes: Changes) -> Iterator[ProposedChange]:
+        changed = self.trials.variants.described_check(changes) or self.check
+        settings = settings_of(changed.model, changes)
+        for group, runs in Attribution(self.trials, basic, tuple(settings)).groups():
+            grouped = tuple(settings[each] for each in group)
+            reasons = (each.reason for each in accepting_comments(self.file, grouped))
+            yield ProposedChange(grouped, runs, next(reasons, None))
+
+    def _simpler(self, basic: Changes, changes: Changes) -> tuple[ModuleSetting, ...]:
+        """Return the repair for crashes, if a stronger change against an incident replaced it."""
+        variants = self.trials.variants
+        failures = self.trials.switches(None)
+        if set(basic) <= set(changes):
+            return ()
+        check = variants.described_check(basic)
+        holding = variants.holding(changes + failures, self.trials.properties)
+        if check is None or not holding or not variants.all_hold(basic + failures, holding):
+            return ()
+        return tuple(settings_of(check.model, basic).values())
+
+    def _not_tried(self, changes: Changes) -> tuple[Assumption, ...]:
+        arguments = changes + self.trials.switches(None)
+        check = self.trials.variants.described_check(arguments) or self.check
+        tried = {each.assumption for each in check.model.incidents}
+        return tuple(each for each in check.model.assumptions if each not in tried)
+
+
+def _importance(proposal: ProposedChange) -> tuple[float, bool, int]:
+    """Sort by the worst symptom, then by whether it needs an incident, then by how many have it."""
+    rank = min((each.rank for each in proposal.prevents), default=float("inf"))
+    worst = [each for each in proposal.prevents if each.rank == rank]
+    return rank, all(each.incident for each in worst), -len(worst)

@@ -1,0 +1,37 @@
+"""Decides which checks of a file are audited as pipelines, and whether it also gets mutants."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import islice
+
+from modelcheck.core.model.model import Check
+from modelcheck.language.loading.file import File
+from modelcheck.language.parse import tree
+from modelcheck.language.resolve.declarations.module_uses import module_uses
+from modelcheck.support.diagnostics import listing
+
+
+def pipeline_checks(file: File, names: Sequence[str]) -> list[Check]:
+    """Return those of the named checks whose modules have incidents and a `summary`.
+
+    Without names, return only the first such check of the file.
+    """
+    # Building every check of a large protocol takes seconds, so the syntax is asked first.
+    members = (each for use in module_uses(file.resolved.module) for each in use.members)
+    if not any(isinstance(each, tree.Assumption) and each.incidents for each in members):
+        return []
+    checks = (file[name] for name in dict.fromkeys(names or file))
+    pipelines = (each for each in checks if each.model.incidents and each.model.summaries)
+    return list(pipelines if names else islice(pipelines, 1))
+
+
+def untried_checks(file: File, tried: Sequence[str]) -> list[str]:
+    """Return the caveat that names the other checks of a file, if it has any."""
+    others = [name for name in file if name not in tried]
+    return [f"no incident was tried in {listing(others)}"] if others else []
+
+
+def has_only_stages(file: File) -> bool:
+    """Return true if a file has no action outside its modules, and so nothing to mutate."""
+    return not any(isinstance(e, tree.Action | tree.Process) for e in file.syntax.declarations)

@@ -1,0 +1,215 @@
+"""Applies `extend` and `replace` to the syntax tree of one file, which gives its text for proofs.
+
+The result has only ordinary declarations, so the rest of the resolver needs to know nothing of
+these. What only checks read is removed: the templates' properties, views and incidents.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from functools import partial
+from typing import Any, NoReturn
+
+from attrs import evolve
+
+from modelcheck.language.parse import tree
+from modelcheck.language.parse.rewrite import rewritten
+from modelcheck.support.diagnostics import Diagnostic, Label, SpecError, hint
+from modelcheck.support.source import Span, one_line
+
+_Declarations = list[tree.AnyDeclaration]
+
+Added = Mapping[str, Collection[str]]
+"""The fields and parameters that any file adds, by the name of their record or template."""
+
+
+def reject(headline: str, at: Span | None, advice: str) -> NoReturn:
+    """Raise SpecError for a mistake in the text that only proofs read."""
+    label = None if at is None else Label(one_line(at))
+    raise SpecError([Diagnostic("invalid-extension", headline, label, help=(advice,))])
+
+
+def extended(file: tree.File, added_fields: Added) -> tree.File:
+    """Merge `file.for_proofs` into the file's declarations. Raises SpecError."""
+    declarations = list(file.declarations)
+    extensions: dict[int, tree.Extension] = {}
+    for each in file.for_proofs:
+        match each:
+            case tree.Replacement():
+                _replace(declarations, each)
+            case tree.Extension(name):
+                kinds = tree.Template | tree.DeferredTemplate | tree.Union
+                position, _ = _find(declarations, name, kinds, "template or record")
+                if extensions.setdefault(position, each) is not each:
+                    reject(f"`{name.name}` is extended twice", name.span, "merge the two blocks")
+            case tree.ProofImport() | tree.Extends() | tree.Axiom():
+                pass
+            case _:
+                declarations.append(each)
+    _reject_hiding([e.name for e in file.for_proofs if isinstance(e, tree.Let)], file)
+    for position, extension in extensions.items():
+        if isinstance(declarations[position], tree.Union):
+            _add_fields(declarations, extension)
+    for position, declared in enumerate(declarations):
+        if isinstance(declared, tree.Template | tree.DeferredTemplate):
+            merge = partial(_extended_template, declared, extensions.get(position), added_fields)
+            is_deferred = isinstance(declared, tree.DeferredTemplate)
+            deferred = tree.DeferredTemplate(declared.name, merge, span=declared.span)
+            declarations[position] = deferred if is_deferred else merge()
+    return evolve(file, declarations=tuple(declarations), for_proofs=())
+
+
+def _find(among: Sequence[Any], name: tree.Identifier, kinds: Any, noun: str) -> tuple[int, Any]:
+    """Return the declaration of a name with its position. Raises SpecError."""
+    positions = {e.name.name: i for i, e in enumerate(among) if isinstance(e, kinds)}
+    if name.name not in positions:
+        headline = f"the extended file or template declares no {noun} `{name.name}`"
+        advice = hint(name.name, positions) if positions else "extend the one that declares it"
+        reject(headline, name.span, advice)
+    return positions[name.name], among[positions[name.name]]
+
+
+def _reject_hiding(added: Sequence[tree.Identifier], host: tree.Node) -> None:
+    """Raise SpecError for a new name that would change the meaning of the extended text."""
+    read = {each.name for each in tree.nodes(host) if isinstance(each, tree.Name)}
+    read |= {each.function.name for each in tree.nodes(host) if isinstance(each, tree.Call)}
+    read |= {each.effect.name for each in tree.nodes(host) if isinstance(each, tree.EffectCall)}
+    for name in added:
+        if name.name in read and name.name not in tree.names_bound_in(host):
+            reject(
+                f"the extended text uses `{name.name}` already", name.span, "choose another name"
+            )
+
+
+def _replace(declarations: _Declarations, replacement: tree.Replacement) -> None:
+    new = replacement.declared
+    kinds = tree.Let | tree.Alias | tree.Union
+    position, old = _find(declarations, new.name, kinds, "type or `let`")
+    declarations[position] = evolve(new, name=old.name)  # `used(...)` goes by the name's position
+
+
+def _add_fields(declarations: _Declarations, added: tree.Extension) -> None:
+    """Add fields to a record, and their values to the file's calls of its constructor."""
+    position, record = _find(declarations, added.name, tree.Union, "record")
+    if [each.name for each in record.variants] != [added.name] or added.additions:
+        advice = "a type can be extended only if it is a record, and only by fields"
+        reject(f"cannot extend `{added.name.name}` in this way", added.span, advice)
+    (variant,) = record.variants
+    fields = (tree.FieldDeclaration(e.name, e.type, span=e.span) for e in added.fields)
+    longer = evolve(variant, fields=(*variant.fields, *fields))
+    declarations[position] = evolve(record, variants=(longer,))
+
+    def with_values(_: tree.Node, node: tree.Node) -> tree.Node:
+        if isinstance(node, tree.Make) and node.variant == added.name:
+            return evolve(node, arguments=(*node.arguments, *(e.value for e in added.fields)))
+        return node
+
+    declarations[:] = rewritten(tuple(declarations), with_values)
+
+
+def _extended_template(
+    written: tree.Template | tree.DeferredTemplate,
+    extension: tree.Extension | None,
+    added_fields: Added,
+) -> tree.Template:
+    template = written if isinstance(written, tree.Template) else written.parse()
+    additions = () if extension is None else extension.additions
+    fields = () if extension is None else extension.fields
+    parameters = (tree.ValueParameter(e.name, e.type, e.value, span=e.span) for e in fields)
+    definitions = (each for each in additions if isinstance(each, tree.Let | tree.Effect))
+    _reject_hiding([e.name for e in fields] + [e.name for e in definitions], template)
+    members: _Declarations = [
+        evolve(each, incidents=()) if isinstance(each, tree.Assumption) else each
+        for each in template.members
+    ]
+    for each in additions:
+        _add(members, each, added_fields)
+    if members and not template.members:
+        headline = f"`{template.name.name}` has only properties, so it can get only lemmas"
+        reject(headline, members[0].span, "move this declaration out of the `extend` block")
+    return evolve(
+        template,
+        parameters=(*template.parameters, *parameters),
+        properties=tuple(_lemmas(template, additions)),
+        members=tuple(members),
+        presentation=(),
+        extension=extension,
+    )
+
+
+def _lemmas(template: tree.Template, additions: Iterable[tree.Addition]) -> Iterator[tree.Property]:
+    yield from (e for e in template.properties if isinstance(e, tree.Invariant) and e.lemma)
+    taken = {each.name for each in template.properties}
+    for each in additions:
+        if isinstance(each, tree.StageLemma):
+            if each.name in taken:
+                reject(f"`{each.name.name}` is declared twice", each.name.span, "rename this lemma")
+            taken.add(each.name)
+            for name in each.proves:
+                _find(template.properties, name, tree.Invariant, "invariant")
+            for name in each.using:
+                if name.name not in ("input", "all"):
+                    reject(f"unknown premises `{name.name}`", name.span, "write `input` or `all`")
+            yield tree.Invariant(each.name, each.body, lemma=True, doc=each.doc, span=each.span)
+
+
+def _add(members: _Declarations, addition: tree.Addition, added_fields: Added) -> None:
+    """Apply one declaration of an `extend` block to the members of its template."""
+    match addition:
+        case tree.Let() | tree.Effect() | tree.Assumption():
+            members.append(addition)
+        case tree.Replacement():
+            _replace(members, addition)
+        case tree.State(groups):
+            for group in groups:
+                _add_variables(members, group)
+        case tree.AddedUpdates(name, body):
+            position, old = _find(members, name, tree.Action | tree.Effect, "action or effect")
+            members[position] = evolve(old, body=(*old.body, *body))
+        case tree.AddedArguments():
+            _add_arguments(members, addition, added_fields)
+        case tree.AddedValues(name, fields):
+            for field, _ in fields:
+                if not any(field.name in each for each in added_fields.values()):
+                    advice = "set only fields that an `extend` has added to the record"
+                    reject(f"a proof cannot change the field `{field.name}`", field.span, advice)
+            position, old = _find(members, name, tree.Let, "`let`")
+            members[position] = evolve(old, value=tree.With(old.value, fields, span=addition.span))
+        case tree.Lifts(name, condition):
+            position, old = _find(members, name, tree.Assumption, "assumption")
+            unless = condition or tree.BoolLiteral(True, span=addition.span)
+            if condition is not None and old.unless is not None:
+                unless = tree.Or(condition, old.unless, span=addition.span)
+            members[position] = evolve(old, unless=unless)
+
+
+def _add_arguments(members: _Declarations, added: tree.AddedArguments, parameters: Added) -> None:
+    for position, use in enumerate(members):
+        if isinstance(use, tree.Use) and (use.alias or use.template) == added.name:
+            for name in (each.name for each in added.bindings):
+                if name.name not in parameters.get(use.template.name, ()):
+                    advice = "pass only parameters that an `extend` has added to the template"
+                    reject(f"a proof cannot change the argument `{name.name}`", name.span, advice)
+            members[position] = evolve(use, bindings=(*use.bindings, *added.bindings))
+            return
+    advice = "write the name after `as`, or that of the template if there is none"
+    reject(f"the extended template has no `use` named `{added.name.name}`", added.name.span, advice)
+
+
+def _add_variables(members: _Declarations, added: tree.Group) -> None:
+    """Add `proof` variables to the template's group of the same name, or as a new group."""
+    for each in added.variables:
+        if each.modifier != "proof":
+            advice = f"write `proof {each.name.name}`"
+            reject("an `extend` block can add only `proof` variables", each.span, advice)
+    # The template's own text cannot name them, so they need not be ghosts. As ghosts they could not
+    # be in an added field of a record whose other fields a guard reads, nor in a replacement.
+    added = evolve(added, variables=tuple(evolve(e, modifier=None) for e in added.variables))
+    for position, state in enumerate(members):
+        if isinstance(state, tree.State):
+            groups = {each.name.name: each for each in state.groups}
+            old = groups.get(added.name.name, evolve(added, variables=()))
+            groups[added.name.name] = evolve(old, variables=(*old.variables, *added.variables))
+            members[position] = evolve(state, groups=tuple(groups.values()))
+            return
+    members.append(tree.State((added,), span=added.span))

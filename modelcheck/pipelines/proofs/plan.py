@@ -1,0 +1,315 @@
+"""Plans the proof of a pipeline for the settings of one check. No solver is needed for that.
+
+1. A sink behind a stage without an `extend` block has a gap.
+2. The other stages are elaborated with open sizes, and say which lemmas and gaps apply to them.
+3. The stages that lead to a sink with something left to prove make up the model of the proof.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+
+from attrs import evolve
+
+from modelcheck.core.model import statements as stmt
+from modelcheck.core.model.model import Action, Check
+from modelcheck.core.model.terms import Not, Parameter
+from modelcheck.core.model.view import outermost
+from modelcheck.core.model.visit import conjuncts, walk
+from modelcheck.language.parse import tree
+from modelcheck.language.resolve.absent_modules import absent_modules, is_absent
+from modelcheck.language.resolve.declarations.disabled_faults import is_disabled
+from modelcheck.language.resolve.declarations.protocol import Protocol
+from modelcheck.language.resolve.file import IsVerified, ResolvedFile
+from modelcheck.language.resolve.instantiate import Instantiation
+from modelcheck.language.resolve.settings import settings_of
+from modelcheck.language.resolve.symbols.names import LetEntity, Module, TemplateEntity
+from modelcheck.pipelines.proofs.extensions import reject
+from modelcheck.pipelines.proofs.model import LemmaLine, ProofGap, SinkProof
+from modelcheck.pipelines.proofs.proof_text import ProofText
+from modelcheck.pipelines.proofs.slices import Slicer, stage_name
+from modelcheck.pipelines.proofs.stages import StageProof, stage_proof
+from modelcheck.support.diagnostics import Collector, SpecError, listing
+from modelcheck.support.lazy_attrs import frozen
+
+
+@frozen
+class PipelinePlan:
+    """The claims for each sink, and how to prove them.
+
+    file     has one proof, with the name of the check and an argument for each of the `lines`. None
+             if gaps leave nothing to prove
+    trusted, sample_sizes  see `ProofText`
+    """
+
+    sinks: tuple[SinkProof, ...]
+    lines: tuple[LemmaLine, ...] = ()
+    file: ResolvedFile | None = None
+    trusted: tuple[str, ...] = ()
+    sample_sizes: Mapping[str, int] | None = None
+
+
+def plan_proof(
+    file: ResolvedFile, text: ProofText, check: Check, given: Sequence[tree.Setting]
+) -> PipelinePlan:
+    """Plan the proof of the sinks' properties in the model of a check. Raises SpecError.
+
+    given  the settings with which the caller has overridden those of the check
+
+    Cost: the stages are type-checked and elaborated once, and type-checked again after a gap.
+    """
+    try:
+        return _Planner(file, text, check, given).plan()
+    except SpecError as error:
+        if text.trusted:
+            raise
+        # The check accepts the file, and the user has written no proof that the usual help fits.
+        advice = (
+            "for `prove`, give the stages constant settings that do not depend on the number of"
+            " events; as the type of a parameter, write `1..3` and not `EventNumber`"
+        )
+        raise SpecError(evolve(each, help=(advice,)) for each in error.diagnostics) from None
+
+
+class _Planner:
+    """The steps of `plan_proof`, each of which may add gaps to `_sinks`."""
+
+    def __init__(
+        self, file: ResolvedFile, text: ProofText, check: Check, given: Sequence[tree.Setting]
+    ) -> None:
+        self._file = file
+        self._text = text
+        self._model = check.model
+        declared = file.table.checks[check.name]
+        written = file.table.settings(declared) | {each.name.name: each for each in given}
+        absent = absent_modules(file.module, written)
+        design = settings_of(written.values()).excluding_properties().names
+        settings = tuple(written[name] for name in design if not is_absent(name, absent))
+        self._proof = tree.Proof(declared.name, text.open_names, settings, (), span=declared.span)
+        lines = (each.span for each in file.table.restrictions(declared))
+        self._used = file.module.facts.observations([declared.span, *lines]).used
+        self._slicer = Slicer(text.root, settings)
+        uses = (each for each in text.root.declarations if isinstance(each, tree.Use))
+        self._uses = {stage_name(each): each for each in uses if stage_name(each) not in absent}
+        sinks = (self._sink(*each) for each in check.model.summaries.items())
+        self._sinks = [each for each in sinks if each.properties]
+
+    def plan(self) -> PipelinePlan:
+        """Carry out the three steps that the module's docstring lists."""
+        self._find_stages_without_lemmas()
+        if not (names := self._needed_stages()):
+            return PipelinePlan(tuple(self._sinks))
+        resolved = self._resolve(names)
+        stages = self._evaluate(resolved, names)
+        self._add_declared_gaps(stages)
+        sinks = tuple(_with_scope(each, stages) for each in self._sinks)
+        if not (needed := self._needed_stages()):
+            return PipelinePlan(sinks)
+        if needed != names:
+            resolved = self._resolve(needed)
+        lines = tuple(self._lines({name: stages[name] for name in needed}))
+        return PipelinePlan(
+            sinks,
+            lines,
+            self._with_proof(resolved, lines),
+            self._text.trusted,
+            self._text.sample_sizes,
+        )
+
+    def _resolve(self, stages: Sequence[str]) -> ResolvedFile:
+        resolved = self._text.resolve(self._slicer.file_up_to(stages))
+        # A module may ask whether a definition is `used`. It must get the same answer as in the
+        # check, although lemmas have been added, and properties and stages removed.
+        resolved.module.facts.common.used = self._used
+        return resolved
+
+    def _sink(self, name: str, summary: str) -> SinkProof:
+        table = self._file.proof_table
+        own = [e for e in table.named if outermost(e) == name and not table.is_lemma(e)]
+        own = [each for each in own if not isinstance(table.named[each], tree.Reachable)]
+        claimed = {each.name for each in self._model.properties}
+        return SinkProof(
+            name,
+            summary,
+            stages=self._stages_up_to([name]),
+            properties=tuple(each for each in own if each in claimed),
+            left_out=tuple(each for each in own if each not in claimed),
+        )
+
+    def _stages_up_to(self, names: Sequence[str]) -> tuple[str, ...]:
+        return tuple(each for each in self._slicer.stages_up_to(names) if each in self._uses)
+
+    def _needed_stages(self) -> tuple[str, ...]:
+        sinks = [each.name for each in self._sinks if each.properties]
+        return self._stages_up_to(sinks) if sinks else ()
+
+    # --- gaps ---
+
+    def _add_gap(self, stage: str, reason: str, properties: Collection[str] = ()) -> None:
+        gap = ProofGap(stage, reason, tuple(properties), at=self._uses[stage].span)
+        self._sinks = [each.with_gap(gap) for each in self._sinks]
+
+    def _find_stages_without_lemmas(self) -> None:
+        # Such a step could change what a stage reads, and would be cut out of the proof's model.
+        if foreign := next(filter(_reaches_outside, self._model.actions), None):
+            for sink in self._sinks:
+                self._add_gap(sink.name, f"no lemmas for the step `{foreign.name}`")
+        for name, use in self._uses.items():
+            template = self._file.module.find_upper(use.template.name)
+            assert isinstance(template, TemplateEntity)
+            if (template.module.source.real_path, template.name) not in self._text.extended:
+                self._add_gap(name, f"no lemmas for the stage `{template.name}`")
+            # The stages declare their gaps for the records that stages pass on, not for any value.
+            elif record := next(self._records_built_by(use), None):
+                self._add_gap(name, f"no lemmas for a `{record}` that is built or changed by hand")
+
+    def _records_built_by(self, use: tree.Use) -> Iterator[str]:
+        """Yield the extended records that the arguments, or their `let`s, construct or change."""
+        records = self._text.records
+        seen = set[LetEntity]()
+        waiting: list[tuple[tree.Node, Module]] = [(use, self._file.module)]
+        while waiting:
+            text, table = waiting.pop()
+            for each in tree.nodes(text):
+                match each:
+                    case tree.Make(tree.Identifier(name)) if name in records:
+                        yield name
+                    case tree.With(_, changes):
+                        changed = {field.name for field, _ in changes}
+                        yield from (e for e, own in records.items() if changed.issubset(own))
+                    case tree.Name(name) | tree.Call(tree.Identifier(name)):
+                        if isinstance(let := table.lower.get(name), LetEntity) and let not in seen:
+                            seen.add(let)
+                            waiting.append((let.value, let.module))
+
+    def _add_declared_gaps(self, stages: Mapping[str, StageProof]) -> None:
+        for name, stage in stages.items():
+            for reason, listed in stage.gaps:
+                self._add_gap(name, reason, [e for each in listed for e in self._named(each)])
+        lemmas = (lemma for each in stages.values() for line in each.lines for lemma in line)
+        with_goal = {name for each in lemmas for name in each.proves}
+        for sink in self._sinks:
+            if lacking := [each for each in sink.properties if each not in with_goal]:
+                self._add_gap(sink.name, "no lemmas for these settings", lacking)
+
+    def _named(self, name: tree.Identifier) -> list[str]:
+        """Return the qualified names that a property has in the sinks. Raises SpecError."""
+        found = [each for each in self._file.proof_table.named if each.endswith(f".{name.name}")]
+        if not found:
+            advice = "after `for`, name properties of the sinks' templates"
+            reject(f"the sinks have no property `{name.name}`", name.span, advice)
+        return found
+
+    # --- lemmas ---
+
+    def _budgets(self, resolved: ResolvedFile) -> dict[str, int | None]:
+        """Allow each fault any number of times, unless the check has disabled it."""
+        faults = (e for e in self._model.actions if e.fault and e.name in resolved.module.actions)
+        return {each.name: 0 if each.at_most == 0 else None for each in faults}
+
+    def _evaluate(self, resolved: ResolvedFile, names: Sequence[str]) -> dict[str, StageProof]:
+        collector = Collector()
+        settings = {each.name.name: each for each in self._proof.settings}
+        general = frozenset(each.name for each in self._proof.generalised)
+        made = Instantiation(resolved.module, self._proof, settings, collector, general)
+        budgets = self._budgets(resolved)
+        protocol = Protocol(made.module, made.terms, collector, budgets, only=frozenset())
+        made.everything()
+        protocol.elaborate()
+        collector.raise_if_errors()
+        stages = {name: stage_proof(self._uses[name], protocol) for name in names}
+        for name, stage in stages.items():
+            actions = [each for each in protocol.actions if outermost(each.name) == name]
+            _add_bounds(stage, actions, self._text.is_shipped)
+        return stages
+
+    def _lines(self, stages: Mapping[str, StageProof]) -> list[LemmaLine]:
+        """Order the lemmas, and give each line few premises: every one slows the solver down."""
+        lines: list[LemmaLine] = []
+        for name, stage in stages.items():
+            before = self._stages_up_to([name])
+            earlier = [each for each in lines if each.stage in before]
+            for lemmas in stage.lines:
+                using = {word for each in lemmas for word in each.using}
+                assumed = [each for each in earlier if "all" in using and not each.is_derived]
+                assumed += earlier[-1:] if "input" in using else []
+                assumed += [each for each in lines if each.stage == name]
+                are_goals = all(each.proves for each in lemmas)
+                line = LemmaLine(
+                    name,
+                    lemmas=tuple(each.name for each in lemmas),
+                    premises=tuple(dict.fromkeys(e for each in assumed for e in each.lemmas)),
+                    is_derived=all(each.is_derived for each in lemmas),
+                    proves=tuple(e for each in lemmas for e in each.proves if are_goals),
+                )
+                if any(each.needs(line) for each in self._sinks):
+                    lines.append(line)
+        return lines
+
+    def _with_proof(self, resolved: ResolvedFile, lines: Sequence[LemmaLine]) -> ResolvedFile:
+        """Add the `proof` block that a user would have had to write."""
+        at = self._proof.name.span
+        paths = (tuple((tree.Identifier(e, span=at),) for e in line.lemmas) for line in lines)
+        goals = tuple(tree.Goal(each, "induction", None, (), span=at) for each in paths)
+        faults = tuple(
+            tree.Budget(
+                tree.Identifier(name, span=at),
+                None if most is None else tree.IntLiteral(most, span=at),
+                span=at,
+            )
+            for name, most in self._budgets(resolved).items()
+        )
+        proofs = {self._proof.name.name: evolve(self._proof, goals=goals, faults=faults or None)}
+        table = evolve(resolved.proof_table, proofs=proofs, added_axioms=self._text.axioms)
+        # The lemmas that were not chosen may be false, and must not be part of the model.
+        table.named = {name: table.named[name] for line in lines for name in line.lemmas}
+        return evolve(resolved, proof_table=table)
+
+
+def _reaches_outside(action: Action) -> bool:
+    """Return true if a step belongs to no stage, or may write the variables of another one."""
+    stage = outermost(action.name)
+    for each in walk(action.body, terms=False):
+        match each:
+            case stmt.Assign(place) | stmt.Change(place):
+                if place.variable.module.partition(".")[0] != stage:
+                    return True
+            case stmt.Lose(owner) if (each.module or owner.name).partition(".")[0] != stage:
+                return True
+    return not stage
+
+
+def _add_bounds(stage: StageProof, actions: Sequence[Action], is_shipped: IsVerified) -> None:
+    """Record what keeps a step from happening at will, whatever the stage's extension claims."""
+    bounds = [f"limit {each}" for action in actions for each in _fixed_limits(action, is_shipped)]
+    without_budget = (evolve(each, at_most=None) for each in actions if each.at_most == 0)
+    if disabled := [each.name for each in without_budget if not is_disabled(each)]:
+        bounds.append(f"no {listing(disabled, 'or')}")
+    if bounds:
+        stage.bounds += bounds
+        stage.covers = dict.fromkeys(stage.covers, False)
+
+
+def _fixed_limits(action: Action, is_shipped: IsVerified) -> Iterator[str]:
+    """Yield the text of each `limit` that may block a step for all values of the open sizes."""
+    for position, line in enumerate(action.body):
+        if not (isinstance(line, stmt.Guard) and line.limit):
+            continue
+        # In the library, an open size in a `limit` is a capacity. That excludes no run, because the
+        # proof covers a larger one too. A user's `limit len(input.entries) < 5` also has one.
+        is_library = line.span is not None and is_shipped(line.span.source)
+        for condition in conjuncts(line.condition):
+            is_open = is_library and any(isinstance(each, Parameter) for each in walk(condition))
+            blocked = list(action.body)
+            blocked[position] = stmt.Guard(Not(condition))
+            if not (is_open or is_disabled(evolve(action, body=tuple(blocked)))):
+                yield line.limit
+
+
+def _with_scope(sink: SinkProof, stages: Mapping[str, StageProof]) -> SinkProof:
+    """Add what the stages up to a sink cover, and the bounds that they keep."""
+    own = {name: stages[name] for name in sink.stages if sink.properties}
+    words = dict.fromkeys(word for each in own.values() for word in each.covers)
+    covers = (e for e in words if all(each.covers.get(e, True) for each in own.values()))
+    bounds = dict.fromkeys((name, text) for name, each in own.items() for text in each.bounds)
+    return evolve(sink, covers=tuple(covers), bounds=tuple(bounds))

@@ -1,0 +1,223 @@
+"""Proves the lemmas that the stages of a pipeline bring, in the order of the stages.
+
+Unlike `engines/proving/prove.py`, this infers no lemma and spends no time on counterexamples to
+induction, because the user has not written the lemmas. A line ends at its first query that is not
+proved. The sinks that need it get a gap, and the lines that only they need are skipped. Nothing
+unproved is assumed.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import closing
+from ctypes import ArgumentError
+
+from attrs import Factory, evolve
+
+from modelcheck.core.model.model import Invariant
+from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Argument, Instances, Proof
+from modelcheck.core.model.size_conditions import SizeCondition
+from modelcheck.core.model.view import outermost
+from modelcheck.core.results.proof import GoalResult, Interrupted, ProofVerdict
+from modelcheck.core.results.query_subject import Consequence
+from modelcheck.engines.proving.hints import StrategyHints
+from modelcheck.engines.proving.solver_trace import Disagreement
+from modelcheck.engines.solver import engine
+from modelcheck.engines.solver.assumed_sizes import assumed_sizes
+from modelcheck.engines.solver.certificate import Certificate
+from modelcheck.engines.solver.formulas.symbols import Unsupported
+from modelcheck.engines.solver.memory import Memory
+from modelcheck.engines.solver.queries import TIME_UP, ProofOptions, Query, ask_all
+from modelcheck.engines.solver.task import Task
+from modelcheck.pipelines.proofs.model import LemmaLine, ProofGap, SinkProof
+from modelcheck.pipelines.proofs.random_runs import SampledRuns, sample_runs
+from modelcheck.pipelines.proofs.result import PipelineProofResult
+from modelcheck.support.diagnostics import listing
+from modelcheck.support.lazy_attrs import define
+from modelcheck.support.stopping import OutOfTime
+
+
+def prove_stages(
+    proof: Proof,
+    instances: Instances,
+    lines: Sequence[LemmaLine],
+    sinks: Sequence[SinkProof],
+    options: ProofOptions,
+    on_progress: Callable[[str], None],
+    sample_sizes: Mapping[str, int] | None = None,
+) -> PipelineProofResult:
+    """Prove what is claimed for the sinks. `lines` correspond to the arguments of the proof.
+
+    sample_sizes  the instance in which the lemmas are tested first
+
+    Raises Interrupted, Disagreement and OSError, as `prove.prove` does.
+    """
+    hints = StrategyHints(proof, options.seed)
+    options = evolve(options, memory=options.memory or Memory(), hint=hints.strategy_for)
+    certificate = None
+    if options.certificate is not None:
+        certificate = Certificate(options.certificate / proof.name, proof.name)
+    task = Task(proof, instances, options, on_progress, certificate)
+    run = _PipelineRun(task, hints, lines, list(sinks), _untried(task.proof.runtime_errors))
+    try:
+        with task.options.stopping():
+            run.carry_out(sample_sizes or {})
+    except OutOfTime:
+        return run.result(TIME_UP)
+    except (KeyboardInterrupt, ArgumentError) as error:
+        if "KeyboardInterrupt" not in repr(error):  # ctypes wraps one that meets a call of Z3
+            raise
+        raise Interrupted(run.result("it was interrupted")) from None
+    finally:
+        hints.save()
+        if task.certificate is not None:
+            task.certificate.close()
+    return run.result()
+
+
+def unproved(proof: Proof, sinks: Iterable[SinkProof]) -> PipelineProofResult:
+    """Return a result that claims nothing for any sink."""
+    without_claims = tuple(evolve(e, properties=(), covers=(), bounds=()) for e in sinks)
+    return PipelineProofResult(
+        proof, (), _untried(proof.runtime_errors), None, sinks=without_claims
+    )
+
+
+def _untried(argument: Argument) -> GoalResult:
+    return GoalResult(argument, ProofVerdict.UNKNOWN, ())
+
+
+@define(eq=False)
+class _PipelineRun:
+    """One running proof. `sinks` have what is still claimed, and `known` the proved lemmas."""
+
+    task: Task
+    hints: StrategyHints
+    lines: Sequence[LemmaLine]
+    sinks: list[SinkProof]
+    errors: GoalResult
+    results: list[GoalResult] = Factory(list)
+    known: dict[str, Invariant] = Factory(dict)
+    sizes: tuple[SizeCondition, ...] = ()
+    sampled: SampledRuns | None = None
+    started: float = Factory(time.monotonic)
+
+    def carry_out(self, sample_sizes: Mapping[str, int]) -> None:
+        """Test the lemmas, and then prove them and the absence of runtime errors."""
+        if self.task.options.self_check:
+            self._test_lemmas(sample_sizes)
+        for line, argument in zip(self.lines, self.task.proof.arguments, strict=True):
+            if self._is_needed(line):
+                self._prove_line(line, argument)
+        if any(each.properties for each in self.sinks):
+            self._prove_no_runtime_errors()
+        proved = {stage for each in self.sinks if each.properties for stage in each.stages}
+        if self.sampled is not None and self.sampled.erring & proved:
+            raise Disagreement("the solver rules out runtime errors, but a random run has one")
+
+    def _test_lemmas(self, sizes: Mapping[str, int]) -> None:
+        self.task.on_progress("testing the lemmas on random runs")
+        self.sampled = sampled = sample_runs(self.task, self.lines, sizes)
+        false_lemmas = {} if sampled is None else sampled.false_lemmas
+        for line, argument in zip(self.lines, self.task.proof.arguments, strict=True):
+            for name in line.lemmas:
+                if name in false_lemmas and self._is_needed(line):
+                    number, actions = false_lemmas[name]
+                    reason = f"line {number + 1} of the lemma `{name}` is false"
+                    when = f"after {', '.join(actions)}" if actions else "initially"
+                    self.results.append(evolve(_untried(argument), reason=f"{reason} {when}"))
+                    self._give_up(line.stage, f"{reason} for this pipeline", line.proves)
+        for sink in self.sinks:
+            if sampled is None or sink.name in sampled.unreached:
+                self._give_up(sink.name, "no run was seen to reach it, so a proof may be vacuous")
+
+    def result(self, stopped: str | None = None) -> PipelineProofResult:
+        """Return the result. Until runtime errors are ruled out, the lemmas show nothing."""
+        nothing = unproved(self.task.proof, self.sinks)
+        pairs = zip(self.sinks, nothing.sinks, strict=True)
+        return evolve(
+            nothing,
+            sinks=tuple(sink if sink.properties and not stopped else bare for sink, bare in pairs),
+            goal_results=tuple(self.results),
+            runtime_errors=self.errors,
+            alive=None if self.sampled is None else self.task.proof.shown(self.sampled.sizes),
+            size_conditions=self.sizes,
+            stopped=stopped,
+            seconds=time.monotonic() - self.started,
+        )
+
+    def _is_needed(self, line: LemmaLine) -> bool:
+        return any(each.needs(line) for each in self.sinks)
+
+    def _give_up(self, stage: str, reason: str, properties: tuple[str, ...] = ()) -> None:
+        gap = ProofGap(stage, reason, properties, is_declared=False)
+        self.sinks = [each.with_gap(gap) for each in self.sinks]
+
+    def _proved(self, names: Iterable[str]) -> tuple[Invariant, ...]:
+        return tuple(self.known[each] for each in names if each in self.known)
+
+    def _prove_line(self, line: LemmaLine, argument: Argument) -> None:
+        induction = self.task.induction(argument, self._proved(line.premises))
+        queries = induction.corollary_queries() if line.is_derived else induction.queries()
+        result = self._ask(argument, queries)
+        self.results.append(result)
+        if result.is_proved:
+            self.known |= {each.name: each for each in induction.invariants}
+        else:
+            self._give_up(line.stage, _failure(result), line.proves)
+
+    def _prove_no_runtime_errors(self) -> None:
+        """Prove it for the steps of each stage that is still needed, from the inductive lemmas.
+
+        The lemmas hold in the runs without an error, so no stage can be the first to have one.
+        """
+        proof = self.task.proof
+        self.sizes = assumed_sizes(proof, self.task.options)
+        lemmas = (name for line in self.lines if not line.is_derived for name in line.lemmas)
+        induction = self.task.induction(proof.runtime_errors, self._proved(lemmas))
+        results = [engine.prove_initial_values(self.task, self.sizes)]
+        results.append(self._ask(proof.runtime_errors, induction.base_queries(0)))
+        self.task.options.check_time()
+        for failed in (each for each in results if not each.is_proved):
+            for sink in self.sinks:
+                self._give_up(sink.name, _failure(failed))
+        for stage in dict.fromkeys(outermost(each.name) for each in proof.model.actions):
+            if any(each.properties and stage in each.stages for each in self.sinks):
+                actions = (each for each in proof.model.actions if outermost(each.name) == stage)
+                steps = (induction.situation(each, NO_RUNTIME_ERRORS, 0) for each in actions)
+                results.append(self._ask(proof.runtime_errors, (e.query for e in steps if e)))
+                if not results[-1].is_proved:
+                    self._give_up(stage, _failure(results[-1]))
+        worst = min(results, key=lambda each: each.is_proved)
+        self.errors = evolve(worst, queries=tuple(e for each in results for e in each.queries))
+
+    def _ask(self, argument: Argument, queries: Iterable[Query]) -> GoalResult:
+        """Ask queries until one is not proved, which is then the last of the result."""
+        answered = []
+        try:
+            with closing(ask_all(queries, self.task.options)) as answers:
+                for query, answer in answers:
+                    self.task.options.check_time()
+                    self.hints.record(query, answer)
+                    self.task.on_progress(f"proving {query.name}")
+                    if answer.status != "unsat":
+                        reason = answer.reason or "the solver has a counterexample to the query"
+                        answer = evolve(answer, reason=reason)
+                        answered.append(engine.open_result(query, answer, is_refuted=False))
+                        return GoalResult(argument, ProofVerdict.UNKNOWN, tuple(answered))
+                    answered.append(self.task.proved(query, answer))
+        except Unsupported as unsupported:
+            return evolve(_untried(argument), reason=unsupported.reason)
+        self.task.options.check_time()  # at the deadline, some queries may not have been asked
+        return GoalResult(argument, ProofVerdict.PROVED, tuple(answered))
+
+
+def _failure(result: GoalResult) -> str:
+    if result.reason is not None:
+        return f"the solver has not proved {listing(result.argument.names)}: {result.reason}"
+    query = result.queries[-1]
+    if query.name == NO_RUNTIME_ERRORS.name:
+        return f"the solver has not proved that there are no runtime errors in {query.about}"
+    step = "" if isinstance(query.about, Consequence) else f" for {query.about}"
+    return f"the solver has not proved line {query.line + 1} of the lemma `{query.name}`{step}"

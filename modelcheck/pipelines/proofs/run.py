@@ -1,0 +1,144 @@
+"""Proves a pipeline: for each check, the search first, and then the lemmas of the stages."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterator
+
+from attrs import evolve
+
+from modelcheck.checking.search import search
+from modelcheck.core.model.model import Check, ExpectHolds, Model
+from modelcheck.core.model.proof import Proof
+from modelcheck.core.model.settings import Settings, SettingsLike
+from modelcheck.core.model.view import outermost
+from modelcheck.core.results.outcome import Outcome
+from modelcheck.core.results.progress import Snapshot
+from modelcheck.core.results.proof import ProofResult
+from modelcheck.core.results.result import Status
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.language.loading import shipped
+from modelcheck.language.loading.file import File, check_info
+from modelcheck.language.loading.loader import import_reader, load_parsed
+from modelcheck.language.loading.settings import as_overrides
+from modelcheck.language.parse import tree
+from modelcheck.language.resolve.proof import instances, open_proof
+from modelcheck.pipelines.proofs.claims import checks_to_prove, claimed_properties
+from modelcheck.pipelines.proofs.model import SinkProof
+from modelcheck.pipelines.proofs.plan import PipelinePlan, plan_proof
+from modelcheck.pipelines.proofs.proof_text import proof_text
+from modelcheck.pipelines.proofs.prove import prove_stages, unproved
+from modelcheck.pipelines.proofs.result import PipelineProofResult
+from modelcheck.report.usage_errors import unknown_proof
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import INTERRUPTION, Limits
+
+_MOST_STATES = 5_000_000
+"""Of the search before a proof. One that is larger takes longer than the proof would."""
+
+
+def prove_pipeline(
+    file: File,
+    name: str | None,
+    options: ProofOptions,
+    progress: Callable[[str], None] | None,
+    settings: SettingsLike,
+    early: Callable[[ProofResult], None] | None = None,
+) -> Iterator[PipelineProofResult]:
+    """Yield the proof for the check `name`, or for each that gets one. Raises SpecError.
+
+    early  called with the declared gaps, if there are any, before the solver works on the rest
+    """
+    if not file.checks:
+        file = _with_a_check(file)
+    names = [each.name for each in checks_to_prove(file.resolved)]
+    if name is not None and name not in names:
+        raise SpecError([unknown_proof(name, names)])
+    for each in names if name is None else [name]:
+        started = time.monotonic()
+        result = _prove_check(file, each, options, progress or (lambda _: None), settings, early)
+        yield evolve(result, seconds=time.monotonic() - started)
+
+
+def _with_a_check(file: File) -> File:
+    assert file.syntax.protocol is not None, "a library has no sinks"
+    at = file.syntax.protocol.span
+    name = tree.Identifier("pipeline", span=at)
+    check = tree.Check(name, None, (), None, (tree.ExpectHolds(span=at),), span=at)
+    syntax = evolve(file.syntax, declarations=(*file.syntax.declarations, check))
+    return load_parsed(file.resolved.source, syntax)
+
+
+def claimed_check(file: File, name: str, settings: SettingsLike = None) -> Check:
+    """Return a check that has only the properties to prove, and expects them to hold."""
+    claimed = claimed_properties(file.resolved, check_info(file, name))
+
+    def narrowed(model: Model) -> Model:
+        properties = tuple(each for each in model.properties if each.name in claimed)
+        return evolve(model, properties=properties, scenarios=())
+
+    check = file.instance(name, settings)
+    if (resized := check.resized) is not None:
+        check = evolve(check, resized=lambda sizes: narrowed(resized(sizes)))
+    return evolve(check, model=narrowed(check.model), expectations=(ExpectHolds(),))
+
+
+def pipeline_plan(file: File, check: Check, settings: SettingsLike = None) -> PipelinePlan:
+    """Read the proof files, and choose the lemmas for a `claimed_check`. Raises SpecError."""
+    read = import_reader(file.resolved.sources)
+    text = proof_text(file.resolved.source, file.syntax, read, shipped.is_library)
+    return plan_proof(file.resolved, text, check, as_overrides(Settings.of(settings)).settings)
+
+
+def _prove_check(
+    file: File,
+    name: str,
+    options: ProofOptions,
+    progress: Callable[[str], None],
+    settings: SettingsLike,
+    early: Callable[[ProofResult], None] | None,
+) -> PipelineProofResult:
+    check = claimed_check(file, name, settings)
+    # The proof covers the runs that `init` and `constraint` exclude, and any number of each fault.
+    design = evolve(check.model.settings.excluding_faults(), restrictions={})
+    empty = Proof(name, (), design, check.model, (), (), span=check.span)
+    outcome = _search(check, options, progress) if options.checks_first else None
+    if outcome is not None and outcome.status is Status.FAIL:
+        sinks = (SinkProof(*each, (), ()) for each in check.model.summaries.items())
+        return evolve(unproved(empty, sinks), outcome=outcome)
+    progress("choosing the lemmas")
+    plan = pipeline_plan(file, check, settings)
+    claimed = [each.name for each in check.model.properties]
+    unattempted = tuple(each for each in claimed if outermost(each) not in check.model.summaries)
+    result = evolve(unproved(empty, plan.sinks), unattempted=unattempted)
+    if plan.file is not None:
+        if early is not None and result.caveats.gaps:
+            early(result)
+        proof = evolve(open_proof(plan.file, name), settings=design)
+        finite = instances(plan.file, name)
+        result = prove_stages(
+            proof, finite, plan.lines, plan.sinks, options, progress, plan.sample_sizes
+        )
+    uncovered = tuple(each for each in file.resolved.proof_table.uncovered() if each not in claimed)
+    return evolve(
+        result,
+        proof=evolve(result.proof, uncovered=uncovered),
+        outcome=outcome,
+        unattempted=unattempted,
+        trusted=plan.trusted,
+    )
+
+
+def _search(check: Check, options: ProofOptions, progress: Callable[[str], None]) -> Outcome:
+    """Look for a violation. The proof does not rest on this search, so it need not be complete."""
+
+    def advance(so_far: Snapshot) -> bool:
+        progress(f"checking, {so_far.distinct:,} states")
+        return options.deadline.is_over()
+
+    limits = Limits(states=_MOST_STATES, seconds=options.deadline.remaining(None))
+    outcome = search(check, SearchOptions(limits=limits, threads=options.threads), advance)
+    if INTERRUPTION in outcome.limits and not options.deadline.is_over():
+        raise KeyboardInterrupt
+    return outcome

@@ -1,0 +1,145 @@
+"""Collects what `matrix` proposes for a failed module: one set of changes, and single changes."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+
+from modelcheck.checking.variants.variants import Variants, merged
+from modelcheck.core.model.incident import IncidentKind
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.view import Change, Changes
+from modelcheck.core.results.outcome import Outcome, violated_in
+from modelcheck.pipelines.repairs.result import (
+    ModuleRepairs,
+    RepairListing,
+    RepairProposal,
+    settings_of,
+)
+from modelcheck.pipelines.repairs.safest import safest_changes
+from modelcheck.pipelines.repairs.search import find_changes, without_change
+from modelcheck.support.lazy_attrs import frozen
+
+
+def list_repairs(
+    variants: Variants,
+    outcome: Outcome,
+    on_setting: Callable[[str, int, int], object] = lambda name, done, total: None,
+) -> RepairListing:
+    """Look for the repairs of each failed module of a check.
+
+    outcome     that of the unchanged check, searched with `keep_going`
+    on_setting  is told what is tried next, and how many of all settings are done
+
+    Cost: one model for each value of a setting, a search for each that no known counterexample
+    rules out, and one `find_changes` for each module.
+    """
+    variants.remember((), outcome)
+    model = outcome.check.model
+    crashes = _missing_failures(model)
+    if crashes and variants.outcome(crashes) is None:
+        crashes = ()  # each proposal then says which failures it was not checked with
+    before = variants.outcome(crashes)
+    assert before is not None
+    searches = [_ModuleSearch(variants, each, before, crashes) for each in outcome.failed_modules]
+    found: dict[str, list[RepairProposal]] = {each.module: [] for each in searches}
+    settings = [each for each in model.module_settings if each.others]
+    for done, setting in enumerate(settings):
+        on_setting(f"{setting.module}.{setting.name}", done, len(settings))
+        for search in searches:
+            for value in setting.others:
+                found[search.module] += search.single(setting.changed_to(value))
+    for search in searches:
+        on_setting(f"several changes for {search.module}", len(settings), len(settings))
+        found[search.module] += search.combined()
+    modules = tuple(_selected(name, proposals) for name, proposals in found.items())
+    return RepairListing(before, crashes, modules, len(settings))
+
+
+def _missing_failures(model: Model) -> Changes:
+    """Return the arguments that switch on the routine failures which the file has switched off."""
+    changes = (
+        Change(view.name, name, value)
+        for view in model.views
+        for each in view.incidents
+        if each.kind is IncidentKind.FAILURE and not each.is_switched_on
+        for name, value in each.arguments
+    )
+    return merged(tuple(changes))
+
+
+@frozen
+class _ModuleSearch:
+    """Tries changes for one module. `before` and every further search have the `crashes`."""
+
+    variants: Variants
+    module: str
+    before: Outcome
+    crashes: Changes
+
+    def single(self, change: Change) -> Iterator[RepairProposal]:
+        """Yield the proposal of one change, unless it is rejected or known not to help."""
+        changes = (change, *self.crashes)
+        if self.variants.all_fail(changes, violated_in(self.before, self.module)):
+            return
+        error = self.variants.error(changes)
+        if error is not None and error.id == "rejected-arguments":
+            return
+        proposal = self._proposal((change,), {})
+        if not self._works_through_defaults(proposal):
+            yield proposal
+
+    def combined(self) -> Iterator[RepairProposal]:
+        """Yield the proposal that the safest values lead to, if it is no single change."""
+        properties = [each.name for each in self.before.results_of(self.module)]
+        changes = find_changes(self.variants, {"crashes": lambda _: self.crashes}, properties)
+        singles = [(each,) for each in self.before.check.model.changes]
+        if changes and changes not in singles:
+            holding = self.variants.holding(changes + self.crashes, properties)
+            prevents = {each: holding & self._violated_without(each, changes) for each in changes}
+            yield self._proposal(changes, prevents)
+        safest = safest_changes(self.variants)
+        if not changes and safest and safest not in singles:
+            # If this search has no verdict, a repair may exist although none was found.
+            proposal = self._proposal(safest, {})
+            if not proposal.is_decided:
+                yield proposal
+
+    def _violated_without(self, change: Change, changes: Changes) -> frozenset[str]:
+        others = without_change(self.variants, changes, change)
+        return self.variants.violated(others + self.crashes)
+
+    def _proposal(self, changes: Changes, prevents: dict[Change, frozenset[str]]) -> RepairProposal:
+        after = self.variants.outcome(changes + self.crashes)
+        model = (self.before if after is None else after).check.model
+        error = self.variants.error(changes + self.crashes)
+        return RepairProposal(
+            self.module, settings_of(model, changes), prevents, self.before, after, error
+        )
+
+    def _works_through_defaults(self, proposal: RepairProposal) -> bool:
+        """Return true if a change alters the default of another setting, which alone is as good."""
+        if proposal.after is None or not proposal.is_confirmed:
+            return False
+        changed = proposal.after.check.model.module_settings
+        values = {each.changed_to(each.value) for each in changed if each.value is not None}
+        return any(
+            self.variants.all_hold((each, *self.crashes), proposal.holding)
+            for each in self.before.check.model.changes
+            if each in values and each not in proposal.changes
+        )
+
+
+def _selected(module: str, proposals: Sequence[RepairProposal]) -> ModuleRepairs:
+    """Keep the repairs that no other one surpasses, with vendors' settings before code."""
+    helpful = [each for each in proposals if each.is_confirmed and each.is_improvement]
+    best = [e for e in helpful if not any(other.remaining < e.remaining for other in helpful)]
+    best.sort(key=lambda each: (each.severity, _effort(each)))
+    unconfirmed = tuple(each for each in proposals if not each.is_confirmed)
+    return ModuleRepairs(module, tuple(best), unconfirmed)
+
+
+def _effort(proposal: RepairProposal) -> tuple[int, int, int]:
+    settings = proposal.changes.values()
+    of_code = sum(each.is_code for each in settings)
+    not_safest = sum(each.value != each.safest for each in settings)
+    return of_code, not_safest, len(settings)

@@ -1,0 +1,122 @@
+"""The results of a search for repairs: changes of settings, with what they achieve."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from modelcheck.core.model.incident import Incident, IncidentKind
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.view import Change, Changes, ModuleSetting
+from modelcheck.core.results.outcome import Outcome, holding_in, violated_in
+from modelcheck.support.diagnostics import Diagnostic
+from modelcheck.support.lazy_attrs import frozen
+
+
+def settings_of(model: Model, changes: Changes) -> dict[Change, ModuleSetting]:
+    """Pair each change with its setting in a model, in the order of the file."""
+    declared = {(each.module, each.name): each for each in model.module_settings}
+    places = {key: place for place, key in enumerate(declared)}
+    ordered = sorted(changes, key=lambda e: places.get((e.module, e.setting), len(places)))
+    # A model lacks a setting whose declaration is undefined for the new value.
+    return {
+        e: declared.get((e.module, e.setting), ModuleSetting(e.module, e.setting, e.value))
+        for e in ordered
+    }
+
+
+@frozen
+class RepairProposal:
+    """Changes for one failed module, with the searches before and after them.
+
+    prevents  for each of several changes, the properties that fail again without it
+    after     None if `error` has prevented the search
+    """
+
+    module: str
+    changes: Mapping[Change, ModuleSetting]
+    prevents: Mapping[Change, frozenset[str]]
+    before: Outcome
+    after: Outcome | None
+    error: Diagnostic | None = None
+
+    @property
+    def symptoms(self) -> dict[str, str]:
+        """What it means that a property of the module fails, the most serious first."""
+        view = next(each for each in self.before.check.model.views if each.name == self.module)
+        return dict(view.symptoms)
+
+    @property
+    def properties(self) -> list[str]:
+        """The names of the module's properties, the most serious first."""
+        names = [each.name for each in self.before.results_of(self.module)]
+        ranked = [each for each in self.symptoms if each in names]
+        return ranked + [each for each in names if each not in ranked]
+
+    @property
+    def holding(self) -> frozenset[str]:
+        """The module's properties that hold with the changes."""
+        holding = frozenset() if self.after is None else holding_in(self.after)
+        return holding.intersection(self.properties)
+
+    @property
+    def remaining(self) -> frozenset[str]:
+        """The module's properties that are violated with the changes."""
+        return frozenset() if self.after is None else violated_in(self.after, self.module)
+
+    @property
+    def unchecked_failures(self) -> list[Incident]:
+        """The routine failures that no run has, as under `faults none`."""
+        if self.after is None:
+            return []
+        taken = {name for name, count in self.after.stats.enabled if count}
+        failures = (e for e in self.after.check.model.incidents if e.kind is IncidentKind.FAILURE)
+        return [each for each in failures if not each.has_happened(taken)]
+
+    @property
+    def is_decided(self) -> bool:
+        """Whether each of the module's properties has a verdict."""
+        return (self.holding | self.remaining).issuperset(self.properties)
+
+    @property
+    def is_confirmed(self) -> bool:
+        """Whether the verdicts come from a complete search with crashes."""
+        return self.is_decided and not self.unchecked_failures
+
+    @property
+    def severity(self) -> list[bool]:
+        """A sort key: for each property, the most serious first, whether it is violated."""
+        return [each in self.remaining for each in self.properties]
+
+    @property
+    def is_improvement(self) -> bool:
+        """Whether the most serious property whose verdict changes is one that now holds."""
+        violated = violated_in(self.before)
+        return self.severity < [each in violated for each in self.properties]
+
+
+@frozen
+class ModuleRepairs:
+    """What was found for one failed module.
+
+    repairs      alternatives, the best first. Either all are complete, or each leaves a symptom
+    unconfirmed  changes that are neither shown to help nor ruled out
+    """
+
+    module: str
+    repairs: tuple[RepairProposal, ...]
+    unconfirmed: tuple[RepairProposal, ...]
+
+
+@frozen
+class RepairListing:
+    """The repairs of all failed modules of a check.
+
+    before    the outcome without a repair, but with `crashes`
+    crashes   the arguments that were added to each search, because the file rules out a failure
+    settings  the number of settings that have another value to try
+    """
+
+    before: Outcome
+    crashes: Changes
+    modules: tuple[ModuleRepairs, ...]
+    settings: int

@@ -1,0 +1,89 @@
+"""Finds the faults behind each unexpected symptom of a pipeline.
+
+The stages have dozens of faults, too many to try each set as `checking/faults/causes.py` does. So
+the faults of the known run are disabled, and then those of the next, until the property holds.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import cache
+
+from attrs import evolve
+
+from modelcheck.checking.options import CheckOptions
+from modelcheck.checking.variants.variants import Variants
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.expectations import should_hold
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, holding_in
+from modelcheck.core.results.symptom_causes import SymptomCause
+from modelcheck.language.loading.file import File, instance_for_verdicts
+
+_MOST_SEARCHES = 4
+"""For one check. The crash and the zombie of two processors take this many."""
+
+_STATES_OF_A_SMALL_CHECK = 3_000
+"""A larger check gets only one further search, because its verdict waits for them."""
+
+_GROWTH_BY_A_FAULT = 4
+"""A guess at the factor by which one fault multiplies the states."""
+
+_STATES_OF_A_SEARCH = 150_000
+
+
+def with_symptom_causes(
+    file: File, outcome: Outcome, options: CheckOptions, is_over: Callable[[], bool]
+) -> Outcome:
+    """Add `symptom_causes` to the outcome of a check whose modules declare incidents."""
+    check = outcome.check
+    if not check.model.incidents:
+        return outcome
+    states = min(_STATES_OF_A_SEARCH, options.limits.states or _STATES_OF_A_SEARCH)
+    limits = evolve(options.limits, states=states)
+    plain = evolve(
+        options.search, limits=limits, checkpoint=None, cluster=None, disk=False, hunt=None
+    )
+    searches_left = _MOST_SEARCHES if outcome.stats.distinct <= _STATES_OF_A_SMALL_CHECK else 1
+
+    @cache
+    def without(faults: frozenset[str]) -> Outcome | None:
+        nonlocal searches_left
+        if searches_left == 0 or is_over():
+            return None
+        searches_left -= 1
+        settings = options.settings | Settings(budgets=dict.fromkeys(sorted(faults), 0))
+        variants = Variants(
+            lambda changes: instance_for_verdicts(file, check.name, settings, changes),
+            plain,
+            lambda _: is_over(),
+            states=outcome.stats.distinct // _GROWTH_BY_A_FAULT,
+        )
+        return variants.outcome(())
+
+    causes = (
+        _cause(each, without)
+        for module in outcome.failed_modules
+        for each in outcome.results_of(module)
+        if each.verdict in VIOLATED and each.trace is not None and should_hold(check, each.name)
+    )
+    return evolve(outcome, symptom_causes=tuple(causes))
+
+
+def _cause(
+    result: PropertyResult, without: Callable[[frozenset[str]], Outcome | None]
+) -> SymptomCause:
+    name = result.name
+    runs = [result.faults]
+    # Disabling several faults of one run together would not show which of them is needed.
+    while len(runs[-1]) == 1:
+        outcome = without(frozenset(fault for run in runs for fault in run))
+        if outcome is not None and name in holding_in(outcome):
+            if any(outcome.stats.at_limits) or outcome.outside:
+                break  # a run that was cut off may have the symptom without these faults
+            faults = {each.name for each in outcome.check.model.actions if each.fault}
+            taken = (each for each, count in outcome.stats.enabled if count and each in faults)
+            return SymptomCause(name, tuple(runs), is_complete=True, harmless=tuple(taken))
+        if outcome is None or outcome[name].trace is None:
+            break
+        runs.append(outcome[name].faults)
+    return SymptomCause(name, tuple(runs) if runs[-1] else ((),))

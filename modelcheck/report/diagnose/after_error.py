@@ -1,0 +1,48 @@
+"""Detects violations that may only be consequences of a runtime error.
+
+A step that raises a runtime error is not taken, so the states behind it are never reached. A goal
+may then be out of reach, and an action never enabled, although the error is the only mistake.
+"""
+
+from __future__ import annotations
+
+from attrs import evolve
+
+from modelcheck.core.model.model import ERROR_KINDS
+from modelcheck.core.results.expectations import is_listed, matters
+from modelcheck.core.results.notes import note
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult
+from modelcheck.support.diagnostics import listing
+
+
+def unexpected_errors(outcome: Outcome) -> list[str]:
+    """The kinds of runtime error that have occurred and that the check does not list.
+
+    An error that the check lists is part of the intended behaviour, and so is what follows from it.
+    """
+    return [
+        each.kind
+        for each in outcome.results
+        if each.kind in ERROR_KINDS
+        and each.verdict in VIOLATED
+        and not is_listed(outcome.check, each.name)
+    ]
+
+
+def possible_cause(outcome: Outcome, result: PropertyResult) -> str | None:
+    """Return a note if the violation may only be caused by a runtime error, otherwise None."""
+    errors = unexpected_errors(outcome)
+    if not errors or not result.misses_a_goal:
+        return None
+    return (
+        f"`{result.name}` may fail only because of the {listing(errors, 'or')} error: "
+        "a step with a runtime error is not taken"
+    )
+
+
+def with_possible_causes(outcome: Outcome) -> Outcome:
+    """Add a warning to the outcome for each violation that a runtime error may have caused."""
+    counting = (each for each in outcome.results if matters(outcome.check, each.name))
+    causes = filter(None, (possible_cause(outcome, each) for each in counting))
+    notes = (note("after-error", each) for each in causes)
+    return evolve(outcome, warnings=(*outcome.warnings, *notes))

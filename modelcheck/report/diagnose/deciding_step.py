@@ -1,0 +1,163 @@
+"""Finds the deciding step of a counterexample: the first one that an edit or a setting causes.
+
+The trace is replayed in *baselines*. Each is the same check with one thing undone, in this order:
+
+1. a recent edit of the file or of an import
+2. a removed rule, or a difference from the check that it is `like` or from one that holds
+3. a setting of a pipeline's stage
+
+The first and the third are tried only for a violation that the check does not expect.
+
+Nothing is guessed. A baseline is blamed only if the trace departs from it (`first_difference.py`),
+and if no similar run of it has the same violation (`recurrence.py`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from functools import cache, partial
+from itertools import chain, groupby
+
+from attrs import evolve
+
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.model import Baseline, Check
+from modelcheck.core.model.view import outermost
+from modelcheck.core.results.expectations import should_hold
+from modelcheck.core.results.outcome import VIOLATED, PropertyResult
+from modelcheck.core.results.trace import Trace
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.report.diagnose.first_difference import (
+    BaselineReplay,
+    DecidingStep,
+    Impossible,
+    OtherResult,
+    first_difference,
+)
+from modelcheck.report.diagnose.recurrence import recurs
+from modelcheck.report.diagnose.watched_step import DecidingCondition
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.stopping import if_time_allows, polling
+
+_MOST_STAGES = 3
+"""A model is built for each setting of a stage."""
+
+
+def deciding_step(check: Check, result: PropertyResult) -> DecidingStep | None:
+    """Return the deciding step of a violation's trace; None if there is none, or no time is left.
+
+    Cost: for each baseline that is tried, building its model, replaying the trace and a short
+    search in the reference engine. So call it only for a trace that is shown.
+    """
+    if result.trace is None or result.verdict not in VIOLATED or result.scenario is not None:
+        return None
+    return if_time_allows(partial(_first_explanation, check, result, result.trace))
+
+
+def _first_explanation(check: Check, result: PropertyResult, trace: Trace) -> DecidingStep | None:
+    """Try the baselines in order. One that is merely too small is used only as a last resort."""
+    declared = list(check.baselines(result.name))
+    if should_hold(check, result.name):
+        # A pipeline is meant to survive its faults, so a stage's setting says more than a budget.
+        budgets = [each for each in declared if each[0].kind == "faults" and check.model.views]
+        others = [each for each in declared if each not in budgets]
+        explanations: Iterable[DecidingStep] = chain(
+            _by_edits(check, result, trace),
+            _blamed(check, result, others),
+            _by_stages(check, result, trace),
+            _blamed(check, result, budgets),
+        )
+    else:
+        explanations = _blamed(check, result, declared, is_known_cause=len(declared) == 1)
+    last_resort = None
+    for found in explanations:
+        if not _is_only_a_bound(found):
+            return found
+        last_resort = last_resort or found
+    return last_resort
+
+
+def _blamed(
+    check: Check,
+    result: PropertyResult,
+    baselines: Iterable[Baseline],
+    *,
+    is_known_cause: bool = False,
+) -> Iterator[DecidingStep]:
+    """Yield the deciding step for each baseline that removes the violation.
+
+    is_known_cause  true if the file itself says so, and no search is needed
+    """
+    for replay in _replays(check, result, baselines):
+        if is_known_cause or _removes_violation(replay, result):
+            yield replay.found
+
+
+def _replays(
+    check: Check, result: PropertyResult, baselines: Iterable[Baseline]
+) -> Iterator[BaselineReplay]:
+    """Yield the first difference from each baseline that the trace departs from."""
+    ours = cache(partial(Semantics, result.model_of_trace(check.model)))
+    for undone, build in polling(baselines):
+        try:
+            if (baseline := build()) is None:
+                continue
+            replayed = first_difference(check, ours(), result, undone, baseline)
+        except SpecError:  # the rest of the file may need what was undone
+            continue
+        if replayed is not None:
+            yield replayed
+
+
+def _removes_violation(replay: BaselineReplay, result: PropertyResult) -> bool:
+    """Return true unless a similar run of the baseline has the same violation."""
+    if replay.start is None:
+        return True
+    # No check says that these baselines are any better, so they need more evidence.
+    is_unchecked = replay.found.setting.kind in ("edit", "setting")
+    again = recurs(replay.semantics, replay.start, result, detours=is_unchecked)
+    return not is_unchecked if again is None else not again
+
+
+def _by_edits(check: Check, result: PropertyResult, trace: Trace) -> Iterator[DecidingStep]:
+    """Yield the explanations that undo the fewest edits.
+
+    If the run needs several edits, the one that acts last comes first: the others lead up to it.
+    """
+    baselines = check.edits([each.action for each in trace.steps]) if check.edits else ()
+    for _, same_size in groupby(baselines, key=lambda each: len(each[0].places)):
+        if found := list(_blamed(check, result, same_size)):
+            yield from sorted(found, key=lambda each: -each.number)
+            return
+
+
+def _by_stages(check: Check, result: PropertyResult, trace: Trace) -> Iterator[DecidingStep]:
+    """Yield an explanation for each stage that has one, with all its settings for that step.
+
+    The stages with a fault in the trace come first, then the sink, then the others that act.
+    """
+    actions = [each.action for each in trace.steps]
+    faults = (each.name for each in actions if each.fault)
+    names = [*faults, result.name, *(each.name for each in reversed(actions))]
+    stages = dict.fromkeys(filter(None, map(outermost, names)))
+    for stage in list(stages)[:_MOST_STAGES]:
+        baselines = check.stage_settings(stage) if check.stage_settings else ()
+        for _, same_step in groupby(sorted(_replays(check, result, baselines), key=_rank), _rank):
+            if found := [each.found for each in same_step if _removes_violation(each, result)]:
+                yield evolve(found[0], others=tuple(each.setting for each in found[1:]))
+                break
+
+
+def _rank(replay: BaselineReplay) -> tuple[bool, bool, int]:
+    """Prefer the first forbidden step, and else the changed result that is nearest to the harm."""
+    found = replay.found
+    is_allowed = isinstance(found.effect, OtherResult)
+    return _is_only_a_bound(found), is_allowed, -found.number if is_allowed else found.number
+
+
+def _is_only_a_bound(found: DecidingStep) -> bool:
+    """Return true if the baseline is merely too small for a step, which explains the least."""
+    why = found.effect.why if isinstance(found.effect, Impossible) else None
+    if isinstance(why, DecidingCondition):
+        return why.is_limit
+    return isinstance(why, Failure) and why.overflow is not None

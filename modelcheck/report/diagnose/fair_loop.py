@@ -1,0 +1,55 @@
+"""Explains why a livelock's loop is fair, and which actions it leaves out.
+
+A livelock is a run that repeats a loop for ever and never reaches its goal. The loop is fair if
+each fair action that is enabled on it is also taken on it or, for weak fairness, is disabled in
+one of its states.
+"""
+
+from __future__ import annotations
+
+from attrs import evolve
+
+from modelcheck.core.model.stuttering import counts_for_fairness, is_stuttering
+from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.core.results.trace import Trace
+from modelcheck.engines.reference.fair_loop import loop_fairness
+from modelcheck.engines.reference.semantics import Semantics
+
+
+def with_loop_fairness(outcome: Outcome) -> Outcome:
+    """Fill in `loop_fairness` for every livelock of the outcome. Raises UnfairLoop."""
+    if all(each.verdict is not Verdict.LIVELOCKS for each in outcome.results):
+        return outcome
+    semantics = Semantics(outcome.check.model)
+    results = tuple(_with_evidence(semantics, each) for each in outcome.results)
+    return evolve(outcome, results=results)
+
+
+def _with_evidence(semantics: Semantics, result: PropertyResult) -> PropertyResult:
+    if result.verdict is not Verdict.LIVELOCKS or result.trace is None:
+        return result
+    return evolve(result, loop_fairness=loop_fairness(semantics, result.trace))
+
+
+def left_out(semantics: Semantics, trace: Trace) -> tuple[list[str], list[str]]:
+    """Name the actions that a loop never takes although it could, in file order; no faults.
+
+    The first list has those without fairness. The second has those that would change only ghost
+    variables, which fairness does not force. Cost: as `loop_fairness`.
+    """
+    assert trace.loop is not None, "the trace of a livelock has a loop"
+    model = semantics.model
+    taken = {step.action.name for step in trace.steps[trace.loop :]}
+    changing = set[str]()
+    progressing = set[str]()
+    for state in trace.states[trace.loop :]:
+        for each in semantics.successors(state):
+            if each.after is None or each.after == state or each.action.fault:
+                continue
+            changing.add(each.action.name)
+            is_forced = counts_for_fairness(model, each.action, state, each.after)
+            if is_forced or not is_stuttering(model, state, each.after):
+                progressing.add(each.action.name)
+    possible = [each for each in model.actions if each.name in changing - taken]
+    unfair = [each.name for each in possible if each.name in progressing and not each.fairness]
+    return unfair, [each.name for each in possible if each.name not in progressing]

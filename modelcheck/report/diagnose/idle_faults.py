@@ -1,0 +1,40 @@
+"""Notes the faults that a file asks about, but that no run has.
+
+Somebody who writes `loses_offsets = true` takes the verdict to cover that. If the module's settings
+absorb the fault, or the module has no step for it, the result must say so.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from attrs import evolve
+
+from modelcheck.core.model.incident import Incident
+from modelcheck.core.model.view import View
+from modelcheck.core.results.notes import note
+from modelcheck.core.results.outcome import Outcome
+
+
+def with_idle_faults(outcome: Outcome) -> Outcome:
+    """Add a note on each argument that asks for an incident which a complete search never had."""
+    if not outcome.complete:
+        return outcome
+    taken = {action for action, count in outcome.stats.enabled if count}
+    texts = (text for view in outcome.check.model.views for text in _idle(view, taken))
+    notes = (note("idle-fault", text) for text in texts)
+    return evolve(outcome, warnings=(*outcome.warnings, *notes))
+
+
+def _idle(view: View, taken: Collection[str]) -> Iterator[str]:
+    for name, value in view.fault_arguments:
+        asked_for = [each for each in view.incidents if name in dict(each.arguments)]
+        if not any(_is_in_a_run(each, taken) for each in asked_for):
+            yield f"`{view.name}` has {name} = {value}, which causes no fault with these settings"
+
+
+def _is_in_a_run(incident: Incident, taken: Collection[str]) -> bool:
+    """Unlike `Incident.has_happened`, this is false for an incident that the settings absorb."""
+    if incident.steps or incident.needs_step:
+        return any(step in taken for step in incident.steps)
+    return incident.is_switched_on and not incident.is_assumed_away

@@ -1,0 +1,412 @@
+"""Replays a recorded run in the reference semantics of the model as it is now.
+
+If the run leaves the model, the answer is the step and what has changed. If it can be followed to
+its end, the answer is whether it still shows what it was recorded for.
+
+A run has the `name` of a property or runtime error, its `verdict` as text, and a `trace` of
+*entries*, which may be empty. The first entry is the initial state. Each other has an action's
+name, its arguments by name, and the variables after it by name, or None for these if the step
+raised a runtime error. Recorded values are JSON, so the model's values are encoded before they are
+compared. A *witness* is a run with the verdict `holds`, which shows that something is reachable.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from attrs import evolve
+
+from modelcheck.core.analysis.exceeded import too_small
+from modelcheck.core.interpreter.frame import Failed
+from modelcheck.core.model.capacities import AMPLE, Inferred
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.model import Action, Check, Liveness, Model, Refinement
+from modelcheck.core.model.values import State
+from modelcheck.core.results.caveats import Caveats
+from modelcheck.core.results.conclude import all_undecided
+from modelcheck.core.results.itf import encode, encode_state
+from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.core.results.reasons import IN_INIT
+from modelcheck.core.results.recorded import Entry, Recorded, RecordedRun, shown
+from modelcheck.core.results.result import Result, Status
+from modelcheck.core.results.trace import Step, Trace
+from modelcheck.engines.reference.confirm import checked_at_end
+from modelcheck.engines.reference.fair_loop import UnfairLoop, loop_fairness
+from modelcheck.engines.reference.lasso import lasso_violates
+from modelcheck.engines.reference.refinement import violation_at_end, with_mapped
+from modelcheck.engines.reference.replay import replay_loop
+from modelcheck.engines.reference.semantics import ActionInstance, Semantics
+from modelcheck.report.diagnose.blocked import blocked_goal, is_within_reach
+from modelcheck.report.diagnose.disabled import ChoiceAttempt, attempts
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.lazy_attrs import define, frozen
+from modelcheck.support.source import Span
+
+_MOST_DIFFERENCES = 3
+"""The maximum number of differing variables that a message lists."""
+
+_SEARCHED = ("liveness", "refines", "always possible")
+"""The kinds of property whose recorded verdict `follow` confirms with a search."""
+
+
+@frozen
+class DisabledStep:
+    """A recorded step that is no longer enabled, with the attempts to take it in `state`."""
+
+    action: Action
+    state: State
+    attempts: list[ChoiceAttempt]
+
+
+@define(eq=False)
+class Departure(Exception):
+    """Raised when a recorded run is no longer possible in the model, or no longer has its verdict.
+
+    step      the step that leaves the model, 0 for the initial state
+    reason    the message
+    disabled  the details, if the step is no longer enabled
+    trace     the run as far as it could be followed; None if it has not even an initial state
+    """
+
+    step: int
+    reason: str
+    disabled: DisabledStep | None = None
+    trace: Trace | None = None
+
+    def __str__(self) -> str:
+        return f"step {self.step}: {self.reason}" if self.step else self.reason
+
+
+@frozen
+class ReplayResult(Result):
+    """The result of replaying all runs of a record. It passes if none leaves the model.
+
+    at  the place of the check; None if the check no longer exists
+    """
+
+    recorded: Recorded
+    at: Span | None
+    departure: Departure | None = None
+
+    @property
+    def caveats(self) -> Caveats:
+        """None: the verdict says everything."""
+        return Caveats()
+
+    def _status_of_verdict(self) -> Status:
+        return Status.PASS if self.departure is None else Status.FAIL
+
+
+@frozen
+class Opened:
+    """A recorded run in the model as it is now.
+
+    check   has inferred bounds that are large enough for the run
+    result  the run with its verdict, or where and why it leaves the model
+    """
+
+    check: Check
+    result: PropertyResult | Departure
+
+
+def follow(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -> None:
+    """Replay a recorded run, and check that it still shows its verdict. Raises Departure.
+
+    `search` is called only if the run alone cannot show that: it has no trace, or its property is
+    of a kind in `_SEARCHED`.
+    """
+    semantics = Semantics(check.model)
+    replayed = _replayed(semantics, run) if run.trace else None
+    if replayed is not None and replayed.kind not in _SEARCHED:
+        return
+    result = next((each for each in search(check).results if each.name == run.name), None)
+    if result is None:
+        raise Departure(0, f"the check no longer includes `{run.name}`")
+    if result.verdict.value != run.verdict:
+        raise Departure(
+            0, f"`{run.name}` now {result.verdict.value}; the record says `{run.verdict}`"
+        )
+    # The search may have found another loop, so the recorded one must still violate a line (`part`)
+    # of the property.
+    is_lasso = run.loop is not None and result.kind == "liveness"
+    if replayed is not None and is_lasso and not _with_violated_line(semantics, replayed).part:
+        raise Departure(0, f"`{run.name}` still {run.verdict}, but not on this run")
+
+
+def open_run(check: Check, run: RecordedRun) -> Opened:
+    """Replay a recorded run without any search.
+
+    If the result `misses_a_goal`, its verdict is the record's: neither the run nor the states just
+    behind it contradict it, but only `follow` can confirm it.
+
+    An *inferred bound* is a range or capacity that the file leaves open. `check.resized` builds the
+    model with other sizes for these, which are assumed to start at the generous `AMPLE`.
+
+    Cost: each step once, and all steps from the last state or the loop, or from a few hundred
+    states behind a blocked goal; again whenever an inferred bound has to be raised.
+    """
+    sizes = {each: AMPLE[each.kind] for each in check.model.inferred}
+    while True:
+        result: PropertyResult | Departure
+        try:
+            result = _retraced(check.model, run)
+        except Departure as departure:
+            result = departure
+        larger = _larger_bounds(check.model, result.trace, sizes)
+        if not larger or check.resized is None:
+            return Opened(check, result)
+        sizes |= larger
+        try:
+            check = evolve(check, model=evolve(check.resized(sizes), shown=check.model.shown))
+        except SpecError:  # the model cannot be built with these bounds
+            return Opened(check, result)
+
+
+def _larger_bounds(
+    model: Model, trace: Trace | None, sizes: dict[Inferred, int]
+) -> dict[Inferred, int]:
+    """New sizes for the inferred bounds that prevent a step at the end of a trace.
+
+    The end is the last state, or all states of the loop. An `overflow` has the type whose bound is
+    exceeded, and the number or length that did not fit. The result is empty if nothing can grow.
+    """
+    if trace is None or not sizes:
+        return {}
+    semantics = Semantics(model)
+    states = trace.states[-1 if trace.loop is None else trace.loop :]
+    failures = (each.failure for state in states for each in semantics.successors(state))
+    return {
+        bound: size
+        for overflow in (each.overflow for each in failures if each and each.overflow)
+        for bound in too_small(overflow.type, sizes)
+        if (size := bound.size_for(overflow.number)) > sizes[bound]
+    }
+
+
+def _retraced(model: Model, run: RecordedRun) -> PropertyResult:
+    """Replay a run, and fill in what a search would say about it. Raises Departure."""
+    if not run.trace:
+        raise Departure(0, f"the record has no trace of `{run.name}`")
+    semantics = Semantics(model)
+    result = _replayed(semantics, run)
+    if result.kind == "refines":
+        return _with_abstract_states(semantics, result)
+    if result.kind == "liveness":
+        result = _with_violated_line(semantics, result)
+        if not result.part:
+            raise Departure(0, f"this run no longer violates `{run.name}`", trace=result.trace)
+    # The record may say that a goal cannot be reached from the last state. A small search tries to
+    # refute that. `is_goal` is a test on states, or None if the goal is not known.
+    is_goal = blocked_goal(model, result) if result.is_blocked else None
+    if is_goal and result.trace and is_within_reach(semantics, result.trace.states[-1:], is_goal):
+        why = f"the goal of `{run.name}` can be reached from the last state now"
+        raise Departure(0, why, trace=result.trace)
+    return result
+
+
+def _replayed(semantics: Semantics, run: RecordedRun) -> PropertyResult:
+    """Take a run's steps, and evaluate a safety property at its end. Raises Departure."""
+    first, failure = _begin(semantics, run)
+    trace = Trace((first,), ())
+    if failure is not None:
+        kind = failure.kind
+        return PropertyResult(kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason=IN_INIT)
+    states = [first]
+    steps = list[Step]()
+    last: ActionInstance | None = None
+    try:
+        for number, entry in enumerate(run.trace[1:], start=1):
+            last = _step(semantics, states[-1], number, entry)
+            steps.append(last.step)
+            # A step with a runtime error has no successor, so its trace has as many steps as
+            # states.
+            if last.after is not None:
+                states.append(last.after)
+        trace = Trace(tuple(states), tuple(steps), run.loop)
+        if complaint := replay_loop(semantics.model, trace):
+            raise Departure(0, complaint)
+        return _result_at_end(semantics, trace, last, run)
+    except Departure as departure:
+        departure.trace = Trace(tuple(states), tuple(steps))
+        raise
+
+
+def _result_at_end(
+    semantics: Semantics, trace: Trace, last: ActionInstance | None, run: RecordedRun
+) -> PropertyResult:
+    """Return what the end of a run shows about the recorded property. Raises Departure.
+
+    `last` is the last step, or None if there is none. A violation of a kind in `_SEARCHED` gets the
+    recorded verdict without any test.
+    """
+    # These blank results only serve to find the kind of the property by its name.
+    results = all_undecided(semantics.model, None)
+    result = next((each for each in results if each.name == run.name), None)
+    if result is None:
+        raise Departure(0, f"the check no longer includes `{run.name}`")
+    result = evolve(result, verdict=Verdict(run.verdict), steps=len(trace.steps), trace=trace)
+    if result.kind in _SEARCHED and not run.is_witness:
+        return result
+    safety = checked_at_end(semantics, trace.states, last)
+    # `is_found` means reached for a `reachable` property, and violated for any other. So it
+    # confirms the record only if the property has not changed from one to the other.
+    if run.is_witness != (result.kind == "reachable") or not safety.is_found(run.name):
+        verb = "reaches" if run.is_witness else "violates"
+        raise Departure(0, f"its last step no longer {verb} `{run.name}`")
+    # The name is that of a kind of runtime error: add what failed, and where.
+    if errors := safety.errors.kinds.get(run.name):
+        result = evolve(result, failure=errors.nearest[0].failure, reason=errors.nearest[0].reason)
+    return result if run.is_witness else evolve(result, verdict=Verdict.FAILS)
+
+
+def _with_violated_line(semantics: Semantics, result: PropertyResult) -> PropertyResult:
+    """Fill in the line of a liveness property that the run violates, and why its loop is fair.
+
+    `part` stays None if no line is violated. Raises Departure if the loop is not fair.
+    """
+    liveness = semantics.model.property(result.name)
+    trace = result.trace
+    assert isinstance(liveness, Liveness) and trace is not None
+    # A run without a loop is taken to stay in its last state for ever.
+    lasso = evolve(trace, loop=len(trace.states) - 1) if trace.loop is None else trace
+    if (violated := lasso_violates(semantics, lasso, liveness)) is None:
+        return result
+    obligation, binding = violated
+    result = evolve(result, part=obligation, binding=binding)
+    # This depends only on the verdict: `blocks` does not claim that the loop is fair.
+    if not result.has_fair_loop:
+        return result
+    try:
+        return evolve(result, loop_fairness=loop_fairness(semantics, lasso))
+    except UnfairLoop:
+        raise Departure(0, "its loop is not fair any more", trace=trace) from None
+
+
+def _with_abstract_states(semantics: Semantics, result: PropertyResult) -> PropertyResult:
+    """Fill in the mapped states of a refinement, and why it fails. Raises Departure."""
+    refinement = semantics.model.property(result.name)
+    trace = result.trace
+    assert isinstance(refinement, Refinement) and trace is not None
+    try:
+        mapped = with_mapped(semantics, refinement, trace)
+    except Failed as failed:
+        why = f"the mapping of `{result.name}` is undefined: {failed.failure.reason}"
+        raise Departure(0, why, trace=trace) from None
+    reason = violation_at_end(refinement, mapped)
+    if reason is None and result.verdict is Verdict.FAILS:
+        raise Departure(0, f"its last step no longer violates `{result.name}`", trace=trace)
+    return evolve(result, trace=mapped, reason=reason)
+
+
+def _begin(semantics: Semantics, run: RecordedRun) -> tuple[State, Failure | None]:
+    """Return the model's initial state that equals the recorded one. Raises Departure.
+
+    If the run consists of a runtime error in `init` that still happens, that is returned too.
+    """
+    model = semantics.model
+    entry = run.trace[0]
+    # `candidate` builds a state without testing `init`. A wrong choice fails the comparison.
+    state = semantics.candidate(_recorded_choices(semantics, entry))
+    if state is not None and encode_state(model, state) == entry.state:
+        try:
+            if semantics.is_initial(state):
+                return state, None
+        except Failed as failed:
+            if len(run.trace) == 1 and failed.failure.kind == run.name:
+                return state, failed.failure
+    first = next((each for each, _ in semantics.initial_states()), None)
+    if first is None:
+        raise Departure(0, "there is no initial state any more")
+    why = f"it no longer starts in an initial state: {_difference(model, first, entry.state)}"
+    raise Departure(0, why, trace=Trace((first,), ()))
+
+
+def _recorded_choices(semantics: Semantics, entry: Entry) -> list[int]:
+    """Return the index of the recorded value for each of `semantics.choices`; 0 if it has none.
+
+    A choice is a variable with several initial values. In an `each` group there is one for each
+    member, given by its position, and the record has `{"#map": [[member, value], ...]}`.
+    """
+    chosen = []
+    for variable, member, values in semantics.choices():
+        wanted: Any = (entry.state or {}).get(variable.full_name)
+        if member is not None:
+            try:
+                wanted = wanted["#map"][member][1]
+            except (LookupError, TypeError):  # the variable or its group has changed
+                wanted = None
+        found = (n for n, value in enumerate(values) if encode(variable.type, value) == wanted)
+        chosen.append(next(found, 0))
+    return chosen
+
+
+def _step(semantics: Semantics, state: State, number: int, entry: Entry) -> ActionInstance:
+    """Take a recorded step from a state, and compare the result. Raises Departure.
+
+    `number` counts from 1. A step that was recorded with a runtime error must have one again, and
+    is returned with None as its `after`.
+    """
+    model = semantics.model
+    action = next((each for each in model.actions if each.name == entry.action), None)
+    if action is None:
+        raise Departure(number, f"there is no action `{entry.action}` any more")
+    name = f"`{entry.step}`"
+    if not semantics.is_within_constraint(state):
+        raise Departure(number, f"{name} starts in a state that violates the constraint")
+    names = [binder.name for binder in action.binders]
+    # A prefix is enough, because a runtime error can occur before all arguments are chosen.
+    if names[: len(entry.arguments)] != list(entry.arguments):
+        raise Departure(number, f"the arguments of `{action.name}` are ({', '.join(names)}) now")
+    for each in semantics.steps_of(action.name, state):
+        if _arguments(action, each.arguments) == entry.arguments:
+            after = None if each.after is None else encode_state(model, each.after)
+            if after == entry.state:
+                return each
+            if after is None or entry.state is None:
+                reason = (
+                    each.failure.reason
+                    if each.failure
+                    else "it raised a runtime error when it was recorded"
+                )
+                can = "can be taken now" if entry.state is None else "cannot be taken any more"
+                raise Departure(number, f"{name} {can}: {reason}")
+            difference = _difference(model, each.after or state, entry.state)
+            raise Departure(number, f"{name} leads to a different state: {difference}")
+    raise Departure(
+        number, f"{name} is not enabled any more", _hindered(semantics, action, state, entry)
+    )
+
+
+def _hindered(
+    semantics: Semantics, action: Action, state: State, entry: Entry
+) -> DisabledStep | None:
+    """Return the failed attempts to take an action with the recorded arguments, if any."""
+
+    def fits(attempt: ChoiceAttempt) -> bool:
+        chosen = _arguments(action, attempt.arguments)
+        return all(entry.arguments.get(name) == value for name, value in chosen.items())
+
+    tried = [each for each in attempts(semantics, action, state) if fits(each)]
+    return DisabledStep(action, state, tried) if tried else None
+
+
+def _arguments(action: Action, values: Sequence[Any]) -> dict[str, Any]:
+    """Encode an action's arguments, or the first few of them, as an entry has them."""
+    pairs = zip(action.binders, values, strict=False)
+    return {binder.name: encode(binder.type, value) for binder, value in pairs}
+
+
+def _difference(model: Model, state: State, recorded: dict[str, Any] | None) -> str:
+    """Describe how a state differs from the recorded one, variable by variable."""
+    before = recorded or {}
+    now = encode_state(model, state)
+    parts = [f"`{name}` is new" for name in now if name not in before]
+    parts += [f"there is no `{name}` any more" for name in before if name not in now]
+    parts += [
+        f"`{name}` is {shown(now[name])}, and was {shown(before[name])}"
+        for name in now
+        if name in before and now[name] != before[name]
+    ]
+    left = len(parts) - _MOST_DIFFERENCES
+    return "; ".join(parts[:_MOST_DIFFERENCES]) + (f"; and {left} more" if left > 0 else "")

@@ -1,0 +1,110 @@
+"""The pages of `modelcheck explain` for modules, and for the names after `assumed:`."""
+
+from __future__ import annotations
+
+import re
+import textwrap
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+from modelcheck.language.loading import loader, shipped
+from modelcheck.language.parse import tree
+from modelcheck.language.parse.stored import parse
+from modelcheck.support.source import Source
+from modelcheck.support.text import visible, visible_lines
+
+_INDENT = "    "
+_OWN = (
+    "If your model declares this name itself, run `modelcheck explain` with the path of its file."
+)
+
+
+def module_page(name: str) -> str:
+    """Describe a shipped template and list its assumptions; "" if no template has the name."""
+    paragraphs = []
+    for file, each in _templates(name):
+        path = Path(file.span.source.path).relative_to(shipped.specs_directory()).as_posix()
+        paragraphs += [f"# `{name}`, in `{path}`", each.doc, _parameters(each), _for_proofs(each)]
+    paragraphs += _assumed_by(name)
+    return "\n".join(visible_lines("\n\n".join(filter(None, paragraphs))))
+
+
+def _templates(name: str) -> Iterator[tuple[tree.File, tree.Template]]:
+    for file in map(parse, _specs_with(rf"template {re.escape(name)}\b")):
+        for each in file.declarations:
+            if isinstance(each, tree.Template) and each.name.name == name:
+                yield file, each
+
+
+def _assumed_by(name: str) -> Iterator[str]:
+    """Yield the assumptions of a shipped template, and then those of the templates that it uses."""
+    for file, template in _templates(name):
+        yield _page(file, template=name)
+        uses = (each for each in template.members if isinstance(each, tree.Use))
+        for used in dict.fromkeys(each.template.name for each in uses):
+            yield from _assumed_by(used)
+
+
+def _parameters(template: tree.Template) -> str:
+    """List the parameters of a template with their types and defaults; "" if it has none."""
+    lines = [_INDENT + " ".join(each.span.text.split()) for each in template.parameters]
+    return "\n".join(["Parameters:", *lines]) if lines else ""
+
+
+def _for_proofs(template: tree.Template) -> str:
+    """Quote the types, the state and the lemmas of a template; "" if it has no lemmas."""
+    lemmas = [e for e in template.properties if isinstance(e, tree.Invariant) and e.lemma]
+    state = [e for e in template.members if isinstance(e, tree.Alias | tree.Union | tree.State)]
+    quoted = (textwrap.indent(f"  {each.span.text}".rstrip(), "  ") for each in (*state, *lemmas))
+    return "\n".join(["Types, variables and lemmas, for proofs:", *quoted]) if lemmas else ""
+
+
+def assumption_page(name: str) -> str:
+    """Describe the assumptions of shipped modules that have this name; "" if there are none."""
+    sources = _specs_with(rf" +assumption {re.escape(name)}\b")
+    pages = [_page(parse(source), assumption=name) for source in sources]
+    return "\n\n".join([*pages, _OWN] if pages else [])
+
+
+def file_page(path: str) -> str:
+    """List the assumptions of a model file; "" if there is no such file. Raises SpecError."""
+    found = shipped.look_up(path)
+    if found is None or not shipped.leads_to_model(found):
+        return ""
+    return _page(parse(loader.read_source(found))) or f"`{visible(path)}` declares no assumptions"
+
+
+def _specs_with(line: str) -> Iterator[Source]:
+    """Yield the files of the library in which some line begins with a match of the pattern."""
+    for path in sorted(shipped.specs_directory().rglob(f"*{shipped.SUFFIX}")):
+        source = loader.read_source(path)
+        if re.search(f"(?m)^{line}", source.text):
+            yield source
+
+
+def _page(file: tree.File, template: str | None = None, assumption: str | None = None) -> str:
+    """List the assumptions that a file declares with their doc comments; "" if there are none.
+
+    template    if given, only the assumptions of the template of this name are listed
+    assumption  if given, only the assumptions of this name are listed
+    """
+    owners: dict[str, Sequence[tree.AnyDeclaration]] = {}
+    if file.protocol is not None and template is None:
+        owners[f"the protocol `{file.protocol.name}`"] = file.declarations
+    for each in file.declarations:
+        if isinstance(each, tree.Template) and template in (None, each.name.name):
+            owners[f"the module `{each.name.name}`"] = each.members
+    paragraphs = []
+    for owner, declarations in owners.items():
+        if entries := list(_entries(declarations, assumption)):
+            paragraphs += [f"# What {owner} assumes", *entries]
+    return "\n".join(visible_lines("\n\n".join(paragraphs)))
+
+
+def _entries(declarations: Sequence[tree.AnyDeclaration], name: str | None) -> Iterator[str]:
+    for each in declarations:
+        if isinstance(each, tree.Assumption) and name in (None, each.name.name):
+            head = each.name.name
+            if each.unless is not None:
+                head += f", unless {' '.join(each.unless.span.text.split())}"
+            yield f"{head}\n{textwrap.indent(each.doc, _INDENT)}" if each.doc else head

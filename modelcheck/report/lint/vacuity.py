@@ -1,0 +1,248 @@
+"""Warns of vacuous properties, after the checks of a file have run.
+
+All checks of a file are considered together: a line is not vacuous if any check triggers it.
+
+A line `forall m in inbox: A implies B` is *triggered* where A is true. It is *vacuous* if the
+inbox is always empty or A is never true, and its condition is not needed if B is always true. The
+searches record these facts as the line's `Coverage`. A warning is *certain* if further searching
+could not refute it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import reduce
+from operator import or_
+from typing import assert_never
+
+from attrs import evolve
+
+from modelcheck.core.analysis.antecedent import VacuityTest, lines_of
+from modelcheck.core.model.model import (
+    Action,
+    Linearizable,
+    Liveness,
+    Property,
+    SequentiallyConsistent,
+    StepProperty,
+    has_only_scenarios,
+    is_lemma,
+)
+from modelcheck.core.model.terms import Exists, Let, Term
+from modelcheck.core.results.outcome import (
+    VIOLATED,
+    Coverage,
+    Outcome,
+    PropertyResult,
+    Vacuity,
+    Verdict,
+    declared,
+)
+from modelcheck.report.diagnose.after_error import unexpected_errors
+from modelcheck.report.lint.lint import always_disabled
+from modelcheck.report.lint.places import at_use, warning_at
+from modelcheck.support.diagnostics import Diagnostic, Severity, listing
+
+_SILENT = (Vacuity.NOTHING_TO_CHOOSE, Vacuity.NEVER_TRIGGERED)
+"""The kinds of vacuity in which a line is never tested at all."""
+
+_NEVER: dict[type, str] = {
+    StepProperty: "no check takes a step that the property applies to",
+    Liveness: "its goal is never pending in any check",
+    Linearizable: "none of its operations returns in any check",
+    SequentiallyConsistent: "none of its operations returns in any check",
+}
+"""What it means for each kind of property that it is never triggered."""
+
+_CHECK_THE_USE = "check the arguments of this `use`, or add a check in which the property matters"
+
+
+def file_warnings(outcomes: Sequence[Outcome], *, error: bool = False) -> list[Diagnostic]:
+    """Return warnings about properties, actions, faults and constraints that no check exercised.
+
+    Returns [] if a limit stopped any check. After an unexpected runtime error, only unused faults
+    are reported: anything else may lie behind the step that was not taken.
+
+    error  report as errors the warnings that are certain
+    """
+    outcomes = [each for each in outcomes if not has_only_scenarios(each.check.expectations)]
+    if not outcomes or any(outcome.limits for outcome in outcomes):
+        return []
+    faults = _unused_faults(outcomes)
+    warnings = [(each, True) for each in _without_faults(faults)]
+    if not any(unexpected_errors(outcome) for outcome in outcomes):
+        warnings += always_disabled(outcomes, {action.name for action in faults})
+        warnings += _vacuous(outcomes)
+        warnings += ((each, True) for each in _cuts_nothing(outcomes))
+    diagnostics = [
+        evolve(warning, severity=Severity.ERROR) if error and certain else warning
+        for warning, certain in warnings
+    ]
+    return sorted(diagnostics, key=lambda diagnostic: diagnostic.order)
+
+
+# --- lines of properties -------------------------------------------------------------
+
+
+def _vacuous(outcomes: Sequence[Outcome]) -> list[tuple[Diagnostic, bool]]:
+    """A warning for each reason and property, and whether it is certain."""
+    warnings = []
+    model = outcomes[0].check.model
+    for prop in declared(outcomes).values():
+        results = [
+            each for outcome in outcomes for each in outcome.results if each.name == prop.name
+        ]
+        coverage = _merged_coverage(results)
+        if coverage is None:
+            continue
+        certain = all(each.verdict is not Verdict.UNDECIDED for each in results)
+        lines = lines_of(prop)
+        reasons = [each.vacuity for each in coverage]
+        for reason in Vacuity:
+            these = tuple(line for line, why in zip(lines, reasons, strict=True) if why is reason)
+            if these:
+                whole = all(why in _SILENT for why in reasons) or len(lines) == len(these)
+                warning = _warning(prop, these, reason, whole=whole)
+                warning = at_use(warning, model, prop.name, _CHECK_THE_USE)
+                warnings.append((warning if certain else _as_far_as_seen(warning), certain))
+    return warnings
+
+
+def _as_far_as_seen(warning: Diagnostic) -> Diagnostic:
+    """Qualify a warning's notes for a search that ended before the property was decided."""
+    return evolve(
+        warning, notes=tuple(f"{note}, as far as the searches got" for note in warning.notes)
+    )
+
+
+def _merged_coverage(results: Sequence[PropertyResult]) -> tuple[Coverage, ...] | None:
+    """Merge each line's coverage over all checks; None if unknown or the property never holds.
+
+    `results` are those of one property. Each has a `Coverage` for every line, or () if none was
+    recorded. A fact such as "triggered" is true in the merged coverage if it is in any check.
+    """
+    known = [each.coverage for each in results if each.coverage]
+    unknown = any(each.verdict in VIOLATED and not each.coverage for each in results)
+    holds = any(each.verdict is Verdict.HOLDS for each in results)
+    if not holds or unknown or not known:
+        return None
+    return tuple(reduce(or_, column) for column in zip(*known, strict=True))
+
+
+def _warning(
+    prop: Property, lines: Sequence[VacuityTest], reason: Vacuity, *, whole: bool
+) -> Diagnostic:
+    """Build the warning about the lines of a property that are vacuous for the same reason.
+
+    whole  whether no other line of the property says anything
+    """
+    if whole:
+        what = f"`{prop.name}` holds"
+    elif len(lines) == 1:
+        what = f"a line of `{prop.name}` holds"
+    else:
+        what = f"{len(lines)} lines of `{prop.name}` hold"
+    help_: tuple[str, ...] = ()
+    match reason:
+        case Vacuity.NOTHING_TO_CHOOSE:
+            spans = [line.span for line in lines]
+            names = dict.fromkeys(name for line in lines for name in _chosen(line.chosen))
+            missing = f"a {listing(names, 'or')}" if names else "anything"
+            why = f"only because there is never {missing} to choose"
+            note = "the collection that it quantifies over is empty in every state of every check"
+        case Vacuity.NEVER_TRIGGERED:
+            spans = [line.condition for line in lines if line.triggered is not None]
+            why = "only because it is never triggered"
+            note = _NEVER.get(type(prop), "its condition is false in every state of every check")
+            if isinstance(prop, StepProperty) and len(spans) == len(lines):
+                note = "its condition is false for every step of every check"
+        case Vacuity.CONDITION_NOT_NEEDED:
+            spans = [line.condition or line.span for line in lines]
+            if isinstance(prop, Liveness):
+                why = "trivially, because its goal is always true"
+                note = "the goal is true in every state of every check"
+                help_ = ("write it as an invariant, which is stronger and cheaper to check",)
+            else:
+                is_one = whole or len(lines) == 1
+                why = "even without " + ("its condition" if is_one else "their conditions")
+                where = "for every step" if isinstance(prop, StepProperty) else "in every state"
+                note = f"its conclusion is true {where} of every check"
+                help_ = ("remove the condition, or add a check in which it matters",)
+                if is_lemma(prop):
+                    help_ = ("a proof may still need it; add a larger check in which it matters",)
+        case _:
+            assert_never(reason)
+    return warning_at(
+        "vacuous" if reason in _SILENT else "condition-not-needed",
+        f"{what} {why}",
+        spans if any(spans) else [prop.span],
+        notes=(note,),
+        help=help_,
+        subject=prop.name,
+    )
+
+
+def _chosen(term: Term | None) -> list[str]:
+    """The names of the outermost quantifier."""
+    match term:
+        case Exists(binders):
+            return [binder.name for binder in binders]
+        case Let(_, _, body):
+            return _chosen(body)
+        case _:
+            return []
+
+
+# --- unused faults -------------------------------------------------------------------
+
+
+def _unused_faults(outcomes: Sequence[Outcome]) -> list[Action]:
+    """Return the file's faults if every check sets all fault budgets to zero, otherwise []."""
+    budgets = [
+        action.at_most for outcome in outcomes for action in outcome.check.model.actions
+        if action.fault
+    ]  # fmt: skip
+    if any(budget != 0 for budget in budgets):
+        return []
+    return [
+        action
+        for action in outcomes[0].check.model.actions
+        if action.fault and not action.is_of_module
+    ]
+
+
+def _without_faults(faults: Sequence[Action]) -> list[Diagnostic]:
+    """Return one warning for the whole file that no check allows these faults; [] if none."""
+    if not faults:
+        return []
+    return [
+        warning_at(
+            "without-faults",
+            "no check lets a fault happen",
+            (action.span for action in faults),
+            notes=(
+                "every fault has a budget of 0 in every check",
+                "the properties may hold only because no fault happens",
+            ),
+            help=("add a check in which faults happen, or remove them from the file",),
+        )
+    ]
+
+
+# --- the constraint ------------------------------------------------------------------
+
+
+def _cuts_nothing(outcomes: Sequence[Outcome]) -> list[Diagnostic]:
+    """Return a warning if the constraint is true in every state of every check."""
+    constraint = outcomes[0].check.model.constraint
+    complete = all(outcome.complete for outcome in outcomes)
+    if constraint is None or not complete or any(outcome.outside for outcome in outcomes):
+        return []
+    return [
+        warning_at(
+            "constraint-cuts-nothing",
+            "the constraint is true in every state of every check",
+            [constraint.span],
+            help=("remove it, or add a check in which it excludes some states",),
+        )
+    ]

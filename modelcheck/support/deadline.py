@@ -1,0 +1,122 @@
+"""`Deadline`: the time limit of a piece of work, and the ways to end that work earlier.
+
+A deadline stops nothing itself. `modelcheck/support/stopping.py` has the polling that makes long
+loops obey one.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from copy import copy
+from math import inf
+from typing import TYPE_CHECKING, TypeAlias
+
+if TYPE_CHECKING:
+    from modelcheck.support.limits import Stop
+
+Clock: TypeAlias = Callable[[], float]
+"""A source of the current time in seconds, which never goes back."""
+
+
+class Deadline:
+    """A moment by which work must end.
+
+    seconds  the time limit, counted from now; None is no limit
+    clock    tests pass a clock that they move by hand
+
+    `within`, `at_least` and `interrupted_by` derive new deadlines. Cancelling or interrupting a
+    deadline also ends those derived from it, but not the one that it was derived from.
+
+    >>> now = 0.0
+    >>> deadline = Deadline(10, clock=lambda: now)
+    >>> now = 4.0
+    >>> deadline.remaining(), deadline.within(1).remaining(), deadline.within(60).remaining()
+    (6.0, 1.0, 6.0)
+    """
+
+    def __init__(self, seconds: float | None = None, *, clock: Clock = time.monotonic) -> None:
+        self._clock = clock
+        self._limit = seconds  # as it was given, for `reason`
+        self._end = inf if seconds is None else clock() + seconds
+        self._parent: Deadline | None = None
+        self._interrupt: Callable[[], object] | None = None
+        self._cancelled = False
+
+    # --- the time that is left ---
+
+    def remaining(self, at_most: float | None = None) -> float | None:
+        """The seconds that are left, capped by `at_most`; None if nothing limits them.
+
+        The result is 0 after the deadline, and after `cancel`.
+        """
+        if self._is_cancelled():
+            return 0.0
+        if self._limit is None:
+            return at_most
+        seconds = max(0.0, self._end - self._clock())
+        return seconds if at_most is None else min(seconds, at_most)
+
+    @property
+    def has_expired(self) -> bool:
+        """True if no time remains. Unlike `is_over`, this calls no interrupt callback."""
+        return self.remaining() == 0
+
+    def is_over(self) -> bool:
+        """True if the work must end: an interrupt callback says so, or no time remains."""
+        return self._is_interrupted() or self.has_expired
+
+    @property
+    def reason(self) -> Stop:
+        """The cause to report, in `Outcome.limits`, for work that this deadline has ended."""
+        # Every command imports this module. `--version` and `--help` must not wait for attrs.
+        from modelcheck.support.limits import INTERRUPTION, Stop, StopReason
+
+        if self._limit is None or self._is_interrupted():
+            return INTERRUPTION
+        return Stop(StopReason.SECONDS, self._limit)
+
+    def cancel(self) -> None:
+        """End the work now. Any thread may call this."""
+        self._cancelled = True
+
+    # --- derived deadlines ---
+
+    def within(self, seconds: float | None) -> Deadline:
+        """The earlier of this deadline and `seconds` from now; None adds no limit."""
+        derived = self._derive()
+        if seconds is not None and (end := self._clock() + seconds) < self._end:
+            derived._end = end
+            derived._limit = seconds
+        return derived
+
+    def at_least(self, seconds: float) -> Deadline:
+        """The later of this deadline and `seconds` from now. `reason` names the original limit."""
+        derived = self._derive()
+        derived._end = max(self._end, self._clock() + seconds)
+        return derived
+
+    def interrupted_by(self, interrupt: Callable[[], object]) -> Deadline:
+        """A deadline with the same end, which is also cancelled once `interrupt` returns true.
+
+        `is_over` and `reason` call `interrupt`, but never again after it has returned true.
+        """
+        derived = self._derive()
+        derived._interrupt = interrupt
+        return derived
+
+    def _derive(self) -> Deadline:
+        derived = copy(self)
+        derived._parent = self
+        derived._interrupt = None  # this deadline's own callback is reached through `_parent`
+        return derived
+
+    def _is_cancelled(self) -> bool:
+        return self._cancelled or (self._parent is not None and self._parent._is_cancelled())
+
+    def _is_interrupted(self) -> bool:
+        if self._parent is not None and self._parent._is_interrupted():
+            return True
+        if not self._cancelled and self._interrupt is not None and self._interrupt():
+            self.cancel()
+        return self._cancelled

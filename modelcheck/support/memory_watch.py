@@ -1,0 +1,42 @@
+"""`MemoryWatch`: the memory limit of work that keeps its states as Python objects."""
+
+from __future__ import annotations
+
+from modelcheck.support.limits import Stop, StopReason
+
+_STATES_PER_MEASUREMENT = 64
+
+
+class MemoryWatch:
+    """Tells when the process has grown by more than a limit since the work began.
+
+    Python objects share their parts, so their size cannot be added up as the native engine does.
+
+    limit  in bytes; None is no limit
+    reached  the cause to report if the last measurement exceeded the limit; otherwise None
+    """
+
+    def __init__(self, limit: int | None) -> None:
+        self._most = None if limit is None else _resident() + limit
+        self._calls = 0
+        self._limit = limit
+        self.reached: Stop | None = None
+
+    def is_exceeded(self) -> bool:
+        """Return true if the limit is exceeded. Call this for each state; few calls measure."""
+        self._calls += 1
+        if self._most is None or self._calls % _STATES_PER_MEASUREMENT:
+            return False
+        return self.is_exceeded_now()
+
+    def is_exceeded_now(self) -> bool:
+        """Measure, and return true if the limit is exceeded."""
+        is_over = self._most is not None and _resident() > self._most
+        self.reached = Stop(StopReason.MEMORY, self._limit) if is_over else None
+        return is_over
+
+
+def _resident() -> int:
+    import psutil
+
+    return int(psutil.Process().memory_info().rss)

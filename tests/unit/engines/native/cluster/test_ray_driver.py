@@ -1,0 +1,35 @@
+"""The parts of the Ray driver that need no cluster."""
+
+from __future__ import annotations
+
+from queue import SimpleQueue
+from types import ModuleType
+
+import pytest
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def driver() -> ModuleType:
+    """The module under test. Importing Ray takes too long to do it during collection."""
+    pytest.importorskip("ray")
+    from modelcheck.engines.native.cluster import ray_driver
+
+    return ray_driver
+
+
+def test_an_actor_hands_its_worker_the_answers_and_nothing_else(driver: ModuleType) -> None:
+    actor = driver.ModelcheckActor()
+    answers: SimpleQueue[bytes] = actor._answers
+    actor._queries.put(b"first")
+    actor._queries.put(b"second")
+    assert actor.next_query(None) == b"first"
+    assert answers.empty()
+    assert actor.next_query(b"answer") == b"second"
+    assert answers.get_nowait() == b"answer"
+
+
+def test_an_actor_that_has_died_is_reported_as_a_lost_worker(driver: ModuleType) -> None:
+    lost = driver._explained(driver.exceptions.RayActorError(), "north")
+    assert str(lost) == "the worker on north is gone"

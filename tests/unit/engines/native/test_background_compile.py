@@ -1,0 +1,108 @@
+"""Code that is compiled by a process of its own: the same, and given up with an interruption."""
+
+from __future__ import annotations
+
+import os
+import signal
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import psutil
+import pytest
+
+from modelcheck.engines.native import background_compile, jit
+from modelcheck.engines.native.background_compile import NoCompiler, compile_ir, optimise_ir
+from modelcheck.engines.native.compiler_lock import CompilerLock
+from modelcheck.support import cache
+
+ADD = "define i64 @add(i64 %a, i64 %b) {{\n  %c = add i64 %a, {}\n  ret i64 %c\n}}\n"
+
+
+@pytest.fixture(autouse=True)
+def always(monkeypatch: pytest.MonkeyPatch) -> None:
+    """However short the code is."""
+    monkeypatch.setattr(background_compile, "_MANY_LINES", 0)
+
+
+@pytest.mark.slow
+def test_what_is_compiled_apart_runs_here(monkeypatch: pytest.MonkeyPatch) -> None:
+    def refuse(*_: object) -> None:
+        raise AssertionError("it was compiled in this process")
+
+    monkeypatch.setattr(background_compile, "object_code", refuse)
+    assert compile_ir(ADD.format("%b"), 2).function("add", 2)(2, 3) == 5
+
+
+@pytest.mark.skipif(os.name == "nt", reason="a script as a program")
+def test_an_interruption_does_not_wait_for_the_compiler(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, interruptible: None
+) -> None:
+    compiler = tmp_path / "compiler"
+    compiler.write_text(f"#!/bin/sh\ntouch {tmp_path}/begun\nexec sleep 100\n", "utf-8")
+    compiler.chmod(0o755)
+    monkeypatch.setattr(background_compile.sys, "executable", str(compiler))
+
+    def interrupt() -> None:
+        while not (tmp_path / "begun").exists():
+            time.sleep(0.01)
+        os.kill(os.getpid(), signal.SIGINT)
+
+    others = set(psutil.Process().children())  # what earlier tests keep, such as workers
+    threading.Thread(target=interrupt).start()
+    with pytest.raises(KeyboardInterrupt):
+        compile_ir(ADD.format("7"), 2)
+    _, alive = psutil.wait_procs(set(psutil.Process().children()) - others, timeout=30)
+    assert not alive
+
+
+def test_only_code_that_is_waited_for_is_compiled_here_if_no_process_starts(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    monkeypatch.setenv("MODELCHECK_CACHE", "off")
+    monkeypatch.setattr(background_compile.sys, "executable", str(tmp_path / "missing"))
+    with pytest.raises(NoCompiler):
+        optimise_ir(ADD.format("11"), 2, (), "", 1 << 30, None)
+    assert compile_ir(ADD.format("11"), 2).function("add", 2)(2, 0) == 13
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(os.name == "nt", reason="an orphan keeps its parent's id")
+def test_a_compiler_whose_parent_has_died_before_it_began_ends(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    text = "".join(ADD.replace("@add", f"@add{n}").format(n) for n in range(5_000))
+    monkeypatch.setattr(background_compile.os, "getpid", os.getppid)
+    digest = background_compile._digest(2, ())
+    assert background_compile._run_compiler(text, "2", "inf", digest) == (1, b"")
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(os.name == "nt", reason="there are no such locks on Windows")
+@pytest.mark.parametrize("finishes", [True, False])
+def test_a_compiler_waits_for_another_with_the_same_job(
+    finishes: bool, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    """This process plays the other compiler, whose code adds 100 instead of 1."""
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    cache.user_folder()
+    key = jit.cache_key(ADD.format(1), 2, ())
+    lock = CompilerLock(key)
+    assert lock.is_held and not lock.is_awaited() and lock._file is not None
+    with ThreadPoolExecutor() as pool, os.fdopen(lock._file):
+        second = pool.submit(optimise_ir, ADD.format(1), 2, (), "", 1 << 30, None)
+        while not (lock.is_awaited() or second.done()):
+            time.sleep(0.01)
+        if finishes:
+            cache.write_entry(key, jit.object_code(ADD.format(100), 0))
+        else:
+            optimise_ir(ADD.format(2), 2, (), "", 1 << 30, None)  # another job does not wait
+        assert not second.done()
+    assert second.result().function("add", 2)(0, 0) == (100 if finishes else 1)
+
+
+@pytest.mark.slow
+def test_a_compiler_of_another_version_declines() -> None:
+    for digest, status in ((background_compile._digest(2, ()), 0), ("other", 1)):
+        assert background_compile._run_compiler(ADD.format("1"), "2", "inf", digest)[0] == status

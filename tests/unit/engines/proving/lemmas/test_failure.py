@@ -1,0 +1,113 @@
+"""A failed inference reports the lemmas that it has proved, and the step that is still open."""
+
+from __future__ import annotations
+
+import json
+from functools import cache
+
+import pytest
+
+from modelcheck import describe
+from modelcheck.core.results.proof import ProofResult, ProofVerdict
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.report.proofs import default_proof
+from modelcheck.report.proofs import json_output as proof_json
+
+from .files import PATIENT, file_with, line
+
+pytestmark = pytest.mark.slow
+
+# The missing lemma says that the time is a multiple of 3, and nothing in the file leads to `mod`.
+# `s.a == s.b` is needed too. `s.noise` has nothing to do with the goal.
+THIRDS = """\
+protocol Thirds
+state
+  s
+    time: 0..30 = 0
+    a: 0..9 = 0
+    b: 0..9 = 0
+    wrong: bool = false
+    rung: bool = false
+    noise: bool = false
+action count_up
+  when s.a < 9
+  s.a     += 1
+  s.b     += 1
+  s.noise := not s.noise
+action compare
+  s.wrong := s.a != s.b
+action tick
+  when s.time + 3 <= 30
+  s.time += 3
+action ring
+  when s.time == 20
+  s.rung := true
+invariant Right
+  not s.wrong
+invariant Quiet
+  not s.rung
+"""
+
+BLOCK = "proof Always\n  Right, Quiet by pdr\n"
+
+
+@cache
+def failed(text: str) -> ProofResult:
+    (result,) = run_proofs(file_with(text), options=PATIENT)
+    assert result.verdict is ProofVerdict.UNKNOWN
+    return result
+
+
+def test_the_lemmas_that_were_proved_can_be_pasted() -> None:
+    partial = failed(THIRDS + BLOCK).goal_results[0].partial
+    assert partial is not None and partial.lemma_text is not None
+    pasted = f"{THIRDS}{partial.lemma_text}\nproof Always\n  Right by induction using Found\n"
+    assert line(pasted).verdict is ProofVerdict.PROVED
+
+
+def test_the_open_step_has_only_the_variables_that_matter() -> None:
+    record = json.loads(json.dumps(proof_json.record(failed(THIRDS + BLOCK))))
+    still_open = record["arguments"][0]["partial"]["open"]
+    assert (still_open["name"], still_open["action"]) == ("Quiet", "ring")
+    assert still_open["variables"] == ["s.time", "s.rung"]
+
+
+def test_the_report_shows_both() -> None:
+    text = describe(failed(THIRDS + BLOCK))
+    assert "\n    lemma Found\n" in text
+    assert "still open: no lemma was found that keeps `ring` from breaking `Quiet`" in text
+    assert "assumed  20" in text and "noise" not in text
+
+
+def test_the_block_of_a_default_proof_keeps_the_lemmas() -> None:
+    block = default_proof.block(failed(THIRDS))
+    assert block.startswith("lemma Found\n") and "by induction using Found" in block
+
+
+def test_a_hint_completes_the_proof() -> None:
+    assert line(f"{THIRDS}let on_beat = s.time mod 3 == 0\n{BLOCK}").verdict is ProofVerdict.PROVED
+
+
+ONE_CRASH = """\
+protocol OneCrash
+type Replica = Primary | Backup
+state
+  each Replica
+    up: bool = true
+fault crash(r in Replica) at most 1
+  r.up := false
+invariant Available
+  exists r in Replica: r.up
+proof Always
+  Available by pdr
+"""
+
+
+def test_a_goal_that_relies_on_a_fault_budget_gets_advice_that_works() -> None:
+    assert "no lemma can read a budget" in (failed(ONE_CRASH).goal_results[0].reason or "")
+    guarded = ONE_CRASH.replace("  r.up :=", "  when forall n in Replica: n.up\n  r.up :=")
+    assert line(guarded).verdict is ProofVerdict.PROVED
+
+
+def test_a_goal_that_fails_within_the_budget_is_violated() -> None:
+    assert line(ONE_CRASH.replace("at most 1", "at most 2")).verdict is ProofVerdict.VIOLATED

@@ -1,0 +1,145 @@
+"""Lines with several nested `forall`, whose bodies could be undefined."""
+
+from __future__ import annotations
+
+import pytest
+
+from modelcheck.core.results.query_subject import InductiveStep
+from modelcheck.engines.solver.formulas.algebra import NUMBER, applied, either, equal, excludes
+from modelcheck.engines.solver.induction import Induction, Situation
+from modelcheck.engines.solver.queries import ProofOptions, Query, SolverEffort, ask
+from modelcheck.language.resolve.proof import open_proof
+
+from .tokens import opened
+
+FILE = """\
+protocol Nested
+param N: int
+sort Node
+type Slot = 1..N
+state
+  each Node
+    logs: map Slot to seq of int = [1]
+action clear(n in Node, s in Slot)
+  n.logs[s] := []
+lemma Line
+  {line}
+invariant Goal
+  {goal}
+proof Any
+  for any Node, N
+  Line by induction
+  Goal by induction
+"""
+
+
+def consequence(line: str, goal: str) -> Query:
+    """The query that derives `goal` from the assumption that `line` is defined and true."""
+    text = FILE.format(line=line, goal=goal)
+    proof = open_proof(opened(text).resolved, "Any")
+    first, second = proof.arguments
+    known = Induction(proof, first).invariants
+    induction = Induction(proof, second, known)
+    (query,) = induction.consequence_queries(induction.invariants)
+    return query
+
+
+NOT_EMPTY = "forall n in Node, s in Slot: not empty(n.logs[s])"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("line", "follows"),
+    [
+        ("forall n in Node, s in Slot: first(n.logs[s]) == 1", True),
+        ("forall n in Node: forall s in Slot where first(n.logs[s]) > 1: false", True),
+        # One case decides each of these inner quantifiers, so other cases may be undefined.
+        ("forall s in Slot: exists n in Node: first(n.logs[s]) == 1", False),
+        ("forall s in Slot: not (forall n in Node: first(n.logs[s]) != 1)", False),
+        ("forall s in Slot: (forall n in Node: first(n.logs[s]) != 1) implies s > N", False),
+        ("forall n in Node, s in Slot where s > 1: first(n.logs[s]) == 1", False),
+    ],
+)
+def test_an_assumed_line_is_defined_only_where_it_must_be(line: str, follows: bool) -> None:
+    status = ask(consequence(line, NOT_EMPTY), ProofOptions()).status
+    assert status == ("unsat" if follows else "sat")
+
+
+def test_one_item_of_a_set_literal_may_decide_an_assumed_line_while_another_is_undefined() -> None:
+    line = "forall n in Node, s in Slot: exists i in {s, 1}: first(n.logs[i]) == 1"
+    assert ask(consequence(line, NOT_EMPTY), ProofOptions()).status == "sat"
+
+
+def test_an_assumed_line_does_not_double_with_each_binder() -> None:
+    def quantifiers(binders: int) -> int:
+        more = "".join(f", s{i} in Slot" for i in range(binders))
+        line = f"forall n in Node{more}: n.logs[s0][s{binders - 1}] == 1"
+        return consequence(line, NOT_EMPTY).text().count("(exists")
+
+    assert quantifiers(4) - quantifiers(3) == quantifiers(3) - quantifiers(2) == 1
+
+
+HOLDERS = """\
+protocol Holders
+sort Worker, Key
+type Part = First | Second(key: Key) | Third(keys: Keys)
+type Keys = set of Key
+type Write(key: Key, old: Part?, new: Part?, other: Key?)
+state
+  v
+    used: set of Key = {{}}
+    late: bag of Write = {{}}
+    last: Part? = none
+process work(w in Worker)
+  action take(k in Key where k not in v.used)
+    v.used += k
+  action wait
+    v.last := none
+  action send
+    v.late += Write(k, none, Second(k), none)
+action arrive(r in v.late)
+  v.late -= r
+  v.last := r.{field}
+lemma Held
+  forall w in Worker: w at {{wait, send}} implies w.k in v.used
+  forall a in Worker, b in Worker:
+      a at {{wait, send}} and b at {{wait, send}} and a.k == b.k implies a == b
+  forall r in v.late: r.key in v.used and r.old == none
+  forall w in Worker, r in v.late: w at {{wait, send}} implies r.key != w.k
+invariant Goal
+  v.last == none
+proof Any
+  for any Worker, Key
+  Goal by induction using Held
+"""
+
+
+def holders(action: str, name: str, line: int, field: str = "old") -> Situation:
+    """The query whether an action of `HOLDERS` preserves a line."""
+    proof = open_proof(opened(HOLDERS.format(field=field)).resolved, "Any")
+    situation = Induction(proof, proof.arguments[0]).situation_of(InductiveStep(action), name, line)
+    assert situation is not None
+    return situation
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("field", "is_preserved"), [("old", True), ("new", False)])
+def test_a_parameter_of_many_shapes_has_one_step(field: str, is_preserved: bool) -> None:
+    situation = holders("arrive", "Goal", 0, field)
+    assert len(situation.ends) == 1
+    answer = ask(situation.query, ProofOptions(effort=SolverEffort.LITTLE))
+    assert (answer.status == "unsat") is is_preserved
+
+
+@pytest.mark.slow
+def test_a_line_may_compare_a_bound_variable_with_a_local_of_several_actions() -> None:
+    query = holders("take", "Held", 3).query
+    assert ask(query, ProofOptions(effort=SolverEffort.LITTLE)).status == "unsat"
+
+
+def test_a_local_is_defined_after_a_test_of_several_actions() -> None:
+    form = applied("form", NUMBER, ())
+    premise = either(equal(form, 1), equal(form, 3))
+    assert [excludes(premise, equal(form, n)) for n in range(4)] == [True, False, True, False]
+    other = applied("other", NUMBER, ())
+    assert not excludes(either(equal(form, 1), equal(other, 3)), equal(form, 2))

@@ -1,0 +1,21 @@
+"""The lines of a `proof` block have a fixed order."""
+
+import pytest
+
+from modelcheck.language.parse.parser import parse
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.source import Source
+
+
+@pytest.mark.parametrize(
+    ("first", "second"),
+    [
+        ("faults none", "with N = 1"),
+        ("with N = 1", "for any Node"),
+        ("Live by pdr", "faults crash = 1"),
+        ("faults crash = 1", "faults drop = 1"),
+    ],
+)
+def test_a_line_that_comes_too_late_is_named(first: str, second: str) -> None:
+    with pytest.raises(SpecError, match=f"misplaced `{second.split()[0]}` line in a proof"):
+        parse(Source("file", f"proof P\n  {first}\n  {second}\n  Safe by pdr\n"))
