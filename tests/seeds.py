@@ -1,15 +1,20 @@
-"""A pytest plugin that gives random tests new seeds in each run, and says how to repeat a failure.
+"""A pytest plugin that gives random tests their seeds, and says how to repeat a failure.
 
-It also defines two profiles of Hypothesis: `fixed`, the default, draws the same examples in each
-run, and `nightly` draws more examples from a new seed.
+Without `--seed`, every run tries the same cases, so a tier never fails for a bug that the change
+did not make. Only `python -m tests.fuzz` draws new seeds. It runs the *fuzzers*: the tests that use
+the fixture `new_seeds`, and those of Hypothesis. This plugin gives them the marker `fuzzer`.
+
+Hypothesis has two profiles: `fixed`, the default, and `nightly` with more examples.
 """
 
 from __future__ import annotations
 
-import random
 import time
-from collections.abc import Generator, Iterator
+from collections.abc import Generator, Iterable, Iterator
+from itertools import count
+from pathlib import Path
 
+import hypothesis
 import pytest
 from attrs import define
 from hypothesis import HealthCheck, settings
@@ -17,7 +22,8 @@ from hypothesis import HealthCheck, settings
 ALL = "all"
 """The value of `--seed` with which `samples.py` leaves nothing out."""
 
-_FIRST_SEED = "first seed"
+FIXED_SEEDS = range(10_000, 10_003)
+"""What `new_seeds` gives without `--seed`. That is enough to show that a fuzzer still works."""
 
 settings.register_profile(
     "fixed",
@@ -28,60 +34,76 @@ settings.register_profile(
     print_blob=True,
     suppress_health_check=[HealthCheck.too_slow],
 )
-settings.register_profile(
-    "nightly", settings.get_profile("fixed"), derandomize=False, max_examples=200
-)
+settings.register_profile("nightly", settings.get_profile("fixed"), max_examples=200)
 settings.load_profile("fixed")
 
 
 @define
 class NewSeeds:
-    """Consecutive seeds from `first` on. Iteration gives at least one, and ends after `seconds`.
+    """The seeds that a test gets from the fixture `new_seeds`. It iterates over them once.
 
-    A test gets this from the fixture `new_seeds`. It must not assert statistics of what it draws,
-    since those could fail by chance; its counterpart with fixed seeds does that.
+    The test must not assert statistics of what it draws, since those could fail by chance; its
+    counterpart with fixed seeds does that.
+
+    current    the seed that was handed out last
+    seed_file  also gets that seed, which is then known even if the process is killed
     """
 
-    first: int
-    seconds: float
+    seeds: Iterable[int]
+    seed_file: Path | None
     current: int | None = None
-    """The seed that was handed out last."""
 
     def __iter__(self) -> Iterator[int]:
-        end = time.monotonic() + self.seconds
-        self.current = self.first
-        yield self.current
-        while time.monotonic() < end:
-            self.current += 1
-            yield self.current
+        for seed in self.seeds:
+            self.current = seed
+            if self.seed_file is not None:
+                self.seed_file.write_text(str(seed), "utf-8")
+            yield seed
+
+
+def _seeds_from(first: int, seconds: float) -> Iterator[int]:
+    """Yield consecutive seeds until the time is over, and at least one."""
+    end = time.monotonic() + seconds
+    for seed in count(first):
+        yield seed
+        if time.monotonic() >= end:
+            return
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    group = parser.getgroup("seeds", "random tests with new seeds")
+    group = parser.getgroup("seeds", "random tests")
     group.addoption(
         "--seed",
         type=lambda text: text if text == ALL else int(text),
-        help="the first seed of each random test (default: new), and the seed of the samples of "
-        "long series (default: the version); `all` runs these series whole",
+        help="the seed of each fuzzer (default: fixed ones), and of the samples of long series "
+        "(default: the version); `all` runs these series whole",
     )
     group.addoption(
         "--random-seconds",
         type=float,
-        default=5.0,
-        help="how long each random test draws new cases (default: 5)",
+        default=0.0,
+        help="how long each fuzzer continues with the seeds after that of --seed (default: 0)",
     )
+    group.addoption("--seed-file", type=Path, help="where to write the seed that is being tried")
+
+
+@pytest.hookimpl(tryfirst=True)  # before `-m`
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Function]) -> None:
+    for item in items:
+        is_hypothesis = hypothesis.is_hypothesis_test(item.obj)
+        if is_hypothesis or "new_seeds" in item.fixturenames:
+            item.add_marker("fuzzer")
+        if is_hypothesis and isinstance(config.option.seed, int):
+            item.obj = hypothesis.seed(config.option.seed)(item.obj)
 
 
 @pytest.fixture
 def new_seeds(request: pytest.FixtureRequest) -> NewSeeds:
-    """Seeds that differ in each run."""
-    # Otherwise CI could fail on a change that has nothing to do with the failure.
-    assert request.node.get_closest_marker("nightly"), "a test with new seeds must be `nightly`"
-    first = request.config.getoption("--seed")
-    if first in (None, ALL):
-        first = random.SystemRandom().randrange(10**4, 10**9)
-    request.node.user_properties.append((_FIRST_SEED, first))
-    return NewSeeds(first, request.config.getoption("--random-seconds"))
+    """The seeds that the command line asks for, or else a few fixed ones."""
+    option = request.config.option
+    if isinstance(option.seed, int):
+        return NewSeeds(_seeds_from(option.seed, option.random_seconds), option.seed_file)
+    return NewSeeds(FIXED_SEEDS, option.seed_file)
 
 
 @pytest.hookimpl(wrapper=True)
@@ -93,16 +115,6 @@ def pytest_runtest_makereport(
     if report.failed and "new_seeds" in fixtures:
         # With workers, pytest-xdist appends the name of the test's group to its id.
         test = item.nodeid.partition("@")[0]
-        command = f"pytest '{test}' --seed {fixtures['new_seeds'].current} --random-seconds 0"
+        command = f"pytest '{test}' --seed {fixtures['new_seeds'].current}"
         report.sections.append(("to repeat the failing case", command))
     return report
-
-
-def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """Name the first seed of each failed test. A worker that was killed has reported no other."""
-    failed = {report.nodeid for report in terminalreporter.stats.get("failed", [])}
-    for report in terminalreporter.stats.get("", []):  # the setups and teardowns that passed
-        if report.when == "setup" and report.nodeid in failed:
-            first = dict(report.user_properties).get(_FIRST_SEED)
-            if first is not None:
-                terminalreporter.line(f"{report.nodeid} began with --seed {first}")

@@ -1,5 +1,6 @@
 # Runs the nightly tests with all others but those for a release. It installs the newest versions of
 # the Python dependencies, so that we notice a release that breaks modelcheck.
+# A second job fuzzes with new seeds. What it finds is a bug, but rarely one of the latest change.
 # This workflow is checked with actionlint, but it has not run on GitHub yet.
 name: nightly
 on:
@@ -27,3 +28,14 @@ jobs:
         with:
           init-shell: none
       - run: bash .ci/run --full --unpinned
+
+  fuzz:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.11"
+      - run: python -m pip install --constraint .ci/constraints.txt -e '.[test]'
+      - run: python -m tests.fuzz --minutes 60

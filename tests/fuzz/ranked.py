@@ -1,13 +1,12 @@
 """Small systems with liveness properties and ranks, drawn at random and held against the search.
 
-    python -m tests.fuzz.ranked FIRST LAST
+    python -m tests.fuzz --minutes 10 ranks
 
 A rank is drawn without regard to the system, so most are wrong: none may prove what is false.
 """
 
 from __future__ import annotations
 
-import sys
 from random import Random
 
 from modelcheck.core.results.outcome import Verdict
@@ -90,9 +89,3 @@ def judged(seed: int) -> bool | None:
     if prover.failed_condition() is not None:
         return None
     return holds(file, "Live") or (False if holds(file, "range") else None)
-
-
-if __name__ == "__main__":
-    results = {seed: judged(seed) for seed in range(int(sys.argv[1]), int(sys.argv[2]))}
-    print("proved and true:", list(results.values()).count(True))
-    print("proved and false:", [seed for seed, true in results.items() if true is False])

@@ -16,8 +16,7 @@ WORKFLOWS = ROOT / ".github" / "workflows"
 
 
 def job_of(workflow: str) -> dict[str, Any]:
-    (job,) = yaml.safe_load((WORKFLOWS / workflow).read_text("utf-8"))["jobs"].values()
-    return job
+    return yaml.safe_load((WORKFLOWS / workflow).read_text("utf-8"))["jobs"]["test"]
 
 
 def test_actionlint_accepts_the_workflows() -> None:

@@ -66,14 +66,10 @@ class Trial:
     checks: Sequence[str]
     comparison: Comparison
 
-    @property
-    def group(self) -> str:
-        """What the failures that probably have one cause have in common."""
-        return f"{self.transformation}: {self.variant.kind}: {self.comparison.symptom}"
-
     def __str__(self) -> str:
         return (
-            f"{self.group}\nchange: {self.variant.detail}\nchecks: {', '.join(self.checks)}\n"
+            f"{self.transformation}: {self.variant.kind}: {self.comparison.symptom}\n"
+            f"change: {self.variant.detail}\nchecks: {', '.join(self.checks)}\n"
             f"directory: {self.variant.project.directory}\n{self.comparison.explanation}\n"
         )
 

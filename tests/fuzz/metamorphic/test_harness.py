@@ -2,19 +2,18 @@
 
 from __future__ import annotations
 
-from pathlib import Path
 from random import Random
 
 import pytest
 
 from . import campaign
-from .__main__ import main
 from .clashes import Relation
 from .comparison import Status, compare
 from .observation import observe
 from .outline import Outline
 from .project import Project, Variant
 from .rename import predict
+from .test_metamorphic import assert_no_difference
 
 PROJECT = Project.of("""
 protocol Small
@@ -80,15 +79,12 @@ def test_only_a_predicted_clash_excuses_a_difference(
     assert compare(observe(PROJECT, ["small"]), variant, ["small"]).status is expected
 
 
-def test_the_command_saves_a_failing_pair(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_failure_shows_both_models(monkeypatch: pytest.MonkeyPatch) -> None:
     def assume_more(outline: Outline, _: Random) -> Variant:
         return Variant(outline.project.with_text(f"{outline.project.text}assumption more\n"), "")
 
     monkeypatch.setattr(campaign, "generate", lambda _: PROJECT)
-    arguments = ["--variants", "1", "--failures", str(tmp_path)]
-    assert main(arguments) == 0
     wrong = campaign.Transformation("assume more", assume_more, 1)
     monkeypatch.setattr(campaign, "TRANSFORMATIONS", (wrong,))
-    assert main(arguments) == 1
-    original, variant = sorted(tmp_path.rglob("main.model"))
-    assert variant.read_text("utf-8") == f"{original.read_text('utf-8')}assumption more\n"
+    with pytest.raises(AssertionError, match=r"(?s)# original: .*# variant: .*assumption more"):
+        assert_no_difference(campaign.trials_of_seed(0))

@@ -18,7 +18,11 @@ from .generator import generate
 
 def assert_no_difference(made: Iterable[Trial]) -> None:
     for trial in made:
-        files = "".join(f"\n# {path}\n{text}" for path, text in trial.variant.project.files.items())
+        files = "".join(
+            f"\n# {role}: {path}\n{text}"
+            for role, project in (("original", trial.original), ("variant", trial.variant.project))
+            for path, text in project.files.items()
+        )
         assert trial.comparison.status is not Status.DIFFERENT, f"{trial}{files}"
 
 

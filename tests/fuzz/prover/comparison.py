@@ -39,6 +39,11 @@ class Result:
     findings: list[str] = Factory(list)
 
 
+def failure_text(result: Result, drawn: Drawn) -> str:
+    """The findings of a comparison, with the model to save as a case."""
+    return "\n".join([*result.findings, f"without {list(drawn.without)}", drawn.text])
+
+
 def compare_seed(seed: int, *, whole_pipeline: bool = True) -> Result:
     """The result for the protocol of a seed.
 

@@ -10,11 +10,11 @@ import pytest
 
 from tests.seeds import NewSeeds
 
-from .comparison import compare, compare_seed
+from .comparison import compare, compare_seed, failure_text
 from .counts import compare_counts, draw_counts
 from .faults import FAULTS, nearly_all_is_off_by_one
 from .protocols import draw
-from .without_blocks import compare_default
+from .without_blocks import compare_default, without_block
 
 SAMPLE = (95, *range(1, 36))
 """The seeds that every run of CI tries. Seed 95 exposes maps compared outside their keys."""
@@ -22,7 +22,7 @@ SAMPLE = (95, *range(1, 36))
 
 def _compare(seed: int, *, whole_pipeline: bool) -> Counter[str]:
     result = compare_seed(seed, whole_pipeline=whole_pipeline)
-    assert not result.findings, f"see `python -m tests.fuzz.prover {seed} {seed}`"
+    assert not result.findings, failure_text(result, draw(seed))
     return result.counts
 
 
@@ -46,7 +46,7 @@ def test_no_default_proof_of_the_sample_claims_something_false() -> None:
     counts = Counter[str]()
     for seed in range(1, 9):
         result = compare_default(seed, whole_pipeline=False)
-        assert not result.findings, f"see `python -m tests.fuzz.prover {seed} {seed}`"
+        assert not result.findings, failure_text(result, without_block(seed))
         counts += result.counts
     assert counts["default proofs with claims"] >= 4
 
@@ -54,7 +54,8 @@ def test_no_default_proof_of_the_sample_claims_something_false() -> None:
 @pytest.mark.nightly
 def test_no_default_proof_of_new_protocols_claims_something_false(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
-        assert not compare_default(seed, whole_pipeline=True).findings, f"seed {seed}"
+        result = compare_default(seed, whole_pipeline=True)
+        assert not result.findings, failure_text(result, without_block(seed))
 
 
 @pytest.mark.nightly
@@ -69,7 +70,8 @@ def test_the_sample_notices_an_unsound_encoding(
 @pytest.mark.nightly
 def test_no_proved_goal_about_counts_is_false(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
-        assert not compare_counts(seed).findings, f"seed {seed}"
+        result = compare_counts(seed)
+        assert not result.findings, failure_text(result, draw_counts(seed))
 
 
 @pytest.mark.nightly

@@ -17,7 +17,8 @@ from tests.unit.engines.solver.proof_checks import proofs
 from tests.unit.engines.solver.test_proofs_of_models import SAFE
 
 from . import faults
-from .comparison import Result, load_uncached
+from .comparison import Result, failure_text, load_uncached
+from .protocols import draw
 from .shortcuts import compare_edits, compare_shortcuts, compare_skipped_lines, compare_skipping
 
 INDIRECT = Path(__file__).with_name("indirect.model").read_text("utf-8")
@@ -40,7 +41,8 @@ def test_a_step_that_changes_a_line_indirectly_is_not_skipped() -> None:
 @pytest.mark.nightly
 def test_new_protocols_get_the_same_answers_with_shortcuts(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
-        assert not compare_shortcuts(seed).findings, f"seed {seed}"
+        result = compare_shortcuts(seed)
+        assert not result.findings, failure_text(result, draw(seed))
 
 
 @pytest.mark.nightly

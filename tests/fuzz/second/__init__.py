@@ -1,8 +1,7 @@
 """An independent reading of the language reference.
 
 Each random protocol is generated both as a model and as a plain Python program that was written
-from the reference alone, and the two must behave the same. This command compares thousands of them
-in batches, and reports which constructs they contain:
+from the reference alone, and the two must behave the same.
 
-    python -m tests.fuzz.second.many FILE
+    python -m tests.fuzz --minutes 10 second
 """

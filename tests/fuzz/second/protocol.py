@@ -41,15 +41,11 @@ RUNTIME = Path(__file__).with_name("plain.py")
 
 @frozen
 class Protocol:
-    """A drawn protocol.
-
-    heads  for each action, about how many choices of its arguments there are
-    """
+    """A drawn protocol."""
 
     seed: int
     whole: Part
     variables: tuple[Variable, ...]
-    heads: tuple[int, ...]
 
     def model(self) -> str:
         """The `.model` file."""
@@ -69,7 +65,6 @@ class Draw:
     variables: list[Variable] = field(factory=list)
     lets: list[Let] = field(factory=list)
     effects: list[Effect] = field(factory=list)
-    heads: list[int] = field(factory=list)
 
     def number_kind(self) -> Num:
         """A range without a name."""
@@ -254,7 +249,6 @@ class Draw:
         large = 63 if updates.room > 1000 and self.rnd.random() < 0.4 else 0
         domain, kind, passes = updates.domain(updates.room, large)
         updates.room //= max(1, passes)
-        self.heads[-1] *= max(1, passes)
         updates.names.append(Part(name, name, kind=kind))
         condition = None
         if passes > 20 and isinstance(kind, Num) and self.rnd.random() < 0.85:
@@ -346,7 +340,7 @@ class Draw:
         parts.append(
             Part("\ncheck all$block0", "", (Part("\n".join([*sorts, "expect holds"]), ""),))
         )
-        return Protocol(seed, lines(parts), tuple(self.variables), tuple(self.heads))
+        return Protocol(seed, lines(parts), tuple(self.variables))
 
     def action(self, place: int, clock: bool) -> Part:
         """An action or a fault."""
@@ -354,7 +348,6 @@ class Draw:
         updates = Updates(
             rnd, self.named, self.variables, self.lets, room=6000, effects=self.effects
         )
-        self.heads.append(1)
         names, head = "", []
         for _ in range(rnd.choice((0, 1, 1, 2, 2, 3))):
             name = updates.fresh()

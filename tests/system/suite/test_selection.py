@@ -41,11 +41,7 @@ NIGHTLY = {"test_random", "test_sizes[two]"}
 
 
 @pytest.fixture(autouse=True)
-def _configuration(project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("PYTHONPATH", str(ROOT))
-    monkeypatch.setenv("PYTEST_XDIST_AUTO_NUM_WORKERS", "1")
-    project.makepyprojecttoml((ROOT / "pyproject.toml").read_text("utf-8"))
-    project.makeconftest('pytest_plugins = ["tests.seeds", "tests.samples", "tests.selection"]')
+def _tests(project: pytest.Pytester) -> None:
     project.makepyfile(
         **{
             "tests/unit/test_unit": UNIT_TESTS,
@@ -87,34 +83,6 @@ def test_a_test_that_hangs_fails_and_the_others_still_run(project: pytest.Pytest
     """
     path = project.makepyfile(test_hanging=hanging)
     project.runpytest_subprocess("-n1", path).assert_outcomes(failed=1, passed=1)
-
-
-def test_a_random_test_must_be_nightly_and_says_how_to_repeat_it(project: pytest.Pytester) -> None:
-    drawing = """
-        import pytest
-
-        def test_unmarked(new_seeds): pass
-
-        @pytest.mark.nightly
-        def test_draws(new_seeds):
-            assert all(seed < 9 for seed in new_seeds)
-    """
-    path = project.makepyfile(test_drawing=drawing)
-    run = project.runpytest_subprocess(path, "--seed=7", "--random-seconds=500")
-    run.assert_outcomes(errors=1, failed=1)
-    run.stdout.fnmatch_lines(["pytest 'test_drawing.py::test_draws' --seed 9 --random-seconds 0"])
-
-
-def test_the_seed_is_not_lost_with_a_worker(project: pytest.Pytester) -> None:
-    dying = """
-        import os, pytest
-
-        @pytest.mark.nightly
-        def test_dies(new_seeds): os._exit(1)
-    """
-    path = project.makepyfile(test_dying=dying)
-    run = project.runpytest_subprocess("-n1", "--max-worker-restart=0", path, "--seed=7")
-    run.stdout.fnmatch_lines(["test_dying.py::test_dies* began with --seed 7"])
 
 
 SERIES = """

@@ -1,0 +1,1 @@
+"""The tools of the test suite itself: its pytest plugins, the fuzzing command and `tests.power`."""
