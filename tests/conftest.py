@@ -17,7 +17,14 @@ from modelcheck.engines.native.options import Hunting
 from tests import corpus
 from tests.uncached import uncached
 
-pytest_plugins = ["pytester", "tests.seeds", "tests.samples", "tests.selection"]
+pytest_plugins = [
+    "pytester",
+    "tests.seeds",
+    "tests.samples",
+    "tests.selection",
+    "tests.resuming",
+    "tests.processor_time",
+]
 
 # Expected output is as wide as where there is no terminal, whatever the tests are run in.
 os.environ["COLUMNS"] = "100"

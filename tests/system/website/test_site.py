@@ -28,9 +28,6 @@ pytestmark = [pytest.mark.nightly, pytest.mark.xdist_group("website")]
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The one that `.ci/run` has built, or else a new one."""
-    if built := os.environ.get("BUILT_SITE"):
-        return Path(built).resolve()
     folder = tmp_path_factory.mktemp("site")
     subprocess.check_call([sys.executable, "-m", "mkdocs", "build", "-f", CONFIG, "-d", folder])
     return folder
