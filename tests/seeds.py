@@ -88,8 +88,10 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 @pytest.hookimpl(tryfirst=True)  # before `-m`
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Function]) -> None:
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     for item in items:
+        if not isinstance(item, pytest.Function):  # a check of a `.model` file
+            continue
         is_hypothesis = hypothesis.is_hypothesis_test(item.obj)
         if is_hypothesis or "new_seeds" in item.fixturenames:
             item.add_marker("fuzzer")
