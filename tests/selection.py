@@ -6,11 +6,29 @@ line, and `pytest FILE::TEST` would deselect a slow test instead of running it.
 
 from __future__ import annotations
 
+import os
 from typing import Any
 
 import pytest
 
+from modelcheck.engines.native.control_groups import processors
+from modelcheck.engines.native.process_count import process_count
+
 QUICK = "not slow and not nightly and not release"
+
+_BYTES_PER_WORKER = 1 << 30
+"""To collect the tests takes a quarter of this, and some tests start further processes."""
+
+
+def worker_count() -> int:
+    """How many processes may run tests at once, within a container's processors and memory."""
+    return process_count(processors(), bytes_each=_BYTES_PER_WORKER)
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_xdist_auto_num_workers() -> int | None:
+    """Say what `-n auto` and `-n logical` mean, unless the variable of pytest-xdist does."""
+    return None if "PYTEST_XDIST_AUTO_NUM_WORKERS" in os.environ else worker_count()
 
 
 @pytest.hookimpl(tryfirst=True)  # before pytest-xdist reads the number of workers

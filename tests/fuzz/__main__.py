@@ -20,7 +20,7 @@ import click
 import pytest
 from attrs import Factory, define, frozen
 
-from modelcheck.engines.native.control_groups import processors
+from tests.selection import worker_count
 
 _PYTEST = (sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider")
 
@@ -86,7 +86,7 @@ def share_time(fuzzers: Sequence[Fuzzer], seconds: float) -> None:
     Every fuzzer gets at least one turn.
     """
     end = time.monotonic() + seconds
-    processes = min(processors(), len(fuzzers))
+    processes = min(worker_count(), len(fuzzers))
     # Half of a share leaves time to even out the turns that take longer than planned.
     turn_seconds = min(_LONGEST_TURN, seconds * processes / len(fuzzers) / 2)
     waiting = list(fuzzers)

@@ -15,6 +15,7 @@ from typing import Any, TypeVar
 from modelcheck.auditing.mutation.searcher import MutantSearcher
 from modelcheck.checking.audit_progress import AuditProgress, Monitor
 from modelcheck.engines.native.memory import address_space_is_limited
+from modelcheck.engines.native.process_count import process_count
 from modelcheck.support.worker_pool import WorkerPool, can_fork
 
 T = TypeVar("T")
@@ -30,6 +31,7 @@ class Workers:
         self.searcher = searcher
         self.monitor = monitor
         self._pool: WorkerPool[MutantSearcher] | None = None
+        count = process_count(count)
         # The pool needs threads with large stacks, and can hang if one of them does not start.
         if count > 1 and can_fork() and not address_space_is_limited():
             with suppress(OSError):

@@ -85,7 +85,7 @@ def test_fuzzers_get_equal_time_and_continue_after_a_failure(
     clock = SimpleNamespace(monotonic=lambda: sum(each.seconds for each in turns))
     monkeypatch.setattr(fuzz, "time", clock)
     monkeypatch.setattr(fuzz, "take_turn", take_turn)
-    monkeypatch.setattr(fuzz, "processors", lambda: 1)
+    monkeypatch.setattr(fuzz, "worker_count", lambda: 1)
     quick, slow = (fuzz.Fuzzer(seconds_of_a_seed, range(0)) for seconds_of_a_seed in ("1", "10"))
     fuzz.share_time([quick, slow], 60)
     assert (quick.seeds, slow.seeds) == (range(30), range(3))

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Generic, TypeVar
 
 from modelcheck.checking.options import CheckOptions
 from modelcheck.engines.native.memory import SHARE, address_space_is_limited, available_memory
+from modelcheck.engines.native.process_count import process_count
 from modelcheck.frontends.commands.console import Console
 from modelcheck.frontends.commands.interruption import interruption
 from modelcheck.frontends.commands.parallel.relay import RelayConsole
@@ -29,12 +30,6 @@ if TYPE_CHECKING:
     from modelcheck.frontends.commands.parallel.pool import TaskPool
 
 T = TypeVar("T")
-
-_BYTES_PER_WORKER = 256 << 20
-"""A worker is started for each such part of the memory limit."""
-
-_MOST_WORKERS = 16
-"""Each worker may start a thread for every core, and the system limits the number of threads."""
 
 _SMALL_MODEL_CHARACTERS = 5_000
 """Two checks of a shorter model, with its imports, gain nothing from workers.
@@ -155,7 +150,7 @@ def _pool_for(
     memory = int(SHARE * available_memory())
     if options.limits.memory is not None:
         memory = min(memory, options.limits.memory)
-    size = min(options.search.threads, len(tasks), memory // _BYTES_PER_WORKER, _MOST_WORKERS)
+    size = process_count(min(options.search.threads, len(tasks)), memory)
     if size < 2 or _is_little_work(tasks):
         return None
     from modelcheck.frontends.commands.parallel.pool import TaskPool  # slow to load
