@@ -123,6 +123,8 @@ class Recording:
 
     def _write(self, directory: Path, texts: Mapping[str, str]) -> None:
         """Write files that refer to each other: none of them, if a user's file is in the way."""
+        with rejecting_unwritable(directory):
+            _require_distinct_names(directory, texts)
         for name in texts:
             with rejecting_unwritable(directory / name):
                 require_replaceable(self.into, directory / name)
@@ -189,6 +191,24 @@ def known(directory: Path) -> list[tuple[Path, Recorded]]:
 
 def _read(path: Path) -> str:
     return path.read_text(encoding="utf-8", errors="replace")
+
+
+def _require_distinct_names(directory: Path, names: Collection[str]) -> None:
+    """Raise SpecError for a name that differs only in case from another, or from an existing file.
+
+    Records are committed, so they must not collide on the machine of a colleague either.
+    """
+    taken = {path.name.casefold(): path.name for path in directory.glob("*")}
+    for name in names:
+        other = taken.setdefault(name.casefold(), name)
+        if other != name:
+            clash = Diagnostic(
+                "unwritable-file",
+                f"`{(directory / name).as_posix()}` and `{other}` differ only in case",
+                notes=("on macOS and Windows they would be one file",),
+                help=("rename one of the two checks or properties, or delete the older file",),
+            )
+            raise SpecError([clash])
 
 
 def _not_ours(path: Path) -> Diagnostic:

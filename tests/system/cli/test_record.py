@@ -339,3 +339,13 @@ def test_a_witness_that_leads_there_no_more_is_told(witnessed: Path, store: Path
     result = call("replay", "counterexamples/store/tested.json")
     assert "its last step no longer reaches `Taken`" in result.both
     assert result.code == 1
+
+
+def test_two_records_whose_names_differ_only_in_case_are_rejected(here: Path) -> None:
+    model = "protocol P\nstate\n  lamp\n    on: bool = false\naction flip\n  lamp.on := true\n"
+    model += "invariant Dark\n  not lamp.on\n"
+    model += "check noFence\n  expect Dark fails\ncheck nofence\n  expect Dark fails\n"
+    (here / "lamp.model").write_text(model, "utf-8")
+    result = call("record", "lamp.model")
+    assert result.code == 2 and "nofence.json` and `noFence.json`" in result.both
+    assert [path.name for path in here.rglob("*.json")] == ["noFence.json"]
