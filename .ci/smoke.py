@@ -2,14 +2,15 @@
 
     python .ci/smoke.py
 
-It needs modelcheck and pytest, and nothing of this repository. Warnings are errors. It ends with
-0 if every command ends and prints as it should.
+It needs modelcheck and pytest, and one example of this repository. Warnings are errors. It ends
+with 0 if every command ends and prints as it should.
 """
 
 from __future__ import annotations
 
 import os
 import platform
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -39,6 +40,7 @@ check small
   expect holds
 """
 MINE = "my größe.model"
+WEBHOOK = Path(__file__).resolve().parents[1] / "examples" / "payment_webhook" / "no_server.py"
 LEADER = ["fencing/fenced_leader", "reused_token"]
 
 # The arguments, the exit code, and a piece of the output.
@@ -90,6 +92,8 @@ def main() -> int:
         (folder / MINE).write_text(MODEL.replace(" += ", "+="), "utf-8")
         results = [works(folder, ["modelcheck", *words], *end) for words, *end in COMMANDS]
         results.append(works(folder, ["pytest", MINE], 0, "1 passed"))
+        shutil.copy(WEBHOOK, folder)
+        results.append(works(folder, [WEBHOOK.stem], 1, "an effect is lost"))
     return 0 if all(results) else 1
 
 

@@ -33,7 +33,7 @@ runs:
         "$PYTHON" -m venv "$RUNNER_TEMP/modelcheck"
         bin="$RUNNER_TEMP/modelcheck/bin"
         [ -d "$bin" ] || bin="$RUNNER_TEMP/modelcheck/Scripts"
-        "$bin/python" -m pip install --quiet "$GITHUB_ACTION_PATH/../.."
+        "$bin/python" -m pip install --quiet --prefer-binary "$GITHUB_ACTION_PATH/../.."
 
     - name: Run modelcheck
       shell: bash

@@ -1,6 +1,7 @@
 # Runs the nightly tests with all others but those for a release. It installs the newest versions of
 # the Python dependencies, so that we notice a release that breaks modelcheck.
 # A second job fuzzes with new seeds. What it finds is a bug, but rarely one of the latest change.
+# A third runs the quick tests under an imitation of macOS with 12 cores.
 # This workflow is checked with actionlint, but it has not run on GitHub yet.
 name: nightly
 on:
@@ -39,3 +40,16 @@ jobs:
           python-version: "3.11"
       - run: python -m pip install --constraint .ci/constraints.txt -e '.[test]'
       - run: python -m tests.fuzz --minutes 60
+
+  imitated-macos:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.11"
+      - run: python -m pip install --constraint .ci/constraints.txt -e '.[test]'
+      # On macOS, the path of the temporary directory has a symbolic link.
+      - run: mkdir "$RUNNER_TEMP/real" && ln -s real "$RUNNER_TEMP/link"
+      - run: TMPDIR="$RUNNER_TEMP/link" PYTHONPATH="$PWD/.ci/imitate_macos" pytest -n 2

@@ -1,4 +1,5 @@
 # Installs the package on each operating system and runs .ci/smoke.py.
+# On macOS it also follows the README's two lines, of which the second runs the quick tests.
 # This workflow is checked with actionlint, but it has not run on GitHub yet.
 name: platforms
 on: [push, pull_request]
@@ -19,5 +20,15 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: ${{ matrix.python }}
-      - run: python -m pip install . pytest
+      - run: python -m pip install --prefer-binary . pytest
       - run: python .ci/smoke.py
+
+  readme:
+    runs-on: macos-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.11"
+      - run: bash .ci/readme

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-import resource
+import pytest
 
 from modelcheck.support.recursion import with_reserved_stack
+
+resource = pytest.importorskip("resource")
 
 ROUNDS = 2_000
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import fcntl
 import http.client
 import sqlite3
 import threading
@@ -215,6 +214,8 @@ def test_a_loss_that_needs_the_memory_of_a_dead_worker_is_a_gap() -> None:
 
 
 def test_a_lock_of_the_whole_process_is_a_gap(tmp_path: Path) -> None:
+    fcntl = pytest.importorskip("fcntl")
+
     class Locks(WithKey):
         def handle(self, w: str) -> None:
             with open(tmp_path / "lock", "w") as file:
@@ -308,6 +309,8 @@ def test_a_lease_expires_before_any_redelivery() -> None:
 
 
 def test_a_worker_is_overtaken_after_its_lease_has_expired(tmp_path: Path) -> None:
+    fcntl = pytest.importorskip("fcntl")
+
     class SkipsLocked(WithKey):
         atomic = ("expire",)
 

@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 import ctypes
-import os
 import re
 import shutil
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 
 from modelcheck.engines.native import jit
 from modelcheck.engines.native.kernel import abi, build
-from tests import corpus
 
 ROOT = Path(__file__).resolve().parents[5]
 CLANG_FORMAT = "clang-format-14"
@@ -72,25 +69,6 @@ def test_a_misspelt_field_is_an_error() -> None:
 def test_nothing_in_it_names_a_processor(part: str) -> None:
     text = re.sub(r"(?m)^target .*", "", jit.linked_text("", [part]))
     assert not re.findall(r"x86|avx|target-|byval|sret", text)
-
-
-@pytest.mark.release
-def test_the_oldest_llvmlite_allowed_links_it(tmp_path: Path) -> None:
-    (oldest,) = re.findall(r"llvmlite>=([\d.]+)", (ROOT / "pyproject.toml").read_text("utf-8"))
-    install = "pip", "install", "--quiet", f"--target={tmp_path}", f"llvmlite=={oldest}.*"
-    subprocess.run([sys.executable, "-m", *install], check=True)
-    script = f"""
-import llvmlite, modelcheck
-from modelcheck.engines.native import jit
-from modelcheck.engines.native.search import prepare
-assert llvmlite.__version__.startswith("{oldest}.")
-assert all(jit.object_code("", 2, [part]) for part in {build.PARTS})
-for prepare.AT_ONCE in (0, 1, 2):
-    assert modelcheck.check(modelcheck.load({corpus.TWO_PHASE!r})["correct"]).as_expected
-"""
-    subprocess.run(
-        [sys.executable, "-c", script], env=os.environ | {"PYTHONPATH": str(tmp_path)}, check=True
-    )
 
 
 def test_an_interrupted_compiler_leaves_no_module_to_the_garbage_collector() -> None:

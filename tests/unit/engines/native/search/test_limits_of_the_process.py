@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import random
-import resource
 import signal
 import subprocess
 import sys
@@ -14,6 +13,8 @@ import psutil
 import pytest
 
 from tests.samples import Sample
+
+resource = pytest.importorskip("resource")
 
 pytestmark = pytest.mark.slow
 
