@@ -30,7 +30,10 @@ from modelcheck.report.proofs.counterexamples import instance
 from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.status import INDENT, result_line
 from modelcheck.support.diagnostics import listing
-from modelcheck.support.text import WIDTH, visible, wrap, wrap_values
+from modelcheck.support.text import WIDTH, first_of, visible, wrap, wrap_values
+
+_MOST_GOALS_NAMED = 2
+"""In the first line of a report. The rows below it name all goals."""
 
 _NO_ERRORS = "the absence of runtime errors"
 _CONDITIONAL = "a `conditional` line holds if the lines above it do and no runtime error occurs"
@@ -134,11 +137,7 @@ def _findings(
 def summary(proof_result: ProofResult, width: int = WIDTH) -> str:
     """Format a proof's verdict and title, followed by the status of each of its lines."""
     proof = proof_result.proof
-    text = proof_result.verdict.value
-    if scope := claim(proof.general, proof.fixed_settings):
-        text += f" {scope}" if proof_result.verdict is ProofVerdict.PROVED else f"; claimed {scope}"
-    text += f"  ({proof_result.seconds:.1f} s)"
-    lines = [result_line(proof_result.status, proof.name, text, width=width)]
+    lines = [_result_line(proof_result, width)]
     has_failed = proof_result.verdict is not ProofVerdict.UNKNOWN
     for each in proof_result.lines:
         is_untried = each == GoalResult(each.argument, ProofVerdict.UNKNOWN, ())
@@ -158,6 +157,22 @@ def summary(proof_result: ProofResult, width: int = WIDTH) -> str:
     elif proof_result.alive is None and proof_result.verdict is ProofVerdict.UNKNOWN:
         lines += _hanging(f"note: {_NOT_ALIVE}", width)
     return "\n".join(lines)
+
+
+def _result_line(proof_result: ProofResult, width: int) -> str:
+    """Format the first line of a report. If the proof has succeeded, it begins with the goals."""
+    proof = proof_result.proof
+    text = proof_result.verdict.value
+    settings = ""
+    if proof_result.verdict is ProofVerdict.PROVED:
+        ranked = (name for each in proof.arguments if each.rankings for name in each.names)
+        goals = first_of(list(dict.fromkeys([*ranked, *proof.goal_names])), _MOST_GOALS_NAMED)
+        text = f"{goals} {text} {claim(proof.general, Settings())}".strip()
+        settings = claim((), proof.fixed_settings)
+    elif scope := claim(proof.general, proof.fixed_settings):
+        text += f"; claimed {scope}"
+    text += f"  ({proof_result.seconds:.1f} s)"
+    return result_line(proof_result.status, proof.name, text, settings, width=width)
 
 
 def uncovered_note(proof_result: ProofResult) -> Iterator[str]:

@@ -56,7 +56,9 @@ def test_the_proof_goes_through(tmp_path: Path) -> None:
     (path := tmp_path / "tokens.model").write_text(
         protocol + block("how-to/prove.md", "model"), "utf-8"
     )
-    assert re.match(r"PASS  Fencing  proved for any Node, MAX", output("prove", path))
+    assert re.match(
+        r"PASS  Fencing  FenceWasGranted proved for any Node, MAX", output("prove", path)
+    )
 
 
 def test_the_page_on_lemmas_quotes_its_example_and_is_explained() -> None:

@@ -176,7 +176,8 @@ def test_a_default_is_named_once_in_the_text_and_is_in_the_data() -> None:
     everything = ["LOUD = true", "RETRIES = 0", "TOP = MAX + 1", "MAX >= -1"]
     assert list(result.caveats.assumptions) == everything
     report = proof_report(result, ReportOptions(data=True), "", None, "")
-    assert "proved for any MAX, with LOUD = true, RETRIES = 0, TOP = MAX + 1" in report.line
+    assert "proved for any MAX " in report.line
+    assert "with LOUD = true, RETRIES = 0, TOP = MAX + 1" in report.line
     for text in (report.text(), report.summary):
         assert [text.count(each) for each in everything] == [1, 1, 1, 1]
     assert report.data["proofs"][0]["settings"]["RETRIES"] == "0"

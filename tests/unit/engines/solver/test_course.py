@@ -87,7 +87,7 @@ def test_a_violation_in_a_larger_instance_follows_the_counterexample() -> None:
 def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.engines.proving.prove.suggest_lemma", interrupt)
     code, shown = prove("tokens.model")
-    assert code == 130 and shown.startswith("PASS  Kept  proved")
+    assert code == 130 and shown.startswith("PASS  Kept  FenceNeverFalls proved")
     assert shown.count("is not preserved by write(n1)") == 1
     assert "not finished: it was interrupted\n\n1 failed, 1 passed, stopped early" in shown
     kept, stopped = json.loads(prove("tokens.model", "--format", "json")[1])["files"][0]["proofs"]

@@ -39,7 +39,7 @@ def report(result: ProofResult, command: str = "") -> str:
 
 def test_a_proof_says_first_what_it_is_for() -> None:
     assert report(everything_proved()).splitlines() == [
-        "PASS  Fencing  proved for any Node, MAX  (0.2 s)",
+        "PASS  Fencing  FenceWasGranted, FenceNeverFalls proved for any Node, MAX  (0.2 s)",
         "      FenceWasGranted by induction: proved, 3 queries",
         "      FenceNeverFalls by induction using TokenWasGranted: proved, 2 queries",
         "      no runtime errors: proved, 1 query",
@@ -49,10 +49,10 @@ def test_a_proof_says_first_what_it_is_for() -> None:
 def test_settings_stand_behind_what_is_left_open() -> None:
     proof = evolve(fencing(), general=("Node",), settings=Settings({"MAX": 3}))
     first = summary(evolve(everything_proved(), proof=proof)).splitlines()[0]
-    assert first == "PASS  Fencing  proved for any Node, with MAX = 3  (0.2 s)"
+    assert first.endswith("FenceNeverFalls proved for any Node  (0.2 s)  with MAX = 3")
     alone = evolve(fencing(), general=(), settings=Settings({"MAX": 3}))
     first = summary(evolve(everything_proved(), proof=alone)).splitlines()[0]
-    assert first == "PASS  Fencing  proved with MAX = 3  (0.2 s)"
+    assert first == "PASS  Fencing  FenceWasGranted, FenceNeverFalls proved  (0.2 s)  with MAX = 3"
 
 
 def test_a_counterexample_to_induction_is_two_states_and_the_false_line() -> None:
