@@ -38,7 +38,6 @@ def pages() -> dict[str, str]:
         "reference/commands.md": _commands(),
         "reference/diagnostics.md": _diagnostics(),
         "reference/stages.md": _stages(),
-        "protocols/README.md": _models(),
         "counterexamples/gallery.md": gallery_page(gallery()),
     }
 
@@ -107,25 +106,6 @@ def _stages() -> str:
     for name in re.findall(r"`(\w+)`", " ".join(cells)):
         parts += [f"## {name}", f"```text\n{module_page(name)}\n```"]
     return "\n\n".join(parts)
-
-
-def _models() -> str:
-    parts = ["# Models", "These models are shipped with modelcheck, so you can check them by name."]
-    parts.append("For example, run `modelcheck check commit/two_phase`.")
-    paths = [*sorted((ROOT / "protocols").rglob("*.model")), *sorted(ROOT.glob("specs/*.model"))]
-    for folder, inside in groupby(paths, lambda path: path.parent):
-        rows = [
-            (f"[`{path.stem}`](../{path.relative_to(ROOT).as_posix()})", _about(path))
-            for path in inside
-        ]
-        parts += [f"## {folder.name}", _table(("file", "description"), *rows)]
-    return "\n\n".join(parts)
-
-
-def _about(model: Path) -> str:
-    """The first paragraph of its description."""
-    head = re.match(r"(## .*\n)*", model.read_text("utf-8"))
-    return _text(head[0].replace("## ", "")) if head else ""
 
 
 # --- counterexamples -----------------------------------------------------------------

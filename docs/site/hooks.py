@@ -44,7 +44,7 @@ def on_files(files: Files, config: MkDocsConfig) -> None:
     files.append(File.generated(config, "llms.txt", abs_src_path=str(ROOT / "docs" / "SKILL.md")))
     made = generated.pages()
     todo = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", *made]
-    todo += ["examples/README.md", "specs/README.md"]
+    todo += ["examples/README.md", "protocols/README.md", "specs/README.md"]
     todo += [path.relative_to(ROOT).as_posix() for path in (ROOT / "docs").rglob("*.md")]
     for name, content in generated.gallery().files.items():
         files.append(File.generated(config, name, content=content))

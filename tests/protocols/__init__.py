@@ -1,7 +1,8 @@
 """The shipped protocols: their verdicts, audits and recorded traces, and the tour.
 
 A new protocol needs no new test. The tests here run its checks and proofs, and require that its
-claims are listed in `docs/mechanisms.toml`.
+claims are listed in `docs/mechanisms.toml`. `python -m tests.protocols.index` adds it to
+`protocols/README.md`.
 
 `docs/gallery.toml` lists the checks that have a page in `counterexamples/`; every bug of the zoo
 has one. After a change to one of their models, run `python -m tests.protocols.gallery FILE`, with

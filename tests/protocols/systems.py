@@ -38,6 +38,7 @@ INTRODUCTION = """\
 
 Each system has a model, and each verdict is a statement about that model. A proof holds with the
 settings and assumptions that the system's section lists.
+[The table of systems](../../protocols/README.md#what-is-proved) has an overview, and the commands.
 """
 
 LEGEND = """\
@@ -157,13 +158,14 @@ def systems() -> list[System]:
 
 def page() -> str:
     """Return the text of the page."""
-    return "\n".join([INTRODUCTION, _overview(), LEGEND, *map(_details, systems())])
+    return "\n".join([INTRODUCTION, LEGEND, *map(_details, systems())])
 
 
-def _overview() -> str:
+def overview() -> str:
+    """Return the table of all systems, for protocols/README.md."""
     lines = [
-        "| system | checked at small sizes | proved for any size | evidence |",
-        "|---|---|---|---|",
+        "| system | checked at small sizes | proved for any size | evidence | command |",
+        "|---|---|---|---|---|",
     ]
     for system in systems():
         anchor = re.sub(r"[^\w -]", "", system.title).lower().replace(" ", "-")
@@ -173,10 +175,11 @@ def _overview() -> str:
             if _proofs(system.model, properties)
         ]
         cells = [
-            f"[{system.title}](#{anchor})",
+            f"[{system.title}](../docs/generated/systems.md#{anchor})",
             ", ".join(system.guarantees),
             ", ".join(proved) or "nothing",
             short_evidence(system.model),
+            f"`modelcheck prove {system.model}`",
         ]
         lines.append(f"| {' | '.join(cells)} |")
     return "".join(f"{line}\n" for line in lines)

@@ -30,7 +30,7 @@ pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each che
 MATRIX = "streams/exactly_once_matrix"
 HOLDS, DUPLICATES, WRONG_SUM = None, "table.NoDuplicates", "table.RightValues"
 
-SINKS = ("Idempotent", "Transactional", "Plain")
+SINKS = ("Idempotent", "Deduplicating", "Plain")
 ROWS = {
     ("MillWheel", "false"): (HOLDS, HOLDS, DUPLICATES),
     ("MillWheel", "true"): (HOLDS, HOLDS, DUPLICATES),
@@ -40,8 +40,10 @@ ROWS = {
     ("SparkBatches", "true"): (HOLDS, HOLDS, DUPLICATES),
     ("FlinkBarriers", "false"): (DUPLICATES, WRONG_SUM, DUPLICATES),
     ("FlinkBarriers", "true"): (HOLDS, HOLDS, DUPLICATES),
-    ("FlinkTwoPhase", "false"): (HOLDS, HOLDS, DUPLICATES),
-    ("FlinkTwoPhase", "true"): (HOLDS, HOLDS, DUPLICATES),
+    ("FlinkViaTopic", "false"): (HOLDS, HOLDS, DUPLICATES),
+    ("FlinkViaTopic", "true"): (HOLDS, HOLDS, DUPLICATES),
+    ("FlinkTwoPhase", "false"): (HOLDS, HOLDS, HOLDS),
+    ("FlinkTwoPhase", "true"): (HOLDS, HOLDS, HOLDS),
 }
 CELLS = {
     (*row, sink): failing
@@ -50,10 +52,10 @@ CELLS = {
 }
 """For each mechanism, determinism and sink: the property that fails."""
 
-IN_CI = {("MillWheel", "false", "Idempotent"), ("FlinkBarriers", "false", "Transactional")}
+IN_CI = {("MillWheel", "false", "Idempotent"), ("FlinkBarriers", "false", "Deduplicating")}
 
 
-def test_the_matrix_has_the_30_cells_of_the_comparison() -> None:
+def test_the_matrix_has_the_cells_of_the_comparison() -> None:
     assert list(product(*(axis.values for axis in free_axes(shipped_protocol(MATRIX))))) == list(
         CELLS
     )
@@ -84,7 +86,7 @@ def test_a_cell_has_the_verdict_of_the_essay(place: tuple[str, str, str]) -> Non
     [
         ("millwheel", {"dataflow"}),
         ("spark", {"spark"}),
-        ("flink_two_phase_transactional", {"flink"}),
+        ("flink_two_phase_plain", {"flink"}),
         ("kafka_streams", {"app", "topic", "connector"}),
     ],
 )
@@ -109,12 +111,12 @@ def expected_failures(file: str, check: str) -> set[str] | None:
     [
         ("millwheel", "two_events", "millwheel_random"),
         ("millwheel", "weak", "millwheel_random_unstable"),
-        ("kafka_streams", "correct", "kafka_streams_random_transactional"),
+        ("kafka_streams", "correct", "kafka_streams_random_deduplicating"),
         ("spark_microbatch", "correct", "spark"),
-        ("spark_microbatch", "by_batch", "spark_transactional"),
+        ("spark_microbatch", "by_batch", "spark_deduplicating"),
         ("spark_microbatch", "appends", "spark_plain"),
         ("spark_microbatch", "random", "spark_random"),
-        ("spark_microbatch", "random_by_batch", "spark_random_transactional"),
+        ("spark_microbatch", "random_by_batch", "spark_random_deduplicating"),
     ],
 )
 def test_a_model_that_refines_no_stage_agrees_with_its_cell(

@@ -33,7 +33,11 @@ def test_one_leader_per_epoch_is_proved_for_any_size() -> None:
     assert proved_goals("fencing/tas_epoch", "Fencing") >= {"OneLeader", "NoStaleEffect"}
 
 
-def test_exactly_once_is_proved_for_any_size() -> None:
+def test_exactly_once_at_a_sink_is_proved_for_any_size() -> None:
+    assert proved_goals("exactly_once/two_phase_sink", "ExactlyOnce") == {"NoDuplicate", "NoLoss"}
+
+
+def test_exactly_once_by_sequence_numbers_is_proved_for_any_size() -> None:
     assert proved_goals("exactly_once/seq_dedup", "AnyWindow") >= {"OneEffect", "NoLoss"}
 
 

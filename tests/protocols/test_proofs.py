@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
@@ -21,6 +22,7 @@ from tests.unit.engines.solver import proof_checks
 from tests.unit.engines.solver.proof_checks import SETTINGS, proofs
 
 from .catalog import PROVED, SAMPLE, SYSTEMS, path_of
+from .tour import output
 
 LONG = (
     "flink_barrier",
@@ -81,7 +83,11 @@ def sampled_by_size(small: int, large: int, cases: Iterable[Any]) -> list[Any]:
     nightly_if(lambda case: case.values[1] == PROGRESS, proofs(PROVED, in_ci_if_system)),
 )
 def test_a_shipped_proof_proves(path: Path, name: str) -> None:
-    proof_checks.is_proved(path, name)
+    file = f"{path.parent.name}/{path.stem}"
+    if file in SYSTEMS:  # protocols/README.md shows their commands
+        assert re.match(rf"PASS  {name} ", output(f"prove {file}", name))
+    else:
+        proof_checks.is_proved(path, name)
 
 
 @pytest.mark.parametrize(

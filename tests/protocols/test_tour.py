@@ -16,7 +16,18 @@ from tests.command import run
 from tests.markers import nightly_after
 
 from .mechanisms import PROTOCOLS, ROOT
-from .tour import DOCS, PAGES, PICTURES, documents, output, paragraphs, picture, picture_name, table
+from .tour import (
+    DOCS,
+    PAGES,
+    PICTURES,
+    documents,
+    output,
+    paragraphs,
+    picture,
+    picture_name,
+    proof_report,
+    table,
+)
 
 pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
 
@@ -34,6 +45,8 @@ HAN = re.compile(r"[\u4e00-\u9fff]")
 def test_a_section_shows_a_run_and_its_change_comes_out_as_expected(section: Section) -> None:
     if section.run.startswith("matrix "):
         assert "](../../counterexamples/" in table(section.run)
+    elif section.run.startswith("prove "):
+        assert " proved for any " in proof_report(section.run)
     else:
         assert picture(section.run)[1].startswith(shlex.split(section.run)[3])
     assert section.then != section.run

@@ -63,11 +63,20 @@ def table(command: str) -> str:
     return VERDICT.sub(with_link, "\n".join(rows))
 
 
+@cache
+def proof_report(command: str) -> str:
+    """What a `prove` command prints, without its times and its summary line."""
+    report = output(command).strip().rpartition("\n")[0]
+    return re.sub(r"  \([\d.]+ s\)", "", report)
+
+
 def paragraphs(section: Section, phrases: dict[str, str]) -> list[str]:
     """The text of a section on the page. Runs both of its commands."""
     verb, file, *_ = shlex.split(section.run)
     if verb == "matrix":
         shown = table(section.run)
+    elif verb == "prove":
+        shown = f"```text\n{proof_report(section.run)}\n```"
     else:
         shown = f"![{picture(section.run)[1]}]({picture_name(section)})"
     source = f"[{file}](../../protocols/{file}.model)"
@@ -84,7 +93,7 @@ def paragraphs(section: Section, phrases: dict[str, str]) -> list[str]:
     ]
 
 
-def _anchor(heading: str) -> str:
+def anchor(heading: str) -> str:
     return re.sub(r"[^\w\- ]", "", heading).lower().replace(" ", "-")
 
 
@@ -93,7 +102,7 @@ def page(tour: Tour) -> str:
     phrases = tour.phrases
     parts = [f"# {phrases['title']}", phrases["about"], phrases["credit"], phrases["page"]]
     headings = {each.number: f"{each.number} {each.title}" for each in tour.chapters}
-    parts.append(" ·\n".join(f"[{each}](#{_anchor(each)})" for each in headings.values()))
+    parts.append(" ·\n".join(f"[{each}](#{anchor(each)})" for each in headings.values()))
     for chapter in tour.chapters:
         parts += [f"## {chapter.part}"] if chapter.part else []
         parts.append(f"### {headings[chapter.number]}")

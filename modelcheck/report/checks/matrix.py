@@ -1,6 +1,6 @@
 """Formats the verdicts of a matrix as a table, with a column for each value of the last axis.
 
-    MECHANISM  DETERMINISTIC  SINK = Idempotent   SINK = Transactional  SINK = Plain
+    MECHANISM  DETERMINISTIC  SINK = Idempotent   SINK = Deduplicating  SINK = Plain
     Spark      false          OneEffect fails, 7  Agree fails, 8        OneEffect fails, 7
                true           holds               holds                 OneEffect fails, 7
 

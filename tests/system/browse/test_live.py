@@ -144,9 +144,9 @@ def test_the_first_page_leads_to_every_protocol_and_to_its_matrix(tab, address):
     tab.goto(address.partition("run?")[0])
     assert tab.locator("article").count() == 1 + len(catalog.FILES)
     tab.fill("input", "exactly_once_matrix combinations")
-    # The page waits for the searches of all 30 cells, so only the test's own timeout limits it.
+    # The page waits for the searches of all cells, so only the test's own timeout limits it.
     tab.click("a:text-is('matrix'):visible", timeout=0)
-    tab.click('[value="SparkBatches,false,Transactional"]')
+    tab.click('[value="SparkBatches,false,Deduplicating"]')
     tab.click("text=Explore this trace")
     tab.wait_for_selector("#failure:has-text('RightValues fails after 9 steps')")
 

@@ -193,7 +193,7 @@ def test_a_hostile_model_harms_nothing(tab, written):
 
 @pytest.mark.nightly
 def test_a_cell_of_a_matrix_shows_its_run_and_what_repairs_it(tab, written):
-    tab.goto(written("matrix", "streams/exactly_once_matrix", "-D", "SINK=Transactional").as_uri())
+    tab.goto(written("matrix", "streams/exactly_once_matrix", "-D", "SINK=Deduplicating").as_uri())
     assert tab.locator(".matrix button").count() == 2
     tab.click('[value="SparkBatches,false"]')
     assert "DETERMINISTIC = true" in tab.text_content("section b")

@@ -232,7 +232,10 @@ def test_a_python_session_runs_as_shown(path: Path, monkeypatch: pytest.MonkeyPa
 
 def test_every_link_leads_somewhere() -> None:
     examples = (ROOT / "examples").glob("**/README.md")
-    others = [ROOT / name for name in ("CHANGELOG.md", "tests/README.md", "specs/README.md")]
+    others = [
+        *ROOT.glob("[A-Z]*.md"),
+        *(ROOT / name / "README.md" for name in ("tests", "specs", "protocols")),
+    ]
     for path in [*DOCUMENTS, *examples, *others]:
         text = path.read_text("utf-8")
         for target in re.findall(r"\]\(([^)\s]+)\)", text):
