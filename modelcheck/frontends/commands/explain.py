@@ -7,6 +7,7 @@ from collections.abc import Iterator
 import click
 
 from modelcheck.frontends.commands.terminal import terminal_width
+from modelcheck.frontends.commands.tour import Tour
 from modelcheck.language.loading import shipped
 from modelcheck.report.help import explanations, glossary, reference_pages, search, topics
 from modelcheck.support.diagnostics import SpecError, did_you_mean
@@ -38,6 +39,9 @@ def explanation(phrase: str) -> str | None:
     topic = topics.find(phrase)
     if topic is None:
         return None
+    # `one leader per epoch` has a word of a topic, but a protocol is about the whole phrase.
+    if not is_topic and search.is_heading(phrase, examples()):
+        return None
     return topics.section(topic, _document(topic.page), columns)
 
 
@@ -45,20 +49,35 @@ def search_result(phrase: str) -> str | None:
     """Return the only passage that mentions a phrase, or a list of several; None if none does."""
     if phrase.endswith(shipped.SUFFIX):
         return None  # a missing file is an error, even if an example has the same name
-    found = search.matches(phrase, passages())
-    if not found:
-        return None
-    if len(found) == 1:
-        return explanation(found[0].address)
-    return search.listing(phrase, found, min(terminal_width(), WIDTH))
+    sections = search.matches(phrase, passages())
+    runnable = search.matches(phrase, examples())
+    if len(sections) == 1 and not runnable:
+        return explanation(sections[0].address)
+    # With a single list, the many protocols about Kafka would displace its reference.
+    lists = [("Documentation", sections), ("Protocols and the tour", runnable)]
+    if search.is_heading(phrase, runnable):
+        lists.reverse()
+    width = min(terminal_width(), WIDTH)
+    texts = [search.listing(title, phrase, found, width) for title, found in lists if found]
+    return "\n\n".join(texts) or None
 
 
 def passages() -> Iterator[search.Passage]:
-    """Yield what a search reads: the guides, the references and the library's doc comments."""
+    """Yield what a search finds to read: guides, references and the library's doc comments."""
     for word, name in _pages().items():
         yield from search.sections(word, _document(name))
     for path in sorted(shipped.specs_directory().rglob(f"*{shipped.SUFFIX}")):
         yield from search.modules(path.read_text("utf-8"))
+
+
+def examples() -> Iterator[search.Passage]:
+    """Yield what a search finds to run: the shipped protocols, and the sections of the tour."""
+    for path in shipped.protocols():
+        yield search.protocol(f"{path.parent.name}/{path.stem}", path.read_text("utf-8"))
+    for chapter in Tour.read("en").chapters:
+        for section in chapter.sections:
+            text = f"{section.claim}\n{section.story}"
+            yield search.Passage(section.title, text, section.number, "tour")
 
 
 def _pages() -> dict[str, str]:

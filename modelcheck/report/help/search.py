@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import textwrap
 from collections.abc import Iterable, Iterator, Sequence
+from itertools import takewhile
 from typing import Final
 
 from modelcheck.report.help.markdown_source import FENCED, LINK, anchor
@@ -21,14 +22,16 @@ _DOCUMENTED_TEMPLATE: Final = re.compile(r"((?:^##.*\n)+)template (\w+)", re.MUL
 
 @frozen
 class Passage:
-    """A section of a page without its subsections, or the description of a library module.
+    """A section without its subsections, or the description of a library module or a protocol.
 
-    address  the arguments with which `modelcheck explain` prints it
+    address  the arguments with which the command shows it
+    command  the subcommand of `modelcheck` that prints it or runs it
     """
 
     heading: str
     text: str
     address: str
+    command: str = "explain"
 
 
 def sections(name: str, page: str) -> Iterator[Passage]:
@@ -50,6 +53,22 @@ def modules(library: str) -> Iterator[Passage]:
     """
     for comment, name in _DOCUMENTED_TEMPLATE.findall(library):
         yield Passage(name, re.sub(r"(?m)^##", "", comment), name)
+
+
+def protocol(name: str, text: str) -> Passage:
+    """Return the first comment of a shipped protocol. Its first paragraph is the heading."""
+    comment = takewhile(lambda line: line.startswith("##"), text.splitlines())
+    paragraphs = "\n".join(line.removeprefix("##").strip() for line in comment).split("\n\n")
+    heading, *others = (" ".join(each.split()) for each in paragraphs)
+    # A protocol is no answer to a question about what it leaves out.
+    modelled = (each.partition("Not modelled:")[0] for each in others)
+    return Passage(heading, "\n".join(modelled), name, "check")
+
+
+def is_heading(phrase: str, passages: Iterable[Passage]) -> bool:
+    """Return true if one of the passages has the phrase in its heading."""
+    pattern = _pattern(phrase)
+    return any(pattern.search(each.heading) for each in passages)
 
 
 def matches(phrase: str, passages: Iterable[Passage]) -> list[Passage]:
@@ -79,18 +98,18 @@ def _pattern(phrase: str) -> re.Pattern[str]:
     return re.compile(r"(?<![^\W_])" + r"[\s._-]*".join(words), re.IGNORECASE)
 
 
-def listing(phrase: str, found: Sequence[Passage], width: int) -> str:
-    """List the first matches, each with an excerpt and the command that prints it."""
-    title = f"# {len(found)} sections match"
+def listing(kind: str, phrase: str, found: Sequence[Passage], width: int) -> str:
+    """List the first matches, each with an excerpt and the command that shows it."""
+    title = f"# {kind}: {len(found)} {'match' if len(found) == 1 else 'matches'}"
     if len(found) > MOST_LISTED:
         title += f"; these are the first {MOST_LISTED}"
     pattern = _pattern(phrase)
     entries = [title]
     for passage in found[:MOST_LISTED]:
-        lines = [passage.heading]
+        lines = textwrap.wrap(passage.heading, width)
         if excerpt := _excerpt(passage.text, pattern, width - 2):
             lines.append(f"  {excerpt}")
-        lines.append(f"  modelcheck explain {passage.address}")
+        lines.append(f"  modelcheck {passage.command} {passage.address}")
         entries.append("\n".join(lines))
     return "\n\n".join(entries)
 

@@ -75,6 +75,26 @@ def test_a_word_lists_the_section_that_covers_it(phrase: str, address: str) -> N
     assert max(map(len, ran.out.splitlines())) <= 100
 
 
+@pytest.mark.parametrize(
+    ("phrase", "command"),
+    [
+        ("one leader per epoch", "check fencing/tas_epoch"),
+        ("exactly-once sink", "check exactly_once/two_phase_sink"),
+        ("effective leader", "check fencing/tas_epoch"),
+        ("FLP", "tour 3.3"),
+    ],
+)
+def test_a_main_subject_leads_first_to_a_protocol_or_the_tour(phrase: str, command: str) -> None:
+    assert f"  modelcheck {command}" in run("explain", phrase).out.splitlines()[:5]
+
+
+def test_a_protocol_is_not_found_by_what_it_leaves_out() -> None:
+    text = "## A lock.\n##\n## It has a\n## lease.\n##\n## Not modelled: time.\nprotocol Queue\n"
+    lock = [search.protocol("lock", text)]
+    phrases = ["lock", "a lease", "time", "queue"]
+    assert [each for each in phrases if search.matches(each, lock)] == ["lock", "a lease"]
+
+
 def test_the_only_match_is_printed() -> None:
     assert run("explain", "generateName").out.startswith("# Kubernetes watches\n")
 
