@@ -150,6 +150,9 @@ _KAFKA = "streams/kafka_transactions"
 _ISSUED = "  forall m in network.unverified: is_issued(m.producer_epoch)"
 
 TABLES = (
+    Table(
+        "readme", ("verdict",), (system("fencing/tas_epoch"), system("exactly_once/two_phase_sink"))
+    ),
     Table("systems", ("verdict",), (system("consensus/raft"), system("consensus/zab"))),
     Table(
         "watch",

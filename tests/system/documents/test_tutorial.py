@@ -11,8 +11,11 @@ from __future__ import annotations
 import re
 import shlex
 import shutil
+import subprocess
+import sys
 from functools import partial
 from pathlib import Path
+from urllib.request import ProxyHandler, build_opener
 
 import pytest
 
@@ -45,10 +48,8 @@ def changed(text: str, diff: str) -> str:
     return text
 
 
-def transcript(left_out: tuple[str, ...], command: re.Match[str]) -> str:
-    """The command as the page should show it. It is not run if it begins with one of `left_out`."""
-    if command["words"].startswith(left_out):
-        return command[0]
+def transcript(command: re.Match[str]) -> str:
+    """The command as the page should show it."""
     words = shlex.split(command["words"])
     done = run(*words)
     output = command["output"]
@@ -58,11 +59,11 @@ def transcript(left_out: tuple[str, ...], command: re.Match[str]) -> str:
     return f"{command['call']}{output}{code}"
 
 
-def follow(file: Path, block: re.Match[str], left_out: tuple[str, ...] = ()) -> str:
+def follow(file: Path, block: re.Match[str]) -> str:
     """Do what the block says; the block as the page should show it."""
     kind, text = block["kind"], block["text"]
     if kind == "console":
-        return f"```console\n{COMMAND.sub(partial(transcript, left_out), text)}```"
+        return f"```console\n{COMMAND.sub(transcript, text)}```"
     before = file.read_text("utf-8") if file.exists() else ""
     if kind == "diff":
         file.write_text(changed(before, text), "utf-8")
@@ -84,28 +85,57 @@ def test_a_reader_who_follows_the_tutorial_sees_what_it_shows(
         assert path.read_text("utf-8") == text
 
 
-@pytest.mark.parametrize(
-    "left_out",
-    [
-        # `test_readme.py` proves the same file for the guide, and an audit takes about a minute.
-        pytest.param(("audit docs/", "prove docs/"), id="quick commands"),
-        pytest.param((), id="all commands", marks=pytest.mark.nightly),
-    ],
-)
-def test_a_reader_who_follows_the_readme_sees_what_it_shows(
-    left_out: tuple[str, ...], tmp_path: Path, monkeypatch: pytest.MonkeyPatch, accept: bool
-) -> None:
-    monkeypatch.chdir(tmp_path)
-    shutil.copytree(ROOT / "docs" / "examples", "docs/examples")
-    text = BLOCK.sub(partial(follow, ELECTION, left_out=left_out), README.read_text("utf-8"))
+def test_a_reader_who_follows_the_readme_sees_what_it_shows(here: Path, accept: bool) -> None:
+    text = BLOCK.sub(partial(follow, ELECTION), README.read_text("utf-8"))
     if accept:
         README.write_text(text, "utf-8")
     assert README.read_text("utf-8") == text
 
 
-def test_the_pipeline_in_the_readme_is_that_of_its_file() -> None:
-    shown = README.read_text("utf-8").partition("```model file=clicks.model\n")[2].split("```")[0]
-    assert shown and shown in (ROOT / "docs" / "examples" / "clicks.model").read_text("utf-8")
+def test_the_invariants_in_the_readme_are_those_of_their_files() -> None:
+    quotations = re.findall(r"(?s)```model file=(\S+)\n(.*?)```", README.read_text("utf-8"))
+    assert len(quotations) == 2
+    for name, text in quotations:
+        assert text in (ROOT / name).read_text("utf-8")
+
+
+def in_readme(pattern: str) -> re.Match[str]:
+    found = re.search(pattern, README.read_text("utf-8"), re.DOTALL)
+    assert found is not None
+    return found
+
+
+@pytest.fixture
+def broken_sink(project: pytest.Pytester) -> None:
+    """Copy and edit the sink in an empty project, as the README says."""
+    original, copy, diff = in_readme(r"copy `(\S+)` to `(\S+)`.*?```diff \S+\n(.*?)```").groups()
+    (project.path / copy).write_text(changed((ROOT / original).read_text("utf-8"), diff), "utf-8")
+
+
+@pytest.mark.usefixtures("broken_sink")
+def test_pytest_fails_on_the_broken_sink_as_the_readme_shows(project: pytest.Pytester) -> None:
+    arguments, shown, code = in_readme(r"\$ pytest (.*?)\n(.*?)\$ echo \$\?\n(\d)").groups()
+    ran = project.runpytest_subprocess(*arguments.split())
+    assert ran.ret == int(code)
+    assert same(shown, ran.stdout.str())
+
+
+@pytest.mark.nightly
+@pytest.mark.usefixtures("broken_sink")
+@pytest.mark.parametrize(
+    "arguments", re.findall(r"`modelcheck browse (.*?)`", README.read_text("utf-8"))
+)
+def test_a_browse_command_of_the_readme_shows_the_duplicate(arguments: str) -> None:
+    shutil.copytree(ROOT / "counterexamples", "counterexamples")
+    command = [sys.executable, "-m", "modelcheck", "browse", *arguments.split(), "--no-open"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
+        try:
+            words = (word for line in server.stdout for word in line.split())
+            address = next(word for word in words if word.startswith("http://"))
+            with build_opener(ProxyHandler({})).open(address) as page:
+                assert "NoDuplicate fails" in page.read().decode()
+        finally:
+            server.kill()
 
 
 def test_the_picture_in_the_readme_is_that_of_its_example(tmp_path: Path, accept: bool) -> None:

@@ -23,13 +23,6 @@ def test_an_example_works_as_its_page_shows(example: Example, accept: bool) -> N
     test_readme.test_a_command_prints_what_the_document_shows(commands, accept)
 
 
-def test_the_main_readme_shows_what_the_guide_to_redelivery_shows() -> None:
-    """`test_readme.py` then covers it."""
-    readme = test_readme.blocks("console", [test_readme.ROOT / "README.md"])
-    (shown,) = [text for _, _, text in readme if "examples." in text]
-    assert shown in (test_readme.ROOT / "docs/how-to/exactly-once.md").read_text("utf-8")
-
-
 def test_every_example_is_in_the_catalog() -> None:
     folders = {path.parent.name for path in FOLDER.glob("*/adapter.py")}
     assert folders == {example.name for example in EXAMPLES}

@@ -116,11 +116,9 @@ def test_the_example_service_works_as_its_page_shows(accept: bool) -> None:
     test_readme.test_a_command_prints_what_the_document_shows(test_readme.commands([PAGE]), accept)
 
 
-def test_the_guide_and_the_readme_quote_the_example() -> None:
+def test_the_guide_quotes_the_example() -> None:
     source = "".join(each.read_text("utf-8") for each in PAGE.parent.glob("*.py"))
-    readme = (test_readme.ROOT / "README.md").read_text("utf-8")
     code = [text for *_, text in test_readme.blocks("python", [GUIDE])]
-    code.append(readme.split("```python file=no_server.py\n")[1].split("```")[0])
     assert [each for each in code if each not in source] == []
     page = PAGE.read_text("utf-8").replace("\nE   ", "\n")
     reports = [text for *_, text in test_readme.blocks("text", [GUIDE])]

@@ -21,7 +21,7 @@ def lines() -> list[str]:
 
 def test_one_line_installs_and_runs_the_main_job_and_another_the_tests() -> None:
     use, test = lines()
-    assert use.endswith("activate && pip install . && modelcheck new lease")
+    assert use.endswith("activate && pip install --prefer-binary . && modelcheck new lease")
     assert test.endswith("-e '.[test]' && .venv/bin/pytest")
 
 
