@@ -74,6 +74,8 @@ class Recording:
         place = PurePath(called)
         directory = self.into.joinpath(*(p for p in place.parts if p not in ("..", place.anchor)))
         left = set(file)
+        if not names:  # the record of a renamed check must not be in the way of its new one
+            self._keep_only(left, directory, called)
         written: list[PropertyResult] = []
         others: list[str] = []
         chosen, columns = chosen_checks(file, names)
@@ -104,10 +106,7 @@ class Recording:
                 self._remove(directory, name, but=made)
                 written += shown
         if not names and not interruption.acknowledge():
-            for path, each in known(directory):
-                if each.file == called and each.check not in left:
-                    with self.out.guarded(f"removing {path.as_posix()}"):
-                        self._remove(path.parent, path.stem)
+            self._keep_only(left, directory, called)
         phrases = [f"recorded {_counted(written)}"] if written or not others else []
         if others:
             phrases.append(f"not recorded: {', '.join(others)}")
@@ -131,6 +130,13 @@ class Recording:
         for name, text in texts.items():
             with rejecting_unwritable(directory / name):
                 write_sealed(self.into, directory / name, text.encode())
+
+    def _keep_only(self, checks: Collection[str], directory: Path, file: str) -> None:
+        """Delete the records of a file's other checks."""
+        for path, each in known(directory):
+            if each.file == file and each.check not in checks:
+                with self.out.guarded(f"removing {path.as_posix()}"):
+                    self._remove(path.parent, path.stem)
 
     def _remove(self, directory: Path, check: str, but: Collection[str] = ()) -> None:
         """Delete what was recorded of a check, unless the user has edited it."""

@@ -349,3 +349,7 @@ def test_two_records_whose_names_differ_only_in_case_are_rejected(here: Path) ->
     result = call("record", "lamp.model")
     assert result.code == 2 and "nofence.json` and `noFence.json`" in result.both
     assert [path.name for path in here.rglob("*.json")] == ["noFence.json"]
+
+    (here / "lamp.model").write_text(model.replace("noFence", "other"), "utf-8")
+    assert call("record", "lamp.model").code == 0
+    assert {path.name for path in here.rglob("*.json")} == {"nofence.json", "other.json"}
