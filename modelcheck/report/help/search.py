@@ -62,7 +62,7 @@ def protocol(name: str, text: str) -> Passage:
     heading, *others = (" ".join(each.split()) for each in paragraphs)
     # A protocol is no answer to a question about what it leaves out.
     modelled = (each.partition("Not modelled:")[0] for each in others)
-    return Passage(heading, "\n".join(modelled), name, "check")
+    return Passage(heading, "\n".join([*modelled, name]), name, "check")
 
 
 def is_heading(phrase: str, passages: Iterable[Passage]) -> bool:

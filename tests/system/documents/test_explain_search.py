@@ -81,6 +81,7 @@ def test_a_word_lists_the_section_that_covers_it(phrase: str, address: str) -> N
         ("one leader per epoch", "check fencing/tas_epoch"),
         ("exactly-once sink", "check exactly_once/two_phase_sink"),
         ("effective leader", "check fencing/tas_epoch"),
+        ("two_phase_sink", "check exactly_once/two_phase_sink"),
         ("FLP", "tour 3.3"),
     ],
 )
