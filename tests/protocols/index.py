@@ -50,7 +50,8 @@ SYSTEMS = """\
 ## What is proved
 
 Each name leads to the sizes, assumptions and evidence behind its row. The first proof takes
-seconds, and the largest take minutes.
+seconds, and the largest take minutes. Before you read the model of a real sink, read
+[the small one](exactly_once/two_phase_sink.model): `modelcheck prove exactly_once/two_phase_sink`.
 """
 
 MODELS = """\

@@ -31,6 +31,12 @@ def test_a_system_passes_its_audit(name: str) -> None:
     assert audit and not audit.warnings, modelcheck.describe(audit)
 
 
+@pytest.mark.nightly
+def test_the_sink_of_the_readme_passes_its_audit_without_a_waiver() -> None:
+    audit = modelcheck.audit("exactly_once/two_phase_sink")
+    assert audit and not audit.findings, modelcheck.describe(audit)
+
+
 @pytest.mark.sample(2)
 @pytest.mark.parametrize(
     "path",

@@ -15,7 +15,7 @@ from .tour import output
 COMMANDS = list(dict.fromkeys(re.findall(r"`modelcheck ([^`]+)`", PAGE.read_text("utf-8"))))
 
 PROOFS_OF_SYSTEMS = {f"prove {name}" for name in SYSTEMS}
-"""These take minutes, and `test_proofs.py` runs them, one proof at a time."""
+"""Together these take minutes, and `test_proofs.py` runs them, one proof at a time."""
 
 
 @pytest.mark.xdist_group("shipped")  # one process loads each file once

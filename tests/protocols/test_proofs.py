@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import re
+import json
 from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
@@ -85,7 +85,11 @@ def sampled_by_size(small: int, large: int, cases: Iterable[Any]) -> list[Any]:
 def test_a_shipped_proof_proves(path: Path, name: str) -> None:
     file = f"{path.parent.name}/{path.stem}"
     if file in SYSTEMS:  # protocols/README.md shows their commands
-        assert re.match(rf"PASS  {name} ", output(f"prove {file}", name))
+        (report,) = json.loads(output(f"prove {file}", name, "--format=json"))["files"]
+        (proof,) = report["proofs"]
+        assert proof["verdict"] == "proved" and proof["nonvacuous_instance"] is not None
+        for line in proof["arguments"]:
+            assert {query["answer"] for query in line["queries"]} == {"proved"}
     else:
         proof_checks.is_proved(path, name)
 

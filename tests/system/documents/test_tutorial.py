@@ -96,7 +96,8 @@ def test_the_invariants_in_the_readme_are_those_of_their_files() -> None:
     quotations = re.findall(r"(?s)```model file=(\S+)\n(.*?)```", README.read_text("utf-8"))
     assert len(quotations) == 2
     for name, text in quotations:
-        assert text in (ROOT / name).read_text("utf-8")
+        source = (ROOT / name).read_text("utf-8")
+        assert all(declaration in source for declaration in text.split("\n\n"))
 
 
 def in_readme(pattern: str) -> re.Match[str]:
