@@ -33,7 +33,7 @@ def seconds_for(path: Path) -> tuple[float, float]:
 
 def main(names: list[str]) -> None:
     """Print the times for all the files together, as JSON."""
-    starters = Path(modelcheck.__file__).with_name("starters")
+    starters = Path(modelcheck.__file__).with_name("frontends") / "starters"
     figures = {"files s": 0.0, "checks s": 0.0}
     for name in names:
         path = shipped.find(name) if "/" in name else starters / f"{name}.model"

@@ -22,7 +22,7 @@ from tests.searching import plain_search
 from .project import Project
 
 LIBRARY = shipped.specs_directory()
-STARTERS = Path(modelcheck.__file__).with_name("starters")
+STARTERS = Path(modelcheck.__file__).with_name("frontends") / "starters"
 
 LIMITS = Limits(states=30)
 """A search ends after a whole level, so its counts do not depend on the order of the actions."""

@@ -73,7 +73,7 @@ class Project:
 class Variant:
     """A project that must have the same results as the one from which it was made.
 
-    kind       what was changed, without names; failures are grouped by it
+    kind       what was changed, without names
     detail     the names that were involved
     new_name   translates the name of a check, property or assumption of the original
     may_clash  whether the language allows the variant to be rejected for a clash of names
