@@ -27,14 +27,15 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     )
 
 
-def _seconds() -> float:
+def cpu_seconds() -> float:
+    """The processor time of this process, and of the children that it has waited for."""
     times = os.times()
     return times.user + times.system + times.children_user + times.children_system
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_protocol(item: pytest.Item) -> None:
-    item.stash[_STARTED] = _seconds()
+    item.stash[_STARTED] = cpu_seconds()
 
 
 @pytest.hookimpl(wrapper=True)
@@ -44,7 +45,7 @@ def pytest_runtest_makereport(
     report = yield
     if report.when == "teardown":
         # A worker sends all attributes of a report to the main process.
-        report.processor_seconds = _seconds() - item.stash[_STARTED]
+        report.processor_seconds = cpu_seconds() - item.stash[_STARTED]
     return report
 
 

@@ -17,6 +17,16 @@ from pathlib import Path, PurePosixPath
 
 import pytest
 
+_OPTIONS_THAT_LEAVE_OUT_TESTS = (
+    "keyword",
+    "deselect",
+    "ignore",
+    "ignore_glob",
+    "lf",
+    "stepwise",
+    "setuponly",
+)
+
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     group = parser.getgroup("resuming", "long runs")
@@ -30,8 +40,8 @@ def pytest_configure(config: pytest.Config) -> None:
         if option.resume:
             raise pytest.UsageError("--resume needs --record")
         return
-    selects_tests = option.keyword or option.deselect or option.ignore or option.lf
-    if selects_tests or not all(Path(each).is_dir() for each in config.args):
+    leaves_out_tests = any(getattr(option, name, None) for name in _OPTIONS_THAT_LEAVE_OUT_TESTS)
+    if leaves_out_tests or not all(Path(each).is_dir() for each in config.args):
         raise pytest.UsageError("--record needs whole directories")
     if hasattr(config, "workerinput"):
         # A worker that replaces a dead one must collect the same tests, so none reads the file.
@@ -108,6 +118,8 @@ class Recorder:
         directory = directory_of(report.nodeid)
         if report.failed:
             self.failed.add(directory)
+            self.passed.pop(directory, None)  # a worker can die after the end of its last test
+            self._save()
         if report.when == "teardown":
             self.unfinished[directory] -= 1
             if self.unfinished[directory] == 0 and directory not in self.failed:

@@ -114,9 +114,10 @@ def pytest_runtest_makereport(
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
     report = yield
     fixtures = getattr(item, "funcargs", None) or {}
-    if report.failed and "new_seeds" in fixtures:
+    seeds = fixtures.get("new_seeds")
+    if report.failed and seeds is not None and seeds.current is not None:
         # With workers, pytest-xdist appends the name of the test's group to its id.
         test = item.nodeid.partition("@")[0]
-        command = f"pytest '{test}' --seed {fixtures['new_seeds'].current}"
+        command = f"pytest '{test}' --seed {seeds.current}"
         report.sections.append(("to repeat the failing case", command))
     return report

@@ -17,7 +17,7 @@ from modelcheck.engines.native.process_count import process_count
 QUICK = "not slow and not nightly and not release"
 
 _BYTES_PER_WORKER = 1 << 30
-"""To collect the tests takes a quarter of this, and some tests start further processes."""
+"""Collecting the tests takes a quarter of this, and some tests start further processes."""
 
 
 def worker_count() -> int:

@@ -27,6 +27,9 @@ _PYTEST = (sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider")
 _LONGEST_TURN = 60.0
 """In seconds: long enough to pay for starting pytest, and far below the timeout of a test."""
 
+_HANG_SECONDS = 900
+"""Above the timeout of a test, which does not cover the start and the end of the process."""
+
 
 @frozen
 class Turn:
@@ -52,7 +55,7 @@ class Fuzzer:
 
 def find_fuzzers(name: str) -> list[str]:
     """Return the ids of the fuzzers below `tests/` that contain `name`."""
-    # To collect only these files saves most of the time.
+    # Collecting only these files saves most of the time.
     files = [
         path
         for path in sorted(Path("tests").rglob("test_*.py"))
@@ -74,10 +77,20 @@ def take_turn(test: str, seed: int, seconds: float) -> Turn:
         seed_file.write_text(str(seed), "utf-8")  # Hypothesis draws all its examples from this one
         options = [f"--seed={seed}", f"--random-seconds={seconds}", f"--seed-file={seed_file}"]
         command = [*_PYTEST, "--tb=short", f"--basetemp={folder}/files", *options, test]
-        done = subprocess.run(command, capture_output=True, text=True, errors="replace")
+        failure = _failure_of(command)
         last_seed = int(seed_file.read_text("utf-8") or seed)
-    failure = None if done.returncode == pytest.ExitCode.OK else done.stdout + done.stderr
     return Turn(last_seed, time.monotonic() - started, failure)
+
+
+def _failure_of(command: Sequence[str]) -> str | None:
+    """Run pytest, and return its output unless it passes."""
+    try:
+        done = subprocess.run(command, capture_output=True, timeout=_HANG_SECONDS)
+    except subprocess.TimeoutExpired as expired:
+        return str(expired)
+    if done.returncode == pytest.ExitCode.OK:
+        return None
+    return (done.stdout + done.stderr).decode(errors="replace")
 
 
 def share_time(fuzzers: Sequence[Fuzzer], seconds: float) -> None:

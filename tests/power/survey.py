@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Generator
 from pathlib import Path
 
 import pytest
 
+from tests.processor_time import cpu_seconds
+
 from . import planting
 from .records import Folder, Surveyed
-
-
-def cpu_seconds() -> float:
-    """The processor time of this process and of the children that it has waited for."""
-    return sum(os.times()[:4])
 
 
 def name_of(item: pytest.Item) -> str:
