@@ -1,6 +1,6 @@
 """Decides which searches one `check` block needs, and has the engines run them.
 
-`search.py` searches the check and follows its scenarios. Most other modules search it again with a
+`search.py` searches the check and follows its scenarios. Most other files search it again with a
 change: larger or smaller sizes (`grow.py`, `smaller_instances.py`), the cells of a matrix
 (`matrix.py`), fewer faults to find the causes of a failure (`faults/`), or other arguments for its
 modules (`variants/`).

@@ -1,6 +1,6 @@
 """Tests a real system: by driving its code, or by reading what it recorded.
 
-drive/      `modelcheck drive`: calls real code, overlaps the calls, and redelivers messages
+drive/      `modelcheck drive`: calls real code, overlaps or kills calls, and redelivers messages
 logs/       `modelcheck conform`: whether a run of the model explains a log
 histories/  `modelcheck conform --object`: whether a recorded history is linearizable
 records/    reads the JSON lines of logs and histories

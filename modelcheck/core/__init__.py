@@ -1,4 +1,4 @@
-"""The data types that all other packages share: what a model is, and what a result is.
+"""The data types that the packages above share: what a model is, and what a result is.
 
 model/            types, expressions, statements, values, models and proofs; start at `model.py`
 analysis/         static analyses of a model, such as the variables that an action reads

@@ -6,6 +6,6 @@ api/              the public functions, such as `modelcheck.check`
 pytest_plugin.py  runs each check and proof of a `.model` file as a test
 browse/           the interactive page for a counterexample, and its server
 lsp/              the language server for editors
-running/          takes a whole file through its checks or proofs, in the same way for all of these
+running/          takes a whole file through its checks or proofs, for commands, the API and pytest
 starters/         the models that `modelcheck new` copies
 """
