@@ -19,6 +19,7 @@ from tests.uncached import uncached
 
 pytest_plugins = [
     "pytester",
+    "tests.markers",
     "tests.seeds",
     "tests.samples",
     "tests.selection",

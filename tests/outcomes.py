@@ -15,7 +15,7 @@ from attrs import evolve
 from modelcheck.core.model.model import Check, Model
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.engines.native.budget import current_budget
-from modelcheck.engines.native.lower.program import Program, lower
+from modelcheck.engines.native.lower.program import Program
 from modelcheck.engines.native.search import prepare, stepper
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import Limits
@@ -49,6 +49,7 @@ def differences(native: Outcome, reference: Outcome) -> Iterator[str]:
 def written_once() -> Iterator[None]:
     """Searches of the very same model share its code, which takes longer to write than to run."""
     known: dict[tuple[object, ...], tuple[Model, Program]] = {}
+    lower = prepare.lower  # so that nested blocks share their code too
 
     def lower_once(model: Model, *how: Any, **more: Any) -> Program:
         key = (id(model), *how, *more.items())

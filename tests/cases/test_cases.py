@@ -15,7 +15,7 @@ from modelcheck.language.loading import loader
 from modelcheck.report.trace.violation import report
 from modelcheck.support.limits import Limits
 from tests.differential.native.agreement import compare as compare_states
-from tests.outcomes import NEVER, compare
+from tests.outcomes import NEVER, compare, written_once
 from tests.searching import plain_search
 
 FILES = sorted(Path(__file__).parent.glob("*.model"))
@@ -38,24 +38,31 @@ SLOW = (
     "proof_non_vacuity_query_too_slow",
     "proof_rank_needs_six_members",
     "proof_rank_raised_above_small_sizes",
-    "proof_watch_has_no_proof",
-    "proof_watch_with_informers",
+    "proof_reads_a_polled_record",
     "reach_finds_no_cycle",
+    "topic_ends_with_a_gap",
     "topic_log_written_by_hand",
+    "topic_resets_an_offset_that_retention_deleted",
     "two_updates_of_one_set",
     "unrelated_name_switches_a_fault_on",
-    "watch_renews_a_lease_forever",
+    "wide_element_of_a_collection_without_capacity",
     "wide_states_with_loops",
     "work_queue_redrives_each_dead_letter",
 )
 """These take seconds each, so a plain `pytest` leaves them to CI."""
 
+NIGHTLY = ("proof_watch_has_no_proof", "proof_watch_with_informers", "watch_renews_a_lease_forever")
+"""These take longer still, and are no regression tests of a wrong verdict."""
+
+MARKS = dict.fromkeys(SLOW, pytest.mark.slow) | dict.fromkeys(NIGHTLY, pytest.mark.nightly)
+
 
 @pytest.mark.parametrize(
     "path",
-    [pytest.param(path, marks=[pytest.mark.slow] if path.stem in SLOW else []) for path in FILES],
+    [pytest.param(path, marks=MARKS.get(path.stem, ())) for path in FILES],
     ids=lambda path: path.stem,
 )
+@written_once()
 def test_case(path: Path) -> None:
     file = loader.load_file(path)
     assert file.checks, "a case says in a check what is right"

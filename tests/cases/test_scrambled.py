@@ -31,7 +31,7 @@ def compare_with_scrambled(files: list[Path], cache: Path) -> None:
         assert scrambled["files"][path.stem] == verdicts(path), path.name
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_inferred_bounds_grow_whatever_the_messages_say(tmp_path: Path) -> None:
     compare_with_scrambled(sorted(HERE.glob("inferred_*.model")), tmp_path)
 

@@ -17,7 +17,7 @@ from modelcheck.engines.native.shape import Tuning
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import Limits, StopReason
 from tests.fuzz.generate.drawn import draft
-from tests.markers import nightly_after, release_after
+from tests.markers import release_after
 from tests.outcomes import written_once
 from tests.seeds import NewSeeds
 
@@ -59,8 +59,9 @@ def agrees(seed: int) -> bool:
     return found.stats.measured is not None and found.stats.measured.disk is not None
 
 
+@pytest.mark.nightly
 @pytest.mark.sample(4)
-@pytest.mark.parametrize("block", release_after(4, nightly_after(1, range(40))))
+@pytest.mark.parametrize("block", release_after(4, range(40)))
 def test_generated_models_agree(block: int) -> None:
     on_disk = [agrees(seed) for seed in range(1 + 6 * block, 7 + 6 * block)]
     assert any(on_disk) or block > 0

@@ -115,6 +115,7 @@ def is_decided(seed: int) -> bool | None:
     return is_refuted(wrong)
 
 
+@pytest.mark.nightly
 def test_what_happens_is_never_refuted_and_what_does_not_mostly_is() -> None:
     decided = [is_decided(seed) for seed in range(30)]
     assert decided.count(True) > 2 * decided.count(False)

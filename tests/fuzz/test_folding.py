@@ -75,6 +75,7 @@ def test_errors_limits_and_triggers_stay(declaration: str) -> None:
     assert_same(load(COUNTER.format(declaration))["only"])
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("engine", "seeds"),
     [

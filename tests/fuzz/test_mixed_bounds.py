@@ -159,7 +159,7 @@ def assert_agreement(seed: int) -> None:
     compare(model, states=6, written=[random.choice([0, 2])])
 
 
-@pytest.mark.parametrize("seed", nightly_after(5, range(20)))
+@pytest.mark.parametrize("seed", nightly_after(1, range(20)))
 def test_the_engines_agree_on_mixed_bounds(seed: int) -> None:
     assert_agreement(seed)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.markers import nightly_after, release_after
+from tests.markers import release_after
 from tests.seeds import NewSeeds
 
 from .nested import agree
@@ -12,7 +12,8 @@ from .nested import agree
 BATCH = 5
 
 
-@pytest.mark.parametrize("first", release_after(6, nightly_after(3, range(0, 60, BATCH))))
+@pytest.mark.nightly
+@pytest.mark.parametrize("first", release_after(6, range(0, 60, BATCH)))
 def test_models_of_nested_values_agree(first):
     for seed in range(first, first + BATCH):
         agree(seed)

@@ -50,6 +50,7 @@ def compare(seed: int) -> Counter[str]:
     return seen
 
 
+@pytest.mark.nightly
 def test_runs_of_generated_protocols_find_only_real_violations() -> None:
     assert len(sum(map(compare, range(6)), Counter[str]())) > 1
 

@@ -79,6 +79,7 @@ def random_stages(seed: int) -> str:
     )
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("engine", "seeds"),
     [

@@ -17,7 +17,7 @@ FILES = sorted(f"{path.parent.name}/{path.stem}" for path in PROTOCOLS.rglob("*.
 """Every shipped protocol, by the name with which the command line finds it."""
 
 SYSTEMS = sorted({name for rows in SECTIONS.values() for _, name, _ in rows})
-"""The models of docs/generated/systems.md. CI runs the main check and safety proofs of each."""
+"""The models of docs/generated/systems.md. CI runs the main check of each."""
 
 SAMPLE = (
     "consensus/needless_elections",
@@ -27,7 +27,7 @@ SAMPLE = (
     "zoo/standby_master",
     "zoo/unfinished_proposal",
 )
-"""Small protocols of which CI runs every check, and compares every record and generated page."""
+"""Small protocols from which CI takes its cases of a test of all protocols."""
 
 
 def path_of(name: str) -> Path:

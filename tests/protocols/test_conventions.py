@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from tests.lint import lint
 
 from .catalog import FILES
@@ -9,6 +11,7 @@ from .mechanisms import PROTOCOLS, Claim, claims, expected, shipped_protocol
 from .test_protocols import failures
 
 
+@pytest.mark.nightly
 def test_the_shipped_protocols_follow_the_conventions() -> None:
     lint(FILES, describes_itself_and_its_failing_checks)
     provable = [file for file in FILES if file.startswith(("fencing/", "commit/", "consensus/"))]

@@ -50,6 +50,7 @@ def test_the_index_leads_to_every_page_and_to_no_record() -> None:
     assert all(path.suffix == ".md" and path.is_file() for path in targets)
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize("file", SHOWN)
 def test_a_record_opens_without_a_search_and_its_page_is_current(
     file: str, monkeypatch: pytest.MonkeyPatch
@@ -66,6 +67,7 @@ def test_a_record_opens_without_a_search_and_its_page_is_current(
         assert {path.name: path.read_text("utf-8") for path in written} == made, REDRAW
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("file", SHOWN)
 def test_a_record_is_what_a_search_gives_now(file: str) -> None:
     for each in exhibits_of(file):
@@ -81,6 +83,7 @@ def test_a_record_is_what_a_search_gives_now(file: str) -> None:
             assert (finding(opened), opened.reason) == (finding(searched), searched.reason)
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("file", sweep())
 @pytest.mark.timeout(1800)
 def test_a_trace_fits_80_columns_and_a_long_one_has_at_most_four_lines_a_step(file: str) -> None:

@@ -179,6 +179,7 @@ def pipeline_with(stage: str) -> File:
     return load(PIPELINE.replace("STAGE", stage), "one_stage.model")
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(("stage", "symptoms"), cases())
 def test_a_setting_has_exactly_these_symptoms(stage: str, symptoms: set[str]) -> None:
     found = plain_search(pipeline_with(stage)["all"], engine="reference", keep_going=True)
@@ -199,6 +200,7 @@ def test_what_the_vendor_rejects_is_an_error(stage: str, reason: str) -> None:
         pipeline_with(stage)["all"]
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("file", "stage"),
     [

@@ -61,6 +61,7 @@ def test_the_matrix_has_the_cells_of_the_comparison() -> None:
     )
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     "place",
     [
@@ -81,6 +82,7 @@ def test_a_cell_has_the_verdict_of_the_essay(place: tuple[str, str, str]) -> Non
         assert found[DUPLICATES].verdict is Verdict.HOLDS
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize(
     ("check", "engine"),
     [

@@ -7,6 +7,7 @@ import pytest
 from tests.command import run
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("file", "check", "found"),
     [

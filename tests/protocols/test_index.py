@@ -18,6 +18,7 @@ PROOFS_OF_SYSTEMS = {f"prove {name}" for name in SYSTEMS}
 """Together these take minutes, and `test_proofs.py` runs them, one proof at a time."""
 
 
+@pytest.mark.nightly
 @pytest.mark.xdist_group("shipped")  # one process loads each file once
 def test_the_page_says_what_the_tour_and_the_files_say() -> None:
     assert PAGE.read_text("utf-8") == page(), "run `python -m tests.protocols.index`"

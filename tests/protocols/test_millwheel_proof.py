@@ -48,6 +48,7 @@ def test_no_loss_follows_from_an_existential_lemma() -> None:
     assert result.verdict is ProofVerdict.PROVED, result
 
 
+@pytest.mark.nightly
 def test_a_false_existential_lemma_is_not_proved_without_the_facts_about_sizes() -> None:
     """If the production needs a write of its own, `commit` adds no witness."""
     text = (PROTOCOLS / "streams" / "millwheel.model").read_text("utf-8") + PROOF

@@ -31,6 +31,7 @@ FAULTS = {
 }
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("name", nightly_if(lambda name: name not in ("sql", "topic"), FAULTS))
 def test_every_fault_happens_by_default_in_a_small_search(name: str) -> None:
     file = modelcheck.load(FOLDER / f"{name}.model")

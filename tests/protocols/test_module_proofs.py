@@ -44,6 +44,7 @@ def test_every_module_has_a_proof_that_uses_the_result_of_every_operation() -> N
     assert used == {name for name, template in shipped().items() if template.members}
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     "name",
     nightly_if(lambda name: name not in ("rpc", "small_modules", "sql"), [e.stem for e in FILES]),

@@ -70,6 +70,7 @@ def test_no_broken_check_is_overlooked(name: str) -> None:
     assert broken_checks(name) == [each for each in file if expected_failures(file, each)] != []
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize(("name", "check"), variants())
 def test_the_proof_of_a_broken_variant_is_violated(name: str, check: str) -> None:
     file = shipped_protocol(name)

@@ -51,11 +51,9 @@ RAFT = path_of("consensus/raft")
 ZAB = path_of("consensus/zab")
 """For the same reason, `test_needed_rules.py` asks one query of each of its broken variants."""
 PROGRESS = "Progress"
-"""The name of a system's proof by rank. It takes 15 seconds or more, so CI leaves it out."""
-
-
-def in_ci_if_system(path: Path) -> list[pytest.MarkDecorator]:
-    return [] if path in map(path_of, SYSTEMS) else [pytest.mark.nightly]
+"""The name of a system's proof by rank."""
+IN_CI = "kafka_streams_v2-AnySize"
+"""One stream system's proof of exactly-once. `test_guarantees.py` has three small proofs."""
 
 
 def nightly_if_sample(path: Path) -> pytest.MarkDecorator:
@@ -80,7 +78,7 @@ def sampled_by_size(small: int, large: int, cases: Iterable[Any]) -> list[Any]:
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize(
     ("path", "name"),
-    nightly_if(lambda case: case.values[1] == PROGRESS, proofs(PROVED, in_ci_if_system)),
+    nightly_if(lambda case: case.id != IN_CI, proofs(PROVED)),
 )
 def test_a_shipped_proof_proves(path: Path, name: str) -> None:
     file = f"{path.parent.name}/{path.stem}"

@@ -54,6 +54,7 @@ def explained(folder: Path, lines: list[Line]) -> int:
     return result.explained - len(ELECTION)
 
 
+@pytest.mark.nightly
 def test_a_candidate_gives_way_to_a_leader_whose_log_does_not_match(tmp_path: Path) -> None:
     lines = [
         step("time_out", s="c"),
@@ -64,12 +65,14 @@ def test_a_candidate_gives_way_to_a_leader_whose_log_does_not_match(tmp_path: Pa
     assert explained(tmp_path, lines) == len(lines)
 
 
+@pytest.mark.nightly
 def test_two_equal_heartbeats_arrive_twice_but_not_three_times(tmp_path: Path) -> None:
     twice = [HEARTBEAT, received("accept_entries", "b"), received("count_ack", "a")]
     lines = [each for each in twice for _ in range(2)]
     assert explained(tmp_path, [*lines, received("accept_entries", "b")]) == len(lines)
 
 
+@pytest.mark.nightly
 def test_a_restart_may_keep_the_commit_index_but_not_raise_it(tmp_path: Path) -> None:
     lines = [*COMMIT, *(step("restart", {"a.commitIndex": n}, s="a") for n in (1, 0, 1))]
     assert explained(tmp_path, lines) == len(lines) - 1

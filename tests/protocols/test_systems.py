@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from modelcheck.core.results.proof_assumptions import assumptions
 from modelcheck.language.resolve.proof import open_proof
 
@@ -9,6 +11,7 @@ from .mechanisms import shipped_protocol
 from .systems import PAGE, page
 
 
+@pytest.mark.nightly
 def test_the_page_says_what_the_files_declare() -> None:
     assert PAGE.read_text("utf-8") == page(), "run `python -m tests.protocols.systems`"
 

@@ -41,6 +41,7 @@ REGENERATE = "run `python -m tests.protocols.tour`"
 HAN = re.compile(r"[\u4e00-\u9fff]")
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("section", nightly_after(SAMPLE, ENGLISH), ids=lambda each: each.number)
 def test_a_section_shows_a_run_and_its_change_comes_out_as_expected(section: Section) -> None:
     if section.run.startswith("matrix "):

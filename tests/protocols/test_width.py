@@ -25,6 +25,7 @@ def test_a_shipped_trace_fits() -> None:
     assert too_wide(shown) == []
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.parametrize("name", sweep())
 def test_every_result_line_and_counterexample_fits(name: str) -> None:
     file = shipped_protocol(name)

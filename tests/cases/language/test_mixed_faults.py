@@ -40,6 +40,7 @@ invariant NeedsTwoFaults                    # a gap, and retention that deletes 
 """
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "faults"),

@@ -50,6 +50,7 @@ def box(term: str = "true", update: str = "s.role := Idle", expected: str = "hol
     return BOX.format(term=term, update=update, expected=expected)
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "term", [*TRUE.strip().split("\n"), "if 1\n == 2\n then false\n else true"]
@@ -106,6 +107,7 @@ check c
 """
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("channel", ["set of Message", "set of Message up to 2", "bag of Message"])
 @pytest.mark.parametrize(

@@ -84,6 +84,7 @@ check c
 OWN_TURN = "and s.turn == n"
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("fairness", "guard", "expected"),

@@ -66,6 +66,7 @@ CHAINS = {
 }
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CHAINS)
 def test_all_engines_and_the_report_get_through_thirty_levels(name: str) -> None:

@@ -293,7 +293,7 @@ check everything
 """
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_the_output_is_the_same_byte_for_byte_whatever_python_s_hash_seed(tmp_path: Path) -> None:
     (tmp_path / "several.model").write_text(SEVERAL)
     said = set()

@@ -126,6 +126,7 @@ def test_without_faults_the_fenced_leader_has_13_states_and_loses_nothing(check:
     assert outcome["NoLostUpdate"].verdict is modelcheck.Verdict.HOLDS
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("check", "number"), [("fenced", 0), ("read_before_fence", 0), ("reused_token", 2)]
 )

@@ -31,6 +31,7 @@ from . import (
 from .common import Graph, Label, Predicate, Value, Values, blocks, livelocks, members, unmapped
 
 
+@pytest.mark.ci_cases(5)
 @pytest.mark.parametrize(
     ("graph", "counts"),
     [

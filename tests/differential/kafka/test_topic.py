@@ -54,6 +54,7 @@ def conform(model: Path, check: str, log: Path) -> LogResult:
     return modelcheck.conform(model, check, log, unlogged=UNLOGGED, reporter=NoHints())
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("check", CHECKS)
 def test_the_module_explains_the_recorded_sample(check: str) -> None:
     result = conform(MODEL, check, sample(check))

@@ -103,6 +103,7 @@ def compare_on_graphs(seeds: Iterable[int], engine: str) -> Counter[str]:
     return seen
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("engine", "seeds"), [("reference", range(100)), ("native", range(12))], ids=str
 )

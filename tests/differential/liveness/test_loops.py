@@ -116,6 +116,7 @@ def compare(seed: int, tmp_path: Path) -> None:
     assert ours.results == right.results, text
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 def test_random_models_have_the_loops_of_the_reference_engine(seed: int, tmp_path: Path) -> None:

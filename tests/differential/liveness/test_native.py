@@ -94,7 +94,7 @@ def counting_stuttering(check: Check) -> Check:
     return evolve(check, model=evolve(check.model, actions=actions))
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_random_graphs_in_which_self_loops_satisfy_fairness() -> None:
     changed = 0
     for seed in range(400, 406):
@@ -111,6 +111,7 @@ def test_random_graphs_in_which_self_loops_satisfy_fairness() -> None:
     assert changed
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.parametrize("seed", range(200, 206))
 def test_a_store_in_which_everything_collides(seed: int) -> None:
     _, _, check = random_case(seed, FORMULAS)
@@ -123,6 +124,7 @@ def test_a_store_in_which_everything_collides(seed: int) -> None:
         assert [f.trace for f in ours.results] == [f.trace for f in right.results]
 
 
+@pytest.mark.nightly
 def test_without_room_for_unvisited_successors_they_are_looked_up_again(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
@@ -186,6 +188,7 @@ def test_a_component_of_many_instances_each_taken(tmp_path: Path) -> None:
     assert outcome.stats.distinct == 300
 
 
+@pytest.mark.nightly
 def test_without_fairness_it_stays(tmp_path: Path) -> None:
     outcome = run(tmp_path, ring("", "expect Home livelocks, Away livelocks"), "ring")
     assert outcome.as_expected, outcome.results
@@ -254,6 +257,7 @@ check all
 """
 
 
+@pytest.mark.nightly
 def test_a_walk_as_deep_as_there_are_states(tmp_path: Path) -> None:
     outcome = run(tmp_path, COUNTER, "all")
     assert outcome.as_expected, outcome.results
@@ -357,6 +361,7 @@ check all
 """
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.parametrize("bits", [3, 4, 62, 63, 64, 65, 127, 128, 129])
 def test_states_of_any_width(tmp_path: Path, bits: int) -> None:
     """The bit that says what is owed lies behind the others, if need be in a word of its own."""

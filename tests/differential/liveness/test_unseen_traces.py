@@ -57,6 +57,7 @@ def compare(seed: int) -> None:
     brief_and_same(evolve(check, expectations=tuple(expectations)))
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
 def test_random_expectations(seed: int) -> None:
@@ -114,6 +115,7 @@ def traced(outcome: Outcome) -> set[str]:
     return {each.name for each in outcome.results if each.trace is not None}
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("expect", "names"),
     [

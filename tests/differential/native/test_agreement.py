@@ -35,6 +35,7 @@ _QUICK_CHECKS, _FULL_CHECKS = 2, 4
 """Of the many instances of a file only the first."""
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize(
     "path",
     nightly_after(len(corpus.MODELS), FILES),
@@ -55,13 +56,14 @@ def test_the_models_of_this_repository_agree_in_many_states(path):
         compare(file[name].model, _FULL_FILE)
 
 
-@pytest.mark.parametrize("block", release_after(5, nightly_after(2, range(10))))
+@pytest.mark.parametrize("block", release_after(5, nightly_after(1, range(10))))
 def test_generated_models_agree(block):
     for seed in range(1 + 10 * block, 11 + 10 * block):
         _agrees(seed, _QUICK_DRAFT)
 
 
-@pytest.mark.parametrize("block", nightly_after(1, range(2)))
+@pytest.mark.nightly
+@pytest.mark.parametrize("block", range(2))
 def test_generated_models_agree_if_no_let_is_inlined(block):
     with every_let_shared():
         for seed in range(1 + 10 * block, 11 + 10 * block):
@@ -74,6 +76,7 @@ def test_new_generated_models_agree(new_seeds: NewSeeds):
         _agrees(seed, _FULL_DRAFT)
 
 
+@pytest.mark.nightly
 def test_optimised_code_agrees():
     for seed in range(2001, 2006):
         _agrees(seed, _QUICK_DRAFT, level=3)

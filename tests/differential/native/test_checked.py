@@ -47,6 +47,7 @@ def _one_word_on(old):
     return resolve
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.skipif(not hasattr(os, "fork"), reason="a write outside its room ends the process")
 @pytest.mark.parametrize("update", UPDATES)
 def test_a_write_one_word_too_far_is_caught(update):
@@ -66,6 +67,7 @@ action write(k in K)
     assert how_noticed(mutant, lambda: compare(one, 3), 20) == "a crash"
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("name", [corpus.PAXOS, corpus.FENCED_LEADER, corpus.TWO_PHASE])
 def test_whole_searches_stay_in_their_room(name):
     file = loader.load(name)

@@ -42,6 +42,7 @@ def _set_over(count: int) -> str:
         """
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.parametrize("count", [1, 2, 63, 64, 65, 100, 257, 1000])
 def test_sets_over_any_number_of_values_agree(count):
     compare(model(_set_over(count)), 25 if count < 257 else 5)
@@ -54,6 +55,7 @@ def test_the_code_of_a_set_does_not_grow_with_its_values():
     assert size(5000) < 1.5 * size(257)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("count", [1, 8, 63, 64, 65, 100])
 def test_elements_of_any_size_agree(count):
     """An entry has 16 to 103 bits, a row 3 to 102, a table 2 to 200."""
@@ -101,6 +103,7 @@ def test_elements_of_any_size_agree(count):
     )
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("last", [0, 2, 63, 64])
 def test_sets_of_sequences_agree(last):
     """There are 3 to 4,291 sequences; some are too long for the set to which they go."""
@@ -132,6 +135,7 @@ def test_sets_of_sequences_agree(last):
     )
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("last", [0, 2, 63, 64, 299])
 def test_lets_of_collections_of_any_numbers_agree(last):
     compare(
@@ -178,6 +182,7 @@ def test_lets_of_collections_of_any_numbers_agree(last):
     )
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize(
     ("bits", "room"),
     [(0, 3), (1, 29), (1, 58), (1, 59), (3, 19), (3, 39), (19, 3), (19, 4), (57, 1), (58, 3)],

@@ -276,6 +276,7 @@ def test_terms_over_no_value_at_all(nothing):
     compare(model(text.replace("NOTHING", nothing)), 3)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("conditions", range(3))
 def test_a_draft_of_a_loop_does_not_take_its_number_for_an_argument(conditions):
     """Code that is written to be thrown away gave its values names that were in use."""

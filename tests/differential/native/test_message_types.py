@@ -51,6 +51,7 @@ def check_of(kind: str, values: int, flying: int) -> Check:
     return loader.load_source(loader.decode("answers.model", text.encode()))["it"]
 
 
+@pytest.mark.ci_cases(7)
 @pytest.mark.parametrize("kind", KINDS)
 @pytest.mark.parametrize("values", SIZES)
 def test_a_message_is_taken_and_answered(kind, values, monkeypatch):

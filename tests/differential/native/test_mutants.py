@@ -13,6 +13,7 @@ from .corpus import SOURCES, specimen
 from .mutants import MUTANTS, is_caught
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize("name", SOURCES)
 def test_nothing_is_noticed_without_a_mutant(name):
     specimen(name).compare()

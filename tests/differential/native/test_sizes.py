@@ -14,6 +14,7 @@ from .agreement import compare, compare_at
 from .small import model
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.parametrize(
     "bits", [1, 63, 64, 65, 128, 129, 1024, 1025, pytest.param(4096, marks=pytest.mark.nightly)]
 )
@@ -83,6 +84,7 @@ def test_an_action_for_each_of_a_million_values_agrees():
     compare_at(many, [(3, 249_999)])
 
 
+@pytest.mark.nightly
 def test_all_values_of_a_record_of_a_million_agree():
     compare(
         model("""
@@ -165,6 +167,7 @@ def test_three_hundred_actions_agree():
     compare(model(f"state\n  v\n    n: 0..10 = 0\n{actions}"), 11)
 
 
+@pytest.mark.nightly
 def test_many_properties_agree():
     properties = "\n".join(
         f"invariant I{i}\n  v.n != {i % 12}\n  v.n < {i % 7 + 5}\nstep S{i}\n  v.n' > v.n - {i % 9}"
@@ -218,6 +221,7 @@ def test_a_loop_over_many_values_takes_and_puts_back():
     )
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     "values", [1, 2, 63, 64, 65, 100, pytest.param(1000, marks=pytest.mark.nightly)]
 )

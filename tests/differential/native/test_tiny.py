@@ -12,7 +12,6 @@ from random import Random
 import pytest
 
 from modelcheck.core.model.model import Model
-from tests.markers import nightly_after
 
 from .agreement import compare_at
 from .tiny import FAMILIES, Family
@@ -32,11 +31,10 @@ def test_guards_of_one_operator_and_pairs_of_updates_agree(family):
     compare_at(model, Random(1).sample(states, min(_SAMPLE, len(states))))
 
 
+@pytest.mark.nightly
 @pytest.mark.sample(2)
 @pytest.mark.parametrize("most", [60, pytest.param(1000, marks=pytest.mark.release)])
-@pytest.mark.parametrize(
-    "family", nightly_after(2, LOOPING), ids=[family.name for family in LOOPING]
-)
+@pytest.mark.parametrize("family", LOOPING, ids=[family.name for family in LOOPING])
 def test_updates_that_a_loop_repeats_agree(family, most):
     bodies = family.loops()
     bodies = Random(1).sample(bodies, min(most, len(bodies)))

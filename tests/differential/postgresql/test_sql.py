@@ -380,12 +380,14 @@ def test_the_module_follows_a_schedule_that_a_mutant_cannot(
         mutant.replay(history)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("name", ["serializable", "repeatable_read"])
 def test_only_serializable_prevents_cycles_of_dependencies(name: str) -> None:
     outcome = plain_search(modelcheck.load(SERIALIZABILITY)[name])
     assert outcome.as_expected, modelcheck.describe(outcome)
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("old", "new"),
     [

@@ -32,6 +32,7 @@ def findings(outcome: Outcome) -> dict[str, tuple[str, int | None]]:
     return {each.name: (each.verdict.value, each.steps) for each in outcome.results}
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("name", nightly_if(lambda name: name in SHIPPED, TWINS))
 def test_a_process_has_the_verdicts_and_trace_lengths_of_its_twin(name: str) -> None:
     folder = ROOT / "protocols" / "registers" if name in SHIPPED else HERE
@@ -47,6 +48,7 @@ def test_a_process_has_the_verdicts_and_trace_lengths_of_its_twin(name: str) -> 
             assert ours.stats.distinct <= theirs.stats.distinct, check
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("name", "proof", "is_proved"),
     [

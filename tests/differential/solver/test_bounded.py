@@ -64,6 +64,7 @@ def of_draft(seed: int) -> None:
         raise AssertionError(f"seed {seed}: {different}") from different
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.parametrize("path", FILES)
 def test_the_first_check_of_a_file(path: Path) -> None:
     file = loader.load(path)
@@ -80,6 +81,7 @@ def test_the_first_checks_of_a_file(path: Path) -> None:
         compare(file[name], MOST_STEPS)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("seed", range(FIRST, FIRST + QUICK_MODELS))
 def test_generated_models(seed: int) -> None:
     of_draft(seed)

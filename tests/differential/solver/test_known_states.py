@@ -65,11 +65,13 @@ def of_draft(seed: int, most: int) -> bool:
     return True
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize("name", SOURCES)
 def test_every_operation(name: str) -> None:
     specimen(name).compare()
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.parametrize("path", FILES)
 def test_the_first_check_of_a_file(path: Path) -> None:
     compare_file(path, checks=1, most=4)
@@ -82,12 +84,13 @@ def test_the_first_checks_of_a_file(path: Path) -> None:
     compare_file(path, checks=3, most=12)
 
 
-@pytest.mark.parametrize("first", nightly_after(4, range(1, 26, 5)))
+@pytest.mark.parametrize("first", nightly_after(1, range(1, 26, 5)))
 def test_generated_models(first: int) -> None:
     """Of five seeds, the first that gives a model without a history is compared."""
     assert any(of_draft(seed, 6) for seed in range(first, first + 5))
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("first", [1, 6])
 def test_generated_models_if_no_let_is_inlined(first: int) -> None:
     with every_let_shared():

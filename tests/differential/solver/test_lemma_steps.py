@@ -135,6 +135,7 @@ def successors(encoding: StepEncoding, solver: Any, made: Model, state: State) -
     solver.pop()
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("text", "sizes"), [(MESSAGES, "Node = 2"), (BAGS, "")], ids=["set", "bag"]
 )

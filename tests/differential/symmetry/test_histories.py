@@ -63,6 +63,7 @@ def swaps(
     return loader.load_source(loader.decode("swaps.model", text.encode()))["c"]
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize("claim", ["linearizable", "sequentially consistent"])
 @pytest.mark.parametrize(
     ("clients", "more", "sorts"),

@@ -173,7 +173,7 @@ def random_check(seed: int) -> Check:
     return check_of(text, 3)
 
 
-@pytest.mark.parametrize("seed", nightly_after(10, range(16)))
+@pytest.mark.parametrize("seed", nightly_after(4, range(16)))
 def test_random_models(seed: int) -> None:
     compare(random_check(seed), NEVER, threads=(1,))
 

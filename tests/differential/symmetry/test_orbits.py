@@ -61,6 +61,7 @@ def involutions(n: int) -> int:
     return sum(factorial(n) // each for each in ways)
 
 
+@pytest.mark.ci_cases(7)
 @pytest.mark.parametrize(
     ("name", "nodes", "states", "orbits"),
     [
@@ -116,6 +117,7 @@ type Owners = map bool to Node?
 """
 
 
+@pytest.mark.ci_cases(7)
 @pytest.mark.parametrize(
     "type_",
     [

@@ -26,7 +26,7 @@ def compare_system(seed: int) -> None:
     compare(check, NEVER, threads=(1,))
 
 
-@pytest.mark.parametrize("seed", nightly_after(8, range(12)))
+@pytest.mark.parametrize("seed", nightly_after(1, range(12)))
 def test_random_systems(seed: int) -> None:
     compare_system(seed)
 
@@ -56,6 +56,7 @@ liveness Groups
 """
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize("nodes", [2, 3, 5])
 @pytest.mark.parametrize(("fair", "verdict"), [("fair", "livelocks"), ("strongly fair", "holds")])
 def test_a_token_that_moves_within_one_orbit(nodes: int, fair: str, verdict: str) -> None:
@@ -104,6 +105,7 @@ action burst
 """
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize(
     "burst",
     [

@@ -46,14 +46,14 @@ def of_groups(*groups: str) -> list[ComparedCheck]:
     return [each for each in AGREED if each.group in groups]
 
 
-@pytest.mark.parametrize("subject", nightly_after(10, of_groups("corpus")), ids=str)
+@pytest.mark.parametrize("subject", nightly_after(4, of_groups("corpus")), ids=str)
 def test_a_check_of_the_corpus_has_the_results_of_tlc(subject: ComparedCheck) -> None:
     assert_agrees(subject, RECORDED[subject])
 
 
 @pytest.mark.sample(40)
 @pytest.mark.parametrize(
-    "subject", release_after(40, nightly_after(6, of_groups(GENERATED))), ids=str
+    "subject", release_after(40, nightly_after(1, of_groups(GENERATED))), ids=str
 )
 def test_a_generated_model_has_the_results_of_tlc(subject: ComparedCheck) -> None:
     assert_agrees(subject, RECORDED[subject])

@@ -84,6 +84,7 @@ def pair(twin: ModuleType, check: str) -> ParameterSet:
 PAIRS = [pair(twin, check) for twin in TWINS for check in twin.CHECKS]
 
 
+@pytest.mark.ci_cases(7)
 @pytest.mark.sample(4)
 @pytest.mark.parametrize(("twin", "check"), PAIRS)
 def test_the_referee_and_the_twin_see_one_graph(twin: ModuleType, check: str) -> None:

@@ -66,6 +66,7 @@ def test_what_is_measured_is_what_is_listed():
     assert measured <= set(ALL) | {"in", "domain: a set"}, measured - set(ALL)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("hash_seed", ["1", "2"])
 def test_a_seed_gives_the_same_text_whatever_the_hash_seed(hash_seed):
     seeds = [3, 11]

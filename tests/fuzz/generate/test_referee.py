@@ -11,7 +11,6 @@ from pathlib import Path
 
 import pytest
 
-from tests.markers import nightly_after
 from tests.seeds import NewSeeds
 
 from .agreement import complaints
@@ -47,7 +46,8 @@ def digest(seed: int) -> str:
     return hashlib.sha256("\n".join(said).encode()).hexdigest()
 
 
-@pytest.mark.parametrize("block", nightly_after(1, range(5)))
+@pytest.mark.nightly
+@pytest.mark.parametrize("block", range(5))
 def test_outcomes_agree_with_a_plain_search(block):
     assert _agree(range(1 + 10 * block, 11 + 10 * block)) >= 5
 

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from random import Random
 
+import pytest
+
 from modelcheck.checking.scenarios import run_scenarios
 from modelcheck.core.model.model import Model
 from modelcheck.core.model.types import Bool, Range, Sort
@@ -41,6 +43,7 @@ def random_run(of: Model, chance: Random) -> list[str]:
     return steps
 
 
+@pytest.mark.nightly
 def test_a_random_run_is_a_scenario() -> None:
     held = 0
     for seed in SEEDS:

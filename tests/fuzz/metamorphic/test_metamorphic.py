@@ -33,6 +33,7 @@ def test_every_transformation_keeps_the_results_of_generated_models() -> None:
     assert equal == {each.name for each in TRANSFORMATIONS}
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("name", ["lock", "worker"])
 def test_variants_of_a_small_starter_keep_its_results(name: str) -> None:
     assert_no_difference(islice(trials(starter(name), Random(0)), 5))

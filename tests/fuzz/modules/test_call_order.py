@@ -137,6 +137,7 @@ def agree(seed: int) -> str:
     return "loop" if is_loop else "crash" if "lose" in "".join(lines) else "calls"
 
 
+@pytest.mark.nightly
 def test_accepted_calls_equal_those_calls_made_one_by_one() -> None:
     seen = Counter(map(agree, range(100)))
     assert all(seen[kind] >= 5 for kind in ("rejected", "loop", "crash", "calls")), seen

@@ -96,6 +96,7 @@ def agree(seed: int) -> Counter[str]:
     return seen
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     "seeds", [range(8), pytest.param(range(8, 150), marks=pytest.mark.release)], ids=str
 )

@@ -108,6 +108,7 @@ def agree(written: str, visible: dict[str, list[str]], engine: str) -> set[str]:
     return seen
 
 
+@pytest.mark.nightly
 def test_an_observer_of_polling_loops_changes_no_other_verdict() -> None:
     seen = Counter[str]()
     for seed in range(16):

@@ -134,7 +134,7 @@ def agree(seed: int) -> Counter[str]:
     return Counter({*re.findall(r"[a-z]+", source.text), *kinds, "compared"})
 
 
-@pytest.mark.parametrize("seed", nightly_after(6, range(12)))
+@pytest.mark.parametrize("seed", nightly_after(1, range(12)))
 def test_a_random_process_agrees_with_the_interpreter(seed: int) -> None:
     agree(seed)
 

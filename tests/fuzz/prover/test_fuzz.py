@@ -42,6 +42,7 @@ def test_no_proved_goal_of_new_protocols_is_false(new_seeds: NewSeeds) -> None:
         _compare(seed, whole_pipeline=True)
 
 
+@pytest.mark.nightly
 def test_no_default_proof_of_the_sample_claims_something_false() -> None:
     counts = Counter[str]()
     for seed in range(1, 9):

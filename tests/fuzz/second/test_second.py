@@ -27,7 +27,7 @@ def agree(seeds: Iterable[int]) -> None:
 
 
 @pytest.mark.sample(4)
-@pytest.mark.parametrize("first", release_after(6, nightly_after(2, range(0, 100, BATCH))))
+@pytest.mark.parametrize("first", release_after(6, nightly_after(1, range(0, 100, BATCH))))
 def test_a_drawn_protocol_does_what_its_python_program_does(first: int) -> None:
     agree(range(first, first + BATCH))
 

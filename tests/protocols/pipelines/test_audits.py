@@ -65,6 +65,7 @@ def test_keys_that_no_stage_has_chosen_are_an_assumption() -> None:
     assert name not in check_of("Events(keys_repeat = false) | Reader").model.assumptions
 
 
+@pytest.mark.nightly
 def test_a_stale_upsert_is_blamed_on_the_zombie() -> None:
     file = load(text_of("ConnectSink | JdbcSink(insert_mode = Upsert, primary_key = EntityKey)"))
     text = " ".join(modelcheck.describe(modelcheck.check(file, engine="reference")).split())
@@ -78,6 +79,7 @@ def test_a_fault_without_an_incident_is_described_by_its_comment() -> None:
     assert "only if two records are in different partitions, and the later one is read" in text
 
 
+@pytest.mark.nightly
 def test_a_retention_is_printed_as_a_threshold() -> None:
     audit = modelcheck.audit(load(text_of("KafkaTopic(retention_ms = 86400000) | Reader")))
     text = " ".join(modelcheck.describe(audit).split())

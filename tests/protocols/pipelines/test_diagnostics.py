@@ -57,7 +57,7 @@ MISTAKES = {
 """In each chain, the last stage is wrong. The value is a part of what the error says."""
 
 
-@pytest.mark.parametrize("chain", nightly_after(5, MISTAKES))
+@pytest.mark.parametrize("chain", nightly_after(2, MISTAKES))
 def test_a_mistake_is_one_error_at_its_stage(chain: str) -> None:
     with pytest.raises(SpecError) as rejected:
         check_of(chain)

@@ -136,6 +136,7 @@ def test_the_guides_extended_sink_is_proved(tmp_path: Path) -> None:
     assert ran.code == 0 and "ledger  exactly once, for any number of events" in ran.out, ran.both
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("chain", "message"),
     [
@@ -199,6 +200,7 @@ def listed_assumptions(output: str, folder: Path) -> str:
     return run("check", "mine.model", "--stats", cwd=folder).out
 
 
+@pytest.mark.nightly
 def test_a_pipeline_that_holds_names_what_was_not_tried(tmp_path: Path) -> None:
     code, output = checked(text_of("KafkaTopic(loses_disk = false) | Reader"), tmp_path)
     assert code == 0 and "warning" not in output, output
@@ -212,6 +214,7 @@ def test_the_page_of_a_stage_has_the_assumptions_of_the_modules_inside_it() -> N
     assert "polls_in_time" in page and "few_failures" in page
 
 
+@pytest.mark.nightly
 def test_a_pipeline_that_only_fails_names_its_assumptions_too(tmp_path: Path) -> None:
     # The verdict "duplicates" also says that nothing is lost.
     code, output = checked(text_of("Events(has_duplicate = true) | Reader"), tmp_path)

@@ -152,6 +152,7 @@ def test_each_property_has_a_goal() -> None:
     assert set(goals()) == PROPERTIES
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("content", "longest", "properties"),
     [

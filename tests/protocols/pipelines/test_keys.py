@@ -18,6 +18,7 @@ def output_of(text: str, folder: Path, command: str, *arguments: str) -> str:
     return ran.out
 
 
+@pytest.mark.nightly
 def test_compaction_is_not_proposed_for_a_reader_of_every_event(tmp_path: Path) -> None:
     text = text_of("Events(keys = 2) | KafkaTopic(longest_lag_ms = 700000000) | Reader")
     output = output_of(text, tmp_path, "matrix", "only")

@@ -92,6 +92,7 @@ def engine_stages() -> list[tuple[str, str]]:
 
 
 # Rows without a symptom are those of a run without faults, which any chain allows.
+@pytest.mark.ci_cases(10)
 @pytest.mark.parametrize(
     "entry", nightly_if(lambda entry: not shown_symptoms(entry), ENTRIES), ids=chain_of
 )

@@ -9,7 +9,6 @@ from modelcheck.engines.search.stages.forgetting import unneeded
 from modelcheck.engines.search.stages.tree import StageTree
 from modelcheck.support.limits import Limits
 from tests.loading import load
-from tests.markers import nightly_after
 from tests.searching import plain_search
 from tests.stage_reduction import Compared, compare
 
@@ -33,6 +32,7 @@ def with_second_connector(chain: str, connector: str, table: str) -> str:
     )
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("processors", "states"), [(6, 1_000), pytest.param(10, 5_000, marks=pytest.mark.nightly)]
 )
@@ -41,6 +41,7 @@ def test_processors_in_a_row_do_not_multiply_the_states(processors: int, states:
     assert search_within(states, text_of(chain)).verdict == "holds"
 
 
+@pytest.mark.nightly
 def test_two_connectors_on_one_topic_do_not_interleave() -> None:
     connector = "isolation_level = ReadCommitted"
     table = "insert_mode = Upsert, primary_key = EventId"
@@ -66,7 +67,8 @@ LINKS = [
 ]
 
 
-@pytest.mark.parametrize("link", nightly_after(1, LINKS))
+@pytest.mark.nightly
+@pytest.mark.parametrize("link", LINKS)
 def test_a_processor_needs_only_the_keys_of_the_stages_before_it(link: str) -> None:
     model = check_of(f"Debezium | KafkaTopic | {link} | ConnectSink | JdbcSink").model
     tree = StageTree(model)
@@ -80,7 +82,8 @@ def test_a_processor_needs_only_the_keys_of_the_stages_before_it(link: str) -> N
     assert len(set(map(tree.owner, starts))) == 3
 
 
-@pytest.mark.parametrize("seed", nightly_after(1, range(12)))
+@pytest.mark.nightly
+@pytest.mark.parametrize("seed", range(12))
 def test_a_random_tree_has_the_results_of_its_whole_model(seed: int) -> None:
     text, check = random_tree(seed)
     assert compare(check, "native", 200_000) in (Compared.EQUAL, Compared.UNFINISHED), text

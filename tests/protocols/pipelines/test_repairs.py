@@ -16,7 +16,6 @@ from modelcheck.language.loading.file import instance_for_verdicts
 from modelcheck.pipelines.repairs.alternatives import list_repairs
 from modelcheck.pipelines.repairs.result import RepairProposal
 from modelcheck.support.source import Source
-from tests.markers import nightly_after
 
 from .chains import text_of
 
@@ -54,7 +53,8 @@ ONLY_REPAIRS = {
 }
 
 
-@pytest.mark.parametrize("chain", nightly_after(2, ONLY_REPAIRS))
+@pytest.mark.nightly
+@pytest.mark.parametrize("chain", ONLY_REPAIRS)
 def test_a_pipeline_has_exactly_this_repair(chain: str) -> None:
     (repair,) = repairs_of(chain)
     assert arguments(repair) == ONLY_REPAIRS[chain] and not repair.remaining

@@ -45,7 +45,7 @@ UNNOTICED = {
 }
 
 
-@pytest.mark.parametrize("reader", nightly_after(2, READERS))
+@pytest.mark.parametrize("reader", nightly_after(1, READERS))
 def test_a_new_partition_affects_every_reader(reader: str) -> None:
     expected, _ = READERS[reader]
     assert failing_properties(f"KafkaTopic(adds_partitions = true) | {reader}") == expected

@@ -39,6 +39,7 @@ def failing_properties(chain: str) -> set[str]:
     return {each.name for each in outcome.results if each.verdict != Verdict.HOLDS}
 
 
+@pytest.mark.ci_cases(5)
 @pytest.mark.parametrize(("chain", "failing"), list(cases()))
 def test_exactly_the_predicted_properties_fail(chain: str, failing: set[str]) -> None:
     assert failing_properties(chain) == failing

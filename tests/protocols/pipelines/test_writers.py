@@ -9,7 +9,6 @@ from modelcheck.core.model.view import ModuleSetting
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.report.caveats import file_notes
 from modelcheck.support.diagnostics import SpecError
-from tests.markers import nightly_after
 
 from .chains import check_of
 
@@ -33,7 +32,8 @@ IS_IDLE = {
 }
 
 
-@pytest.mark.parametrize("writer", nightly_after(1, IS_IDLE))
+@pytest.mark.nightly
+@pytest.mark.parametrize("writer", IS_IDLE)
 def test_only_a_fault_that_no_run_has_gets_a_note(writer: str) -> None:
     check = check_of(f"{writer} | KafkaTopic | Reader")
     outcome = search(check, SearchOptions(engine="reference", keep_going=True))
@@ -45,7 +45,8 @@ def assumed_by(writer: str) -> set[str]:
     return {each.name for each in check_of(f"{writer} | KafkaTopic | Reader").model.assumptions}
 
 
-@pytest.mark.parametrize("connector", nightly_after(1, ["Debezium", "ConnectSource"]))
+@pytest.mark.nightly
+@pytest.mark.parametrize("connector", ["Debezium", "ConnectSource"])
 def test_an_exactly_once_source_assumes_distributed_workers(connector: str) -> None:
     def named(support: str) -> list[str]:
         source = f"{connector}(failures = 0, exactly_once_source_support = {support})"
@@ -73,7 +74,8 @@ def settings_of(chain: str, template: str) -> dict[str, ModuleSetting]:
 PREFIXES = {"Debezium": "producer.override.", "Spark | SparkKafkaSink": "kafka.", "Consumer": ""}
 
 
-@pytest.mark.parametrize("writer", nightly_after(1, PREFIXES))
+@pytest.mark.nightly
+@pytest.mark.parametrize("writer", PREFIXES)
 def test_the_settings_of_a_producer_have_the_prefix_of_its_writer(writer: str) -> None:
     settings = settings_of(f"{writer} | KafkaProducer | KafkaTopic | Reader", "KafkaProducer")
     del settings["socket_timeout_ms"]  # only librdkafka has it

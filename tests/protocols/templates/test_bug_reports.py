@@ -12,6 +12,7 @@ from tests.searching import plain_search
 REPORTS = sorted(Path(__file__).with_name("bug_reports").glob("*.model"))
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("path", REPORTS, ids=lambda path: path.stem)
 def test_the_bug_is_found_and_its_fix_passes(path: Path) -> None:
     file = modelcheck.load(path)

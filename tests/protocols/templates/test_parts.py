@@ -20,6 +20,7 @@ PAGE = (Path(__file__).resolve().parents[3] / "docs" / "reference" / "modules.md
 EXAMPLES = re.findall(r"^```model\n(.*?)^```$", PAGE, re.M | re.S)
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.parametrize("text", EXAMPLES, ids=lambda text: text.split()[1])
 def test_an_example_holds_and_fails_as_it_expects(text: str, tmp_path: Path) -> None:
     (path := tmp_path / "example.model").write_text(text, "utf-8")

@@ -107,6 +107,7 @@ def all_rows() -> list[Row]:
     return [row for file in files for name in file for row in rows(file[name])]
 
 
+@pytest.mark.ci_cases(13)
 @pytest.mark.parametrize(("path", "name"), CHECKS)
 def test_a_protocol_violates_what_it_says_and_nothing_else(path: Path, name: str) -> None:
     outcome = plain_search(load_once(path)[name])

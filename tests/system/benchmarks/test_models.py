@@ -68,6 +68,7 @@ def test_the_table_was_read() -> None:
     assert fenced.violation == 9
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.sample(2)
 @pytest.mark.parametrize("row", rows(broken=False))
 def test_a_row_of_the_table_comes_out(row: Row) -> None:

@@ -96,6 +96,7 @@ def test_all_steps_are_on_the_first_screen_of_a_laptop(tab, record: str) -> None
     assert dot["y"] + dot["height"] / 2 == pytest.approx(middle, abs=1)
 
 
+@pytest.mark.nightly
 def test_the_page_of_a_pipeline_shows_where_the_events_are(tab) -> None:
     tab.set_content(page(page_of(PIPELINE, "start; poll")))
     assert tab.locator("#run .flow text").all_text_contents() == ["events 1,2", "event 1"]
@@ -117,6 +118,7 @@ def test_the_panel_names_each_read_once_even_if_the_row_does_not(tab) -> None:
     assert tab.locator("#did .read").all_text_contents() == ["reads store.hits=0"]
 
 
+@pytest.mark.nightly
 def test_the_heading_of_a_lost_update_names_the_stale_read(tab, here: Path) -> None:
     counted = "invariant Counted\n  (forall c in Client: c at end) implies store.hits == 2\n"
     Path("hits.model").write_text(HITS + counted, "utf-8")

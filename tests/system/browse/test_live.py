@@ -78,6 +78,7 @@ def test_it_answers_only_its_own_page_about_its_own_files(address, path, headers
     assert get(address, path, **headers)[0] == status
 
 
+@pytest.mark.ci_cases(8)
 @pytest.mark.parametrize(
     ("query", "said"),
     [

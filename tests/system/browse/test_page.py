@@ -174,6 +174,7 @@ def test_a_key_press_takes_less_than_fifty_milliseconds(tab, written):
     assert tab.url.endswith("#0") and 0 < taken < 50
 
 
+@pytest.mark.nightly
 def test_a_hostile_model_harms_nothing(tab, written):
     tab.set_default_timeout(400_000)  # the page is huge, and the machine may be busy
     page = written(text=hostile())

@@ -101,6 +101,7 @@ def test_a_record_becomes_a_picture_a_diagram_and_a_page(stock: Path) -> None:
     assert run("trace", RECORD, "--format", "json").code == 2
 
 
+@pytest.mark.nightly
 def test_every_kind_of_run_reads_as_after_its_search(tmp_path: Path) -> None:
     """Also with a number that is too large for the bounds that `int` has without a search."""
     (tmp_path / "kinds.model").write_text(KINDS, "utf-8")

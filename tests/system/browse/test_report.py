@@ -151,6 +151,7 @@ def test_errors_and_undecided_checks_are_in_the_report(copied: Path) -> None:
     assert {status for _, status in statuses(copied)} == {"undecided"}
 
 
+@pytest.mark.nightly
 def test_files_that_workers_check_and_names_that_collide_have_their_own_pages(here: Path):
     for name in "a b.model", "a-b.model":
         (here / name).write_text(STOCK, "utf-8")
@@ -161,6 +162,7 @@ def test_files_that_workers_check_and_names_that_collide_have_their_own_pages(he
     assert files == ["a b.model", "a-b.model"]
 
 
+@pytest.mark.nightly
 def test_the_run_without_faults_is_the_first_page_of_its_check(tmp_path: Path) -> None:
     text = f"{HOPEFUL}\nfault theft at most 1\n  when shop.sold == 0\n  shop.sold := 3\n"
     assert check(tmp_path, text, "--name", "hopeful").code == 1

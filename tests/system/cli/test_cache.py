@@ -93,6 +93,7 @@ def test_processes_share_it_and_get_over_rubbish(folder: Path, processes: int) -
     assert check("fencing/fenced_leader") == first
 
 
+@pytest.mark.nightly
 def test_a_second_run_neither_parses_nor_compiles(folder: Path) -> None:
     """With histories and broken liveness, whose code uses addresses."""
     asked = "commit/two_phase", "registers/quorum_register", "--states", "2000", "-j1"
@@ -104,6 +105,7 @@ def test_a_second_run_neither_parses_nor_compiles(folder: Path) -> None:
     assert set(folder.iterdir()) == entries
 
 
+@pytest.mark.nightly
 def test_a_worker_quotes_the_message_of_an_expected_failure_in_a_module(tmp_path: Path) -> None:
     text = """\
 protocol P

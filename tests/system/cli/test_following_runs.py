@@ -171,6 +171,7 @@ check c
 """The recorded run stays in the initial state for ever."""
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize(
     ("line", "said"),
     [

@@ -21,7 +21,6 @@ from modelcheck.core.results.outcome import PropertyResult, Verdict
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.frontends.commands.interruption import StopSignals
 from modelcheck.frontends.commands.terminal import progress
-from tests.markers import nightly_after
 
 pytestmark = [
     pytest.mark.skipif(os.name == "nt", reason="signals as POSIX has them"),
@@ -138,7 +137,8 @@ def interrupted(here: Path, name: str, *arguments: str) -> str:
     return out
 
 
-@pytest.mark.parametrize("name", nightly_after(1, SIGNALS))
+@pytest.mark.nightly
+@pytest.mark.parametrize("name", SIGNALS)
 def test_finished_checks_are_kept_and_summed_up(here: Path, name: str) -> None:
     out = interrupted(here, name, "check", "short.model", "long.model")
     assert out.startswith("short.model:\nPASS  one") and "\nPASS  two" in out
@@ -148,6 +148,7 @@ def test_finished_checks_are_kept_and_summed_up(here: Path, name: str) -> None:
     assert out.splitlines()[-1].startswith("1 failed, 2 passed, 1 not run in ")
 
 
+@pytest.mark.nightly
 def test_json_is_whole(here: Path) -> None:
     out = interrupted(here, "SIGTERM", "check", "long.model", "--format", "json")
     (check,) = json.loads(out)["files"][0]["checks"]
@@ -158,6 +159,7 @@ def test_json_is_whole(here: Path) -> None:
     assert early["trace"] is not None
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("arguments", "said"),
     [
@@ -217,6 +219,7 @@ WORKS_ON = "time.sleep(100)"
 """As a compiler does, which asks nobody whether to go on."""
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("name", SIGNALS)
 @pytest.mark.parametrize("then", [ASKS, WORKS_ON], ids=["asks", "works on"])
 def test_what_was_decided_before_liveness_is_kept(here: Path, name: str, then: str) -> None:

@@ -35,6 +35,7 @@ def proposed(output: str) -> list[str]:
 # --- new -------------------------------------------------------------------------------
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize(
     "starter", nightly_if(lambda name: name in ("migration", "outbox", "pipeline"), STARTERS)
 )
@@ -62,6 +63,7 @@ def test_a_starter_checks_at_once_and_what_it_proposes_works(starter: str) -> No
     assert file.protocol == "FirstTry" and file.reachable
 
 
+@pytest.mark.nightly
 def test_the_steps_after_the_cause_of_a_blocked_goal_are_only_named() -> None:
     Path("worker.model").write_text(text_of("worker"), "utf-8")
     call = "trace worker.model correct DoneOrReported --without keeps_failed_jobs --faults none"
@@ -157,6 +159,7 @@ def test_alone_it_shows_three_commands_that_work_and_is_no_success() -> None:
     assert [typed(each)[0] for each in proposed(output)] == [0, 0, 0]
 
 
+@pytest.mark.ci_cases(5)
 @pytest.mark.parametrize(
     "call",
     ["mine.model", "mine blind_write", ".", "mine --states 5", "mine --without cleans_up",

@@ -110,6 +110,7 @@ def test_what_was_recorded_fits(recorded: Path) -> None:
     assert result.code == 0
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.parametrize(
     ("old", "new", "said"),
     [

@@ -32,6 +32,7 @@ def read(terminal: int, until: str | None = None) -> str:
     return data.decode()
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("key", "continues", "code"), [(b"\r", True, 0), (b"q", False, 0), (b"\x03", False, 130)]
 )

@@ -70,6 +70,7 @@ def shown(outcome: Outcome) -> tuple[object, ...]:
     return json.dumps(record), [violation.report(outcome, each, width=100) for each in traced]
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("old", "new", "kept"),
     [
@@ -115,6 +116,7 @@ def test_nothing_is_searched_twice_also_where_a_collection_has_to_grow(
     assert [each.as_expected for each in run(COUNTER, tmp_path)] == [True, True]
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.parametrize(
     "how",
     [
@@ -172,6 +174,7 @@ def test_other_files_in_the_folder_stay(tmp_path: Path, monkeypatch: pytest.Monk
     assert (tmp_path / "notes.txt").exists() and not (tmp_path / ".gitignore").exists()
 
 
+@pytest.mark.nightly
 def test_edits_that_change_the_model_get_different_keys() -> None:
     """`==` on models is the independent judge: it leaves out only what is for people."""
     text = Path(corpus.FENCED_LEADER).read_text("utf-8")
@@ -188,6 +191,7 @@ def test_edits_that_change_the_model_get_different_keys() -> None:
     assert len(models) > 5
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     "path", nightly_if(lambda case: case.id not in ("quorum_register", "two_phase"), corpus.sweep())
 )

@@ -79,6 +79,7 @@ def answer(process: subprocess.Popen[str]) -> str:
     return "".join(lines).strip()
 
 
+@pytest.mark.nightly
 @pytest.mark.usefixtures("interruptible")
 def test_a_session(tmp_path: Path) -> None:
     model, most = tmp_path / "a.model", tmp_path / "most.model"
@@ -111,6 +112,7 @@ def test_a_session(tmp_path: Path) -> None:
         assert process.wait() == 130
 
 
+@pytest.mark.nightly
 def test_a_save_ends_a_long_search_which_then_claims_nothing(tmp_path: Path) -> None:
     quick = "check quick\n  init v.n == 0\n  constraint v.n < 2\n  expect holds\ncheck safe"
     save(tmp_path / "a.model", COUNTER.replace("check safe", quick))
@@ -122,6 +124,7 @@ def test_a_save_ends_a_long_search_which_then_claims_nothing(tmp_path: Path) -> 
     assert "Low fails after 3 steps" in said and "\n1 failed, " in said
 
 
+@pytest.mark.nightly
 @pytest.mark.usefixtures("interruptible")
 def test_a_session_of_proofs(tmp_path: Path) -> None:
     text = TOKENS + PROOF.replace("by induction\n", "by induction using TokenWasGranted\n")
@@ -146,6 +149,7 @@ def test_watching_proofs_goes_with_no_other_mode(
     assert cli._run(["prove", str(PROTOCOL), "--watch", option]) == 2
 
 
+@pytest.mark.nightly
 def test_a_new_file_in_a_folder_is_checked(tmp_path: Path) -> None:
     text = COUNTER.replace('import "./most.model" (most)', "let most = 2")
     save(tmp_path / "a.model", text)
@@ -209,6 +213,7 @@ def test_a_wrong_call_ends_at_once(call: list[str]) -> None:
         main(["check", "--watch", *call])
 
 
+@pytest.mark.nightly
 def test_the_page_shows_what_is_printed(tmp_path: Path) -> None:
     page = (PROTOCOL.parents[2] / "docs" / "how-to" / "watch.md").read_text("utf-8")
     save(path := tmp_path / "a.model", text := PROTOCOL.read_text("utf-8"))

@@ -89,6 +89,7 @@ def _models(here: Path) -> None:
         (here / f"{name}.model").write_text(text, "utf-8")
 
 
+@pytest.mark.nightly
 def test_only_the_first_unfinished_check_gets_a_smaller_instance_even_if_it_is_late() -> None:
     arguments = ("check", "counter.model", "--states", "3", "-j3")
     late = before_each_check('if name == "a": wait_for("waiting")') + (
@@ -100,6 +101,7 @@ def test_only_the_first_unfinished_check_gets_a_smaller_instance_even_if_it_is_l
     assert ran == run(*arguments)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(("checks", "forks"), [("ac", False), ("abc", True)])
 def test_two_checks_of_a_small_model_need_no_workers(checks: str, forks: bool) -> None:
     as_shipped = "schedule._SMALL_MODEL_CHARACTERS = small_model"
@@ -165,6 +167,7 @@ def test_a_death_in_the_search_for_repairs_is_undecided() -> None:
     assert ran.code == 3
 
 
+@pytest.mark.nightly
 def test_a_later_check_gives_up_its_memory_and_is_repeated() -> None:
     crowded = before_each_check(
         'if name == "b" and not is_repeated:',
@@ -188,6 +191,7 @@ def test_a_worker_counts_the_memory_of_the_others_as_free(monkeypatch: pytest.Mo
     assert memory.available_memory() == 1000
 
 
+@pytest.mark.nightly
 @pytest.mark.usefixtures("interruptible")
 @pytest.mark.parametrize(
     "number", [signal.SIGINT, pytest.param(signal.SIGTERM, marks=pytest.mark.nightly)]
@@ -269,6 +273,7 @@ def test_the_main_process_does_what_no_worker_can(trouble: str) -> None:
     assert run_forking(*arguments, before=trouble) == run(*arguments)
 
 
+@pytest.mark.nightly
 def test_the_cells_of_a_matrix_run_in_workers() -> None:
     ran = run_forking("matrix", "matrix.model", "-j2")
     assert Path("forked").exists()

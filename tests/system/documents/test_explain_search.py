@@ -108,6 +108,7 @@ def test_punctuation_and_missing_files_match_nothing(phrase: str) -> None:
     assert "no page about" in ran.err
 
 
+@pytest.mark.nightly
 def test_every_address_opens_its_own_section() -> None:
     every = list(passages())
     assert len({each.address for each in every}) == len(every)

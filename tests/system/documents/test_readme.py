@@ -155,12 +155,15 @@ def sessions() -> dict[str, list[Command]]:
 
 SESSIONS = sessions()
 
+EXPENSIVE = re.compile(r"pipelines\.md|exactly_once_matrix|pictures\.md: build/|BALLOTS=5|pytest ")
+"""The ids of the sessions that take more than two seconds."""
+
 
 @pytest.mark.usefixtures("as_in_a_terminal")
 @pytest.mark.parametrize(
     "session",
     nightly_if(
-        lambda case: bool(re.search("pipelines.md: modelcheck (matrix|audit)", case.id)),  # slow
+        lambda case: bool(EXPENSIVE.search(case.id)),
         [pytest.param(session, id=name) for name, session in SESSIONS.items()],
     ),
 )
@@ -214,6 +217,7 @@ def test_no_document_shows_the_stopped_clock_of_the_tests() -> None:
     assert [page for page in pages if STOPPED_TIME in page.read_text("utf-8")] == []
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     "path", list(dict.fromkeys(path for path, _, _ in blocks("pycon"))), ids=lambda path: path.name
 )

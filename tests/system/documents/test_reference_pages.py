@@ -80,6 +80,7 @@ def test_the_wheel_has_every_reference_page_and_the_page_of_every_topic() -> Non
         assert included[f"docs/{name}"] == f"modelcheck/shipped/docs/{name}"
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.parametrize("chapter", chapters((SYNTAX, SKILL)), ids=lambda each: each.title)
 def test_an_example_passes_its_checks(chapter: Chapter, tmp_path: Path) -> None:
     assert checked(chapter, tmp_path)

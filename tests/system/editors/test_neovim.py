@@ -91,6 +91,7 @@ def record(folder: Path) -> None:
     RECORDED.write_text(f"[\n{lines}\n]\n".replace(folder.as_uri(), "FOLDER"), "utf-8")
 
 
+@pytest.mark.nightly
 def test_the_recorded_session_gets_the_same_answers(tmp_path: Path) -> None:
     session = json.loads(RECORDED.read_text("utf-8").replace("FOLDER", tmp_path.as_uri()))
     with subprocess.Popen(SERVER, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as server:

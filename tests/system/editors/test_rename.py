@@ -44,6 +44,7 @@ def assert_alike(old: Any, new: Any, seen: set[tuple[int, int]]) -> None:
             assert_alike(getattr(old, name), getattr(new, name), seen)
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.parametrize("path", [*corpus.sweep(), *WITH_PROCESSES])
 def test_a_file_means_the_same_with_all_its_names_renamed(path: Path) -> None:
     old = Workspace().analysis(str(path))

@@ -143,7 +143,7 @@ def _no_search(*_: object, **__: object) -> None:
     raise SpecError([])
 
 
-@pytest.mark.parametrize("id", nightly_after(10, WITH_SEARCH))
+@pytest.mark.parametrize("id", nightly_after(5, WITH_SEARCH))
 def test_what_takes_a_search_is_at_the_same_place_after_a_run(
     id: str, editor: Editor, tmp_path: Path
 ) -> None:

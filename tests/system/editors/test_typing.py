@@ -13,6 +13,7 @@ from modelcheck.language.loading import shipped
 from tests import corpus
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("rounds", [30, pytest.param(300, marks=pytest.mark.nightly)])
 def test_a_line_may_end_anywhere(rounds: int) -> None:
     chance = random.Random(rounds)

@@ -128,6 +128,7 @@ def test_all_entry_points_agree_on_the_cases(project: pytest.Pytester, batch: in
     agreed_report(project, names[batch::BATCHES])
 
 
+@pytest.mark.nightly
 def test_all_entry_points_report_the_same(project: pytest.Pytester) -> None:
     command = agreed_report(project, copied(CASES))
     assert command.code == 1
@@ -144,6 +145,7 @@ def test_all_entry_points_report_the_same(project: pytest.Pytester) -> None:
     assert "`ring` is not enabled" not in command.out
 
 
+@pytest.mark.nightly
 def test_random_runs_decide_a_check_everywhere(
     project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -170,6 +170,7 @@ def test_every_public_function_has_a_case() -> None:
     assert public == set(CALLS)
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.parametrize("name", CALLS)
 def test_a_call_leaves_the_process_as_it_was(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     # Otherwise timing decides whether `progress` is also called from deep inside the chain.
@@ -223,6 +224,7 @@ def test_the_command_raises_the_limit_for_its_reports_too() -> None:
     assert (ran.code, ran.err) == (1, "")
 
 
+@pytest.mark.nightly
 def test_other_tests_keep_their_limit_beside_a_model(pytester: pytest.Pytester) -> None:
     pytester.makefile(".model", counter=MODEL)
     pytester.makeconftest(f"import sys\nsys.setrecursionlimit({USERS_LIMIT})")

@@ -7,8 +7,6 @@ from typing import Literal
 
 import pytest
 
-from tests.markers import nightly_after
-
 from .availability import require, require_releases
 from .blind import BROKEN_BY, RELEASES, figures_of
 
@@ -27,7 +25,8 @@ def assert_verdicts(tester: Literal["drive", "judge"], names: Sequence[str]) -> 
         assert fault is None or fault in figures["faults"], figures
 
 
-@pytest.mark.parametrize("names", nightly_after(1, GROUPS), ids="-".join)
+@pytest.mark.nightly
+@pytest.mark.parametrize("names", GROUPS, ids="-".join)
 def test_drive_finds_the_faults_that_the_judge_has_found(names: Sequence[str]) -> None:
     assert_verdicts("drive", names)
 

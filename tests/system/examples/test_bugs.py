@@ -13,7 +13,7 @@ import modelcheck
 from examples.support.bugs import Bug
 from examples.support.servers import Server
 from modelcheck.core.results.result import Status
-from tests.markers import nightly_after, nightly_if, release_after
+from tests.markers import nightly_if, release_after
 
 from .availability import require
 from .catalog import EXAMPLES, FOLDER, Example, with_lost_lines
@@ -72,6 +72,7 @@ def test_an_edit_must_match_exactly_once(source: str) -> None:
         Bug("name", "about", [{"old": "old", "new": "new"}]).applied_to(source)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(("example", "bug"), nightly_if(lambda case: case.id not in CHEAP, BUGS))
 def test_drive_finds_a_bug(example: Example, bug: Bug, servers: Servers) -> None:
     result = example.drive(servers(example), bug.name, steps=5000)
@@ -79,9 +80,10 @@ def test_drive_finds_a_bug(example: Example, bug: Bug, servers: Servers) -> None
     assert result.failure.diagnostic is None, f"the adapter failed instead:\n{result}"
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("example", "bug"),
-    release_after(3, nightly_after(1, [each for each in BUGS if each.values[1].in_log])),
+    release_after(3, [each for each in BUGS if each.values[1].in_log]),
 )
 def test_conform_finds_a_bug_even_if_lines_are_lost(
     example: Example, bug: Bug, servers: Servers, tmp_path: Path

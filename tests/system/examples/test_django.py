@@ -59,6 +59,7 @@ except modelcheck.Mismatch as mismatch:
 """
 
 
+@pytest.mark.nightly
 def test_a_report_says_that_two_calls_raised_the_same_exception():
     notes = subprocess.check_output([sys.executable, "-c", SIGN_UP], text=True)
     assert "same exception object" in notes and "raise_request_exception=False" in notes

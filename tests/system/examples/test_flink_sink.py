@@ -35,12 +35,14 @@ TWO_SNAPSHOTS = [
 ]
 
 
+@pytest.mark.nightly
 def test_an_idle_task_takes_a_checkpoint(tmp_path: Path) -> None:
     log = tmp_path / "log.jsonl"
     write_log(log, [step("snapshot_state")])
     assert modelcheck.conform("streams/flink_2pc_db", "correct", log)
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(("is_concurrent", "expected"), [(True, "explained"), (False, "rejected")])
 def test_only_concurrent_checkpoints_complete_one_after_the_other(
     tmp_path: Path, is_concurrent: bool, expected: str
@@ -49,6 +51,7 @@ def test_only_concurrent_checkpoints_complete_one_after_the_other(
     assert verdict(tmp_path, events, CONCURRENT=is_concurrent) == expected
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(("is_legacy", "expected"), [(True, "explained"), (False, "rejected")])
 def test_only_the_legacy_sink_goes_on_after_a_failed_commit(
     tmp_path: Path, is_legacy: bool, expected: str
@@ -65,6 +68,7 @@ def test_only_the_legacy_sink_goes_on_after_a_failed_commit(
     assert verdict(tmp_path, events, LEGACY=is_legacy) == expected
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(("fault", "expected"), [("resubmit", "explained"), ("crash", "rejected")])
 def test_only_a_resubmitted_job_uses_a_checkpoint_id_again(
     tmp_path: Path, fault: str, expected: str

@@ -107,6 +107,7 @@ def drive(server, client, sql, schema=seats.SCHEMA):
             each.close()
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("client", CLIENTS)
 def test_an_insert_where_not_exists_is_a_race(postgres, client):
     result = drive(postgres, client, UNLESS_BOOKED)

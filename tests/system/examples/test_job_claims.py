@@ -63,7 +63,7 @@ def drive_node(postgres, monkeypatch):
 @pytest.mark.parametrize(
     "version",
     nightly_after(
-        2, [(LockingJobs, "claim"), *product([Jobs], BUGS), *product([LockingJobs], BUGS[1:])]
+        1, [(LockingJobs, "claim"), *product([Jobs], BUGS), *product([LockingJobs], BUGS[1:])]
     ),
     ids=lambda version: f"{version[0].__name__}-{version[1]}",
 )
@@ -81,7 +81,8 @@ def test_a_race_is_found_through_psycopg(pool, version):
     assert "change" in [each.function for each in paused.stack]
 
 
-@pytest.mark.parametrize("jobs_class", nightly_after(1, [Jobs, LockingJobs]))
+@pytest.mark.nightly
+@pytest.mark.parametrize("jobs_class", [Jobs, LockingJobs])
 def test_correct_code_passes_through_psycopg(pool, jobs_class, monkeypatch):
     if jobs_class is Jobs:  # the case of CI; the last test gives it the default budget
         monkeypatch.setattr(campaign, "DEFAULT_OVERLAP_STEPS", 500)
@@ -89,11 +90,10 @@ def test_correct_code_passes_through_psycopg(pool, jobs_class, monkeypatch):
     assert result and has_overlapped(result), str(result)
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     "arguments",
-    nightly_after(
-        1, product(["conditional", "locking"], ["rescue", "claim", "complete", "cancel"])
-    ),
+    list(product(["conditional", "locking"], ["rescue", "claim", "complete", "cancel"])),
     ids="-".join,
 )
 def test_a_race_is_found_in_node(drive_node, arguments):

@@ -11,6 +11,7 @@ from examples.kafka_transactions.study import TIE
 from examples.support.ties import NoHints, read_log, write_log
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(("version", "verdict"), [(1, "rejected"), (2, "explained")])
 def test_only_in_version_2_a_producer_aborts_before_it_has_added_a_partition(
     version: int, verdict: str, tmp_path: Path

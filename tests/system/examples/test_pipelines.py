@@ -49,6 +49,7 @@ def test_the_symptoms_of_real_rows(rows: list[Row], expected: list[str]) -> None
     assert symptoms(rows) == expected
 
 
+@pytest.mark.nightly
 @each_pipeline
 def test_the_recorded_runs_ended_as_predicted_and_as_the_page_shows(pipeline: Pipeline) -> None:
     for check in CHECKS:
@@ -57,6 +58,7 @@ def test_the_recorded_runs_ended_as_predicted_and_as_the_page_shows(pipeline: Pi
         assert report(pipeline, check, comparison) in PAGE.read_text("utf-8")
 
 
+@pytest.mark.nightly
 @first_pipeline_in_ci
 def test_the_model_fails_by_steps_that_the_harness_can_take_and_holds_after_the_repair(
     pipeline: Pipeline,

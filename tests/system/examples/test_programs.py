@@ -32,6 +32,7 @@ def case(seed: int) -> object:
     return pytest.param(seed, marks=marks)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.sample(30)
 @pytest.mark.parametrize("seed", [case(seed) for seed in range(300)])
 def test_the_verdict_is_that_of_all_interleavings(seed, request, tmp_path, monkeypatch) -> None:

@@ -254,6 +254,7 @@ class OneTransaction(TwoStatements):
             super().increment(db)
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize(
     ("base", "interruption", "status"),
     [

@@ -12,7 +12,6 @@ import pytest
 
 import modelcheck
 from examples.support.servers import Postgres
-from tests.markers import nightly_if
 from tests.system.documents import test_readme
 
 from .availability import require
@@ -31,7 +30,8 @@ def servers(postgres: Postgres) -> Iterator[Servers]:
         yield running
 
 
-@pytest.mark.parametrize("name", nightly_if(lambda name: name not in IN_CI, list(HANDLERS)))
+@pytest.mark.nightly
+@pytest.mark.parametrize("name", list(HANDLERS))
 def test_a_handler_gets_its_verdict_and_a_failure_is_replayed(servers: Servers, name: str) -> None:
     handler = HANDLERS[name]
     result = result_of(handler, servers)

@@ -14,6 +14,7 @@ from .availability import require_releases
 VERSION = "import examples, pysyncobj.version as v; print(v.VERSION)"
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("version", ["0.3.11", "0.3.17"])
 def test_a_child_imports_the_pinned_release(version: str, monkeypatch: pytest.MonkeyPatch) -> None:
     pinned = [f"pysyncobj=={version}"]

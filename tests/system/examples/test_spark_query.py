@@ -20,6 +20,7 @@ LOGS = {
 }
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", LOGS)
 def test_structured_streaming_explains_what_spark_does(name: str, tmp_path: Path) -> None:
     log = tmp_path / "run.jsonl"

@@ -59,6 +59,7 @@ def drive(stacks, tmp_path, monkeypatch):
     return result_of
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("has_model", [True, False], ids=["model", "no model"])
 @pytest.mark.parametrize("stack", STACKS)
 def test_the_race_is_found_with_its_statement_and_line(drive, stack: str, has_model: bool) -> None:
@@ -70,7 +71,7 @@ def test_the_race_is_found_with_its_statement_and_line(drive, stack: str, has_mo
     assert paused.stack[-1].function.startswith("book") and "(READ)" in str(result)
 
 
-@pytest.mark.parametrize("stack", nightly_after(2, STACKS))
+@pytest.mark.parametrize("stack", nightly_after(1, STACKS))
 def test_the_repair_passes(drive, stack: str) -> None:
     result = drive(stack, locks=True)
     assert result, str(result)

@@ -128,6 +128,7 @@ def shows(name: str, outcome: Outcome) -> bool:
     return outcome.status == "fail" and all(re.search(sign, text) for sign in SIGNS[name])
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", [case(n, n, is_cheap=n in CHEAP) for n in FINDINGS])
 def test_a_bug_is_found_with_the_defaults(name: str, server: Redis) -> None:
     outcome = drive(FINDINGS[name].subject, server)
@@ -144,6 +145,7 @@ def test_a_race_is_found_without_a_model(name: str, server: Redis) -> None:
     assert f'waive=["{pair}:' in outcome.report and line in outcome.report, outcome.report
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("control", [control_case(*each) for each in CONTROLS.items()])
 def test_a_control_passes_although_its_calls_are_stopped(control: Subject, server: Redis) -> None:
     outcome = drive(control, server)
@@ -194,6 +196,7 @@ def test_the_list_of_bugs_has_the_releases_that_are_tested(
         assert re.findall(r"\b\d+\.\d+\.\d+\b", row) == versions
 
 
+@pytest.mark.nightly
 def test_the_list_of_bugs_has_the_commands_of_the_study_of_pysyncobj() -> None:
     page = (test_readme.ROOT / "docs/explanation/bugs-found.md").read_text("utf-8")
     listed = re.findall(r"`(python [^`]*pysyncobj[^`]*)`", page)

@@ -42,6 +42,7 @@ def opened_proof(model: str, name: str) -> Proof:
     return open_proof(modelcheck.load(model).resolved, name)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("tie", "name"),
     [
@@ -75,6 +76,7 @@ def test_a_recorded_run_is_explained_by_an_instance_that_the_proof_covers(
     assert all(used.budgets.get(name) == 0 for name in bounded_faults)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("tie", "mistake"),
     [

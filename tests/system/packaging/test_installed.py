@@ -154,6 +154,7 @@ def shipped_files() -> set[str]:
     }
 
 
+@pytest.mark.nightly
 def test_the_wheel_holds_the_specifications_and_not_the_tests(wheel: Path) -> None:
     names = set(zipfile.ZipFile(wheel).namelist())
     assert {f"modelcheck/shipped/{name}" for name in shipped_files()} <= names

@@ -9,6 +9,7 @@ from tests.system.browse.stock import data_of, statuses
 from .conftest import TYPO
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("workers", ["2", pytest.param("0", marks=pytest.mark.nightly)])
 def test_all_checks_and_errors_are_in_one_report(wrong: pytest.Pytester, workers: str) -> None:
     wrong.makefile(".model", typo=TYPO)

@@ -54,7 +54,7 @@ def test_a_limit_stops_a_scenario(project: pytest.Pytester, limit: str) -> None:
     result.stdout.fnmatch_lines(["UNDECIDED  huge*"])
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_trace_that_takes_too_long_is_left_out(
     project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -127,6 +127,7 @@ def test_durations_and_places_are_shown(wrong: pytest.Pytester) -> None:
     run.stdout.fnmatch_lines(["*call     lamp.model::hopeful*"])
 
 
+@pytest.mark.nightly
 def test_an_interruption_between_two_lines_ends_the_run(lamp: pytest.Pytester) -> None:
     # Some instructions are on no line, and pytest cannot print a traceback through them.
     lamp.makeconftest(
@@ -180,6 +181,7 @@ def test_an_interruption_in_a_destructor_or_a_native_call_ends_the_run(
     assert "a bug in modelcheck" not in run.stdout.str()
 
 
+@pytest.mark.nightly
 @pytest.mark.skipif(os.name == "nt", reason="signals are sent in another way")
 def test_an_interrupted_search_ends_the_run(project: pytest.Pytester, interruptible: None) -> None:
     project.makefile(

@@ -113,6 +113,7 @@ def test_a_file_that_cannot_be_used_is_refused(here: Path, path: str, id: str) -
     assert ran.out.startswith(f"error[{id}]: ")
 
 
+@pytest.mark.nightly
 def test_of_two_files_the_good_one_is_checked(here: Path) -> None:
     for order in (["good.model", "bad.model"], ["bad.model", "good.model"]):
         ran = run(here, "check", *order)
@@ -182,6 +183,7 @@ def test_a_wrong_call_is_refused(here: Path, arguments: list[str], said: str) ->
     assert said in ran.out + ran.err
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("option", [["--states", "1"], ["--depth", "0"], ["--seconds", "0"]])
 def test_a_limit_that_is_met_at_once_leaves_the_check_undecided(
     here: Path, option: list[str]
@@ -191,6 +193,7 @@ def test_a_limit_that_is_met_at_once_leaves_the_check_undecided(
     assert ran.out.startswith("UNDECIDED")
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("option", [["--states", "500"], ["--seconds", "1"]])
 def test_initial_states_without_end_meet_the_limit(here: Path, option: list[str]) -> None:
     ran = run(here, "check", "crowded.model", *option)
@@ -212,6 +215,7 @@ FORMATTED = {
 }
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize(("data", "code", "said"), FORMATTED.values(), ids=FORMATTED)
 def test_format_answers_whatever_comes_on_the_standard_input(
     here: Path, data: bytes, code: int, said: str
@@ -222,6 +226,7 @@ def test_format_answers_whatever_comes_on_the_standard_input(
     assert bool(ran.out) == (code == 0)
 
 
+@pytest.mark.ci_cases(1)
 @POSIX
 @pytest.mark.parametrize(
     ("arguments", "code"),
@@ -276,6 +281,7 @@ def test_a_reader_who_leaves_ends_the_program_quietly(here: Path) -> None:
     process.stderr.close()
 
 
+@pytest.mark.ci_cases(1)
 @POSIX
 @pytest.mark.parametrize("redirection", [">&-", "2>&-", ">&- 2>&-"])
 def test_closed_streams_change_no_exit_code(here: Path, redirection: str) -> None:
@@ -308,6 +314,7 @@ def test_a_full_disk_is_said(here: Path) -> None:
 # --- interruption -----------------------------------------------------------------------
 
 
+@pytest.mark.nightly
 @POSIX
 @pytest.mark.usefixtures("interruptible")
 def test_an_interrupted_run_has_told_what_it_knew(here: Path) -> None:

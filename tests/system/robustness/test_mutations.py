@@ -11,7 +11,7 @@ import pytest
 from modelcheck.language.loading import loader
 from modelcheck.language.parse.tokens import scan
 from modelcheck.support.diagnostics import SpecError
-from tests.markers import nightly_after, release_after
+from tests.markers import release_after
 from tests.seeds import NewSeeds
 
 from .answers import ids, patience
@@ -107,8 +107,9 @@ def with_other_words(path: Path, rng: random.Random) -> bytes:
     return text.encode()
 
 
+@pytest.mark.nightly
 @pytest.mark.sample(3)
-@pytest.mark.parametrize("seed", release_after(4, nightly_after(2, range(10))))
+@pytest.mark.parametrize("seed", release_after(4, range(10)))
 def test_a_damaged_file_is_read_or_refused(seed: int) -> None:
     read_damaged_files(seed)
 

@@ -101,6 +101,7 @@ def assert_unfinished(outcome: Outcome) -> None:
 # --- searches ---
 
 
+@pytest.mark.ci_cases(5)
 @engines
 @pytest.mark.parametrize("text", ENDLESS.values(), ids=ENDLESS)
 def test_the_time_limit_ends_a_search_within_a_state(text: str, engine: str, no_grace) -> None:
@@ -181,6 +182,7 @@ def test_a_search_after_a_stopped_one_is_not_disturbed() -> None:
     assert plain_search(check).verdict == "holds"
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.parametrize("text", IN_STATES.values(), ids=IN_STATES)
 def test_the_time_limit_ends_a_simulation_within_a_state(text: str) -> None:
     sampled = run_simulation(check_of(text), SimulationOptions(seconds=0.1, threads=2))
@@ -281,6 +283,7 @@ def test_a_limit_ends_the_evaluation_of_constants(text: str, limit: str, no_grac
     assert f"stopped by {limit}" in result.both
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("format_", ["text", "json"])
 def test_a_violation_is_reported_without_an_explanation_that_takes_too_long(
     format_: str, monkeypatch: pytest.MonkeyPatch
@@ -322,6 +325,7 @@ cli.main(sys.argv[2:])
 """
 
 
+@pytest.mark.nightly
 @pytest.mark.skipif(os.name == "nt", reason="signals as POSIX has them")
 @pytest.mark.parametrize(
     ("number", "words"),

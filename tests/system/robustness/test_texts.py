@@ -46,7 +46,7 @@ DEEP = {
 }
 
 
-@pytest.mark.parametrize("text", nightly_after(4, DEEP.values()), ids=DEEP)
+@pytest.mark.parametrize("text", nightly_after(2, DEEP.values()), ids=DEEP)
 def test_what_is_nested_ten_thousand_deep_is_refused(text: str) -> None:
     assert answer(text) == {"too-deep"}
 
@@ -89,7 +89,8 @@ CHAINS = {
 }
 
 
-@pytest.mark.parametrize("more", nightly_after(1, CHAINS.values()), ids=CHAINS)
+@pytest.mark.nightly
+@pytest.mark.parametrize("more", list(CHAINS.values()), ids=CHAINS)
 def test_a_long_chain_of_names_is_followed_or_refused(more: str) -> None:
     assert answer(model(more=more)) <= {"holds", "too-deep"}
 
@@ -232,6 +233,7 @@ CROWDED = {
 }
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.parametrize("text", CROWDED.values(), ids=CROWDED)
 @pytest.mark.parametrize(
     "limits", [Limits(seconds=1), Limits(states=100, seconds=3), Limits(seconds=0.01)], ids=str

@@ -34,10 +34,14 @@ def test_release(): pass
 
 @pytest.mark.parametrize("size", release_after(2, nightly_after(1, SIZES)))
 def test_sizes(size): pass
+
+@pytest.mark.ci_cases(2)
+@pytest.mark.parametrize("size", range(4))
+def test_series(size): pass
 """
 
-QUICK = {"test_quick", "test_sizes[1]"}
-NIGHTLY = {"test_random", "test_sizes[two]"}
+QUICK = {"test_quick", "test_sizes[1]", "test_series[0]", "test_series[2]"}
+NIGHTLY = {"test_random", "test_sizes[two]", "test_series[1]", "test_series[3]"}
 
 
 @pytest.fixture(autouse=True)
@@ -50,6 +54,7 @@ def _tests(project: pytest.Pytester) -> None:
     )
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("arguments", "expected"),
     [
@@ -70,6 +75,7 @@ def test_only_markers_and_the_command_line_decide_what_runs(
     assert set(re.findall(r"^PASSED \S+::(\S+)", run.stdout.str(), re.MULTILINE)) == expected
 
 
+@pytest.mark.nightly
 def test_a_test_that_hangs_fails_and_the_others_still_run(project: pytest.Pytester) -> None:
     options = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["tool"]["pytest"]
     assert options["ini_options"]["timeout"] > 0

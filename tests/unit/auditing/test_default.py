@@ -20,6 +20,7 @@ from .models import (
 )
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.slow
 @pytest.mark.parametrize(("text", "headline"), HOLLOW.values(), ids=HOLLOW)
 def test_a_hollow_model_fails(text, headline):

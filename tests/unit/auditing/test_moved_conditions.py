@@ -119,7 +119,7 @@ def compare_places(seed: int) -> None:
         assert mention(visible, unneeded), f"{text}\n{modelcheck.describe(audit)}"
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize("seed", range(2))
 def test_an_unneeded_test_stays_visible_wherever_it_is_written(seed):
     compare_places(seed)

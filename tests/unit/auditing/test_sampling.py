@@ -61,7 +61,7 @@ FEW_STATES = 2000
 """A larger instance is then searched for 500 stored states, and sampled for 4,000 steps."""
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_random_runs_find_a_quorum_that_fails_one_size_up(tmp_path):
     path = tmp_path / "quorum.model"
     path.write_text(QUORUM, "utf-8")
@@ -91,6 +91,7 @@ def test_a_sample_does_not_satisfy_a_thorough_audit():
     assert (audit.verdict, audit.larger[0].runs) == ("undecided", 2)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("added", "name"),

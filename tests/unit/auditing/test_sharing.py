@@ -82,7 +82,7 @@ def assert_same_alone(monkeypatch, run_audit) -> modelcheck.Audit:
     return together
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     "text", [GROWING, SEMAPHORE], ids=lambda e: e.split("protocol ")[1].split()[0]
 )
@@ -251,7 +251,7 @@ print(json.dumps([audit(event) for event in ("none", "stop", "kill")]))
 """
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux has workers")
 def test_two_workers_give_the_same_result_and_always_end(tmp_path, request):
     path = tmp_path / "store.model"

@@ -77,6 +77,7 @@ def quick(text: str) -> modelcheck.Audit:
     return default(text, larger=0, max_faults=0)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "line", "dropped", "goal"),

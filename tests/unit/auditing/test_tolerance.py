@@ -355,7 +355,7 @@ check small
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", nightly_after(3, range(6)))
+@pytest.mark.parametrize("seed", nightly_after(1, range(6)))
 def test_the_frontier_of_a_random_model_is_that_of_brute_force(seed):
     tolerance_by_brute_force(load(random_model(seed)), "small")
 

@@ -98,6 +98,7 @@ def test_both_engines_end_at_the_same_level(monkeypatch: pytest.MonkeyPatch) -> 
     ]
 
 
+@pytest.mark.nightly
 def test_small_searches_expected_failures_and_keep_going_decide_everything() -> None:
     whole = plain_search(grid("large"), keep_going=True, unexpected_only=True)
     for outcome in (plain_search(grid("small")), plain_search(grid("known")), whole):

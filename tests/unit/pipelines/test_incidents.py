@@ -262,6 +262,7 @@ def test_a_comment_accepts_a_finding(comment: str, accepts: bool) -> None:
     assert ("Only if you made this change:" in modelcheck.describe(audit)) == accepts
 
 
+@pytest.mark.nightly
 def test_a_file_with_actions_of_its_own_gets_mutants_too() -> None:
     own = "state\n  lamp\n    is_on: bool = false\naction light\n  lamp.is_on := true\n"
     text = store("", ("check deployed", f"{own}stops when lamp.is_on\ncheck deployed"))

@@ -21,6 +21,7 @@ NAMES = {each.heading: each.name for each in TOPICS if each.page == "how-to/patt
 PATTERNS = {NAMES[each.title]: each for each in chapters((PAGE,))}
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.parametrize("topic", PATTERNS)
 def test_the_checks_of_a_pattern_come_out_as_expected(topic: str, tmp_path: Path) -> None:
     text = PATTERNS[topic].text
@@ -28,6 +29,7 @@ def test_the_checks_of_a_pattern_come_out_as_expected(topic: str, tmp_path: Path
     assert len(checked(PATTERNS[topic], tmp_path)) >= 2
 
 
+@pytest.mark.ci_cases(5)
 @pytest.mark.parametrize(
     ("topic", "right", "wrong", "check", "expected"),
     [

@@ -106,6 +106,7 @@ def check_random_case(write_model, seed: int) -> None:
         assert status(write_model, model, system) is Status.FAIL, (seed, place, right, wrong)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
 def test_moving_a_condition_never_hides_that_it_is_ignored(write_model, seed: int) -> None:

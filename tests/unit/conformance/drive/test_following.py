@@ -280,6 +280,7 @@ def test_an_effect_that_is_only_observed_at_other_times_is_a_gap(counter: Write)
     assert open_gaps(driven(counter(""), changed(observe=observe))) == {"toggle"}
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("step", [must_take, may_take, take_if_enabled])
 def test_a_system_that_passes_a_fixed_bound_neither_fails_nor_passes(

@@ -94,7 +94,7 @@ def can_be_told_apart(model: Model, mutant: Model) -> bool:
     return False
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", ["jobs", pytest.param("fencing", marks=pytest.mark.nightly)])
 def test_all_transitions_find_exactly_the_mutants_that_can_be_told_apart(name: str) -> None:
     path, check, settings = SMALL[name]
@@ -121,6 +121,7 @@ def test_all_transitions_find_exactly_the_mutants_that_can_be_told_apart(name: s
 CHEAP = ("standby_master", "needless_elections", "name_by_stamps", "hbase_region", "multi_paxos")
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("path", nightly_if(lambda case: case.id not in CHEAP, corpus.sweep()))
 def test_a_model_follows_itself(path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -119,7 +119,7 @@ def test_fair_steps_that_never_end_are_not_awaited(write_model) -> None:
     assert modelcheck.drive(write_model(text), "correct", adapter, patience=60, waive="tick")
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_the_plan_adapts_to_a_system_that_takes_other_steps(only_required_goals) -> None:
     class Eager(Counter):
         by_itself, take_over, step_down = ("take_over", "step_down"), None, None

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 import modelcheck
-from tests.markers import nightly_after, nightly_if
+from tests.markers import nightly_if
 
 from .systems import COMMIT_BUGS, COUNTER_BUGS, FENCING, TWO_PHASE, Commit, Counter
 
@@ -24,6 +24,7 @@ def failure_of(model, adapter, bug):
     return raised.value.result.failure
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("model", "adapter", "bug"), nightly_if(lambda case: case.id not in CHEAP, CASES)
@@ -32,7 +33,7 @@ def test_a_planted_bug_is_found(model, adapter, bug) -> None:
     assert failure_of(model, adapter, bug).differences
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_the_default_plan_probes_for_hidden_state() -> None:
     with pytest.raises(modelcheck.Mismatch):
         modelcheck.drive(*TWO_PHASE, Commit, "counts_votes_twice")
@@ -52,10 +53,10 @@ class ObservedCounter(Counter):
         return seen
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("model", "adapter"),
-    nightly_after(1, [pytest.param(FENCING, ObservedCounter), pytest.param(TWO_PHASE, Commit)]),
+    [pytest.param(FENCING, ObservedCounter), pytest.param(TWO_PHASE, Commit)],
 )
 def test_a_correct_implementation_passes_with_all_required_goals(model, adapter) -> None:
     result = modelcheck.drive(*model, adapter, steps=STEPS)

@@ -60,6 +60,7 @@ def interface_of(skeleton: dict):
         return model, adapter.interface(model)
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "path",

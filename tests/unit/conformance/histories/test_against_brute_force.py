@@ -142,6 +142,7 @@ def compare(object: Object, style: str, seeds: Iterable[int], path: Path) -> Cou
     return verdicts
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.slow
 @pytest.mark.parametrize("style", nightly_after(2, STYLES))
 @pytest.mark.parametrize("object", OBJECTS, ids=lambda each: each.name)
@@ -150,7 +151,7 @@ def test_the_verdict_is_that_of_brute_force(object: Object, style: str, tmp_path
     assert min(verdicts["linearizable"], verdicts["not linearizable"]) >= 15
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_keys_whose_times_are_equal_get_the_verdict_of_brute_force(tmp_path: Path) -> None:
     register = next(each for each in OBJECTS if each.name == "Register")
     checker, path = checker_for(register), tmp_path / "history.jsonl"

@@ -22,7 +22,6 @@ from modelcheck.conformance.histories.result import HistoryResult
 from modelcheck.conformance.tracking.patterns import UNKNOWN
 from modelcheck.language.loading import shipped
 from modelcheck.support.limits import Limits
-from tests.markers import nightly_after
 from tests.random_logs import Line, write_log
 
 QUEUE = "Queue(Value = int, CAPACITY = 100)"
@@ -94,8 +93,8 @@ def compare(
     return counts
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seeds", nightly_after(1, [range(500), range(500, 2000)]), ids=str)
+@pytest.mark.nightly
+@pytest.mark.parametrize("seeds", [range(500), range(500, 2000)], ids=str)
 def test_queues_get_the_verdict_of_the_general_search_without_a_search(
     tmp_path: Path, seeds: range
 ) -> None:
@@ -105,7 +104,7 @@ def test_queues_get_the_verdict_of_the_general_search_without_a_search(
     assert min(counts[each] for each in ("not enqueued", "repeated", "overtaken", "not empty")) >= 5
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_stores_get_the_verdict_of_the_general_search(tmp_path: Path) -> None:
     counts = compare(STORE, "key_value.model", on_store, range(400), tmp_path)
     assert min(counts["linearizable"], counts["not linearizable"]) >= 80

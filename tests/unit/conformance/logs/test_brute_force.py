@@ -160,7 +160,7 @@ def compare(seeds: Iterable[int], folder: Path) -> Counter[str]:
     return verdicts
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize("levels_kept", [1, search.LEVELS_KEPT])
 def test_the_verdict_is_that_of_brute_force(
     levels_kept: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch

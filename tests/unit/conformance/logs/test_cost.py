@@ -96,7 +96,7 @@ def test_hints_have_a_budget_and_say_what_is_left(monkeypatch: pytest.MonkeyPatc
     assert "would take too long to try" in modelcheck.describe(result)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_refinement_is_not_built(tmp_path: Path) -> None:
     log = write_log(tmp_path / "log.jsonl", [{"step": "invoke"}])
     assert modelcheck.conform("streams/flink_2pc_db", "correct", log, settings={"EVENTS": 17})

@@ -26,6 +26,7 @@ def thinned(line: Line, random: Random) -> Line:
     }
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.slow
 @pytest.mark.parametrize("path", corpus.sweep())
 def test_random_runs_are_explained_whole_thinned_and_split(path: Path, tmp_path: Path) -> None:
@@ -49,6 +50,7 @@ def test_random_runs_are_explained_whole_thinned_and_split(path: Path, tmp_path:
     assert result.runs == 3 * RUNS
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.slow
 @pytest.mark.parametrize("path", corpus.sweep())
 def test_a_run_beyond_the_bounds_of_the_check_is_explained(path: Path, tmp_path: Path) -> None:

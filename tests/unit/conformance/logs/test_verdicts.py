@@ -76,6 +76,7 @@ UP = [step("up")]
 # --- bounds ----------------------------------------------------------------------------
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "model",

@@ -273,7 +273,7 @@ def has_an_order(lines: list[Line]) -> bool:
     return any(map(is_valid, permutations(lines)))
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_vector_clocks_get_the_verdict_of_trying_every_order(conform: Conform) -> None:
     verdicts = Counter[bool]()
     for seed in range(120):

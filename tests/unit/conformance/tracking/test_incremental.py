@@ -63,7 +63,7 @@ check small
 """
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_condition_is_said_to_persist_only_if_it_does() -> None:
     model = WidenedCheck(RequestedCheck(small_protocol(CHANGING), "small"), {}).model
     semantics = Semantics(model)

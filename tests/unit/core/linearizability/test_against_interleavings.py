@@ -54,6 +54,7 @@ def compare(of: Object, seed: int, count: int) -> tuple[int, int, int]:
     return refused, weaker, abandoned
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("of", OBJECTS, ids=lambda of: of.name)
 def test_both_say_the_same_and_at_the_same_event(of: Object) -> None:

@@ -33,6 +33,7 @@ def compare(of: Object, seed: int, count: int) -> tuple[int, int]:
     return refused, abandoned
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("of", OBJECTS, ids=lambda of: of.name)
 def test_both_say_the_same_and_at_the_same_event(of: Object) -> None:

@@ -190,7 +190,7 @@ CHECKS = [
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("make", nightly_after(5, CHECKS))
+@pytest.mark.parametrize("make", nightly_after(2, CHECKS))
 def test_both_say_the_same_of_states_and_steps(make) -> None:
     tally = compare(make().model, 300)
     assert tally.states >= 20
@@ -213,6 +213,7 @@ def _steps(trace: Trace) -> list[tuple[object, ...]]:
     return [(step.action.name, step.arguments, step.process, step.result) for step in trace.steps]
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("threads", [pytest.param(1, marks=pytest.mark.nightly), 2])
 @pytest.mark.parametrize(

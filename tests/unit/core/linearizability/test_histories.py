@@ -62,7 +62,7 @@ def test_markers_alike_are_one_so_that_code_is_the_same_each_time() -> None:
     assert text_of(check.model) == text
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_histories_count_as_memory_since_there_may_be_no_end_of_them() -> None:
     forever = "fault give_up(c in Client)\n  when c.work != Idle\n  c.work := Idle\n  abandon c\n"
     outcome = plain_search(cell(forever)["only"], Limits(memory=16_000_000))

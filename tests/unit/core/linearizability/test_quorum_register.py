@@ -41,7 +41,7 @@ def test_with_write_back_every_history_has_an_order() -> None:
     assert len({dict(s)["history"] for s in graph.states}) > 100
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_without_it_the_nearest_one_that_has_none_is_10_steps_away() -> None:
     graph = twin.explore(**twin.CHECKS["returned_at_once"], keep=True)
     assert first_without_order(graph) == 10

@@ -74,7 +74,7 @@ def test_seen_in_one_order_they_are_and_still_not_linearizable(engine: str) -> N
 # --- what operations do ----------------------------------------------------------------------
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_without_an_end_of_runs_there_is_no_end_of_states() -> None:
     outcome = plain_search(cell(claim=WEAK)["only"], Limits(memory=16_000_000))
     assert outcome.verdict == "undecided"

@@ -78,7 +78,7 @@ def change_over_early(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     return changed
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("file", "name", "sizes"),
     [

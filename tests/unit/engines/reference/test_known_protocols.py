@@ -49,7 +49,7 @@ def test_a_store_that_is_fenced_too_late_loses_an_update():
     assert replay(model, outcome["NoLostUpdate"].trace) is None
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_token_handed_out_twice_loses_an_update():
     model = fenced_leader(fresh_tokens=False)
     outcome = run(model, ExpectProperty("NoLostUpdate", "fails", 10), keep_going=True)

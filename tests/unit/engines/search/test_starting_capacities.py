@@ -250,6 +250,7 @@ check c
 """
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("batch", "delay", "most"),

@@ -77,6 +77,7 @@ CONDITIONS = {
 }
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CONDITIONS)
 def test_the_verdict_states_the_sizes_that_the_types_allow(name: str) -> None:

@@ -165,6 +165,7 @@ def test_without_time_nothing_is_proved() -> None:
     assert shown.count("note: not finished: the time limit was reached") == 2
 
 
+@pytest.mark.nightly
 def test_whenever_the_time_is_up_nothing_false_is_proved(monkeypatch: pytest.MonkeyPatch) -> None:
     """The time is up after one query, after two, and so on."""
     ask, file = queries.ask, tokens()

@@ -29,6 +29,7 @@ proof Any
 """
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("top", ["N", "5"], ids=["for a counterexample", "for the proof"])
 @pytest.mark.parametrize("method", ["induction", "pdr"])

@@ -94,6 +94,7 @@ def test_a_line_gets_only_the_shared_solver_to_follow_from_earlier_lines(
     assert of_lemma == [Consequence()]
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", ["simple", "light", "long"])
 @pytest.mark.parametrize(("lemma", "is_true"), [("v.x >= 0", True), ("v.x <= 1000000", False)])

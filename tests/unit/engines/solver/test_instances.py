@@ -120,7 +120,7 @@ def test_rings_are_built_where_a_search_could_not_find_them() -> None:
     assert all(sorted(state[0]) == [0, 1, 2] for state in states)  # type: ignore[arg-type]
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_counterexample_to_induction_has_a_ring_of_three() -> None:
     (proved,) = run_proofs(loader.load_file(RING), options=ProofOptions(suggest=False))
     (concluded,) = proved.goal_results
@@ -130,7 +130,7 @@ def test_a_counterexample_to_induction_has_a_ring_of_three() -> None:
     assert {each.complete for each in proved.searched if each.instance == met.instance} == {False}
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_run_is_found_in_a_ring_that_was_built() -> None:
     claim = "forall m in network.pending, a in Node, b in Node: not between(a, m.to, b)"
     text = RING.read_text("utf-8").partition("invariant ")[0]

@@ -27,6 +27,7 @@ except (KeyboardInterrupt, ctypes.ArgumentError) as error:  # ctypes wraps one t
 """Seeks the factors of a number of 96 bits, which nobody finds within minutes."""
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.skipif(os.name == "nt", reason="signals as POSIX has them")
 @pytest.mark.parametrize(

@@ -49,7 +49,7 @@ FIRST = ("hbase_region", "insert_registry", "locks_in_doubt", "lost_assignment",
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", nightly_after(6, WITH_LEMMAS))
+@pytest.mark.parametrize("name", nightly_after(2, WITH_LEMMAS))
 def test_a_protocol_holds_in_its_check_and_is_proved_with_its_lemmas(name: str) -> None:
     file = loader.load_file(WITH_LEMMAS[name])
     assert plain_search(file["small"], threads=1).as_expected
@@ -128,6 +128,7 @@ def broken_variants(path: Path) -> Iterator[Broken]:
             )
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", nightly_if(lambda name: name == "ring_election", SAMPLE))
 def test_a_broken_variant_is_not_proved(name: str) -> None:

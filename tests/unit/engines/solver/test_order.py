@@ -97,7 +97,7 @@ def drawn_truth(chance: Random, names: list[Any], depth: int) -> Any:
     return chance.choice([for_all([x], z3.Implies(inside, body)), exists([x], inside & body)])
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_drawn_questions_that_have_an_example_keep_it() -> None:
     answers = []
     for seed in range(80):
@@ -109,7 +109,7 @@ def test_drawn_questions_that_have_an_example_keep_it() -> None:
     assert min(answers.count((each, each)) for each in ("sat", "unsat")) > 5
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_flexible_paxos_is_proved_with_numbers_for_ballots() -> None:
     file = loader.load_file(
         Path(__file__).parents[4] / "benchmarks/proofs/protocols/flexible_paxos.model"

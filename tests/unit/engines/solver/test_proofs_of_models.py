@@ -31,7 +31,7 @@ QUICK = ("byzantine_agreement", "hbase_region", "lock_server", "toy_consensus", 
 """CI tries the broken variants of these."""
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize(("path", "name"), proofs(SAFE))
 def test_a_proof_goes_through(path: Path, name: str) -> None:
     proof_checks.is_proved(path, name)
@@ -44,6 +44,7 @@ def test_an_unsafe_twin_is_not_proved(path: Path, name: str) -> None:
     proof_checks.judge(proved)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("path", nightly_if(lambda case: case.id not in QUICK, corpus.sweep(SAFE)))
 def test_broken_variants_are_not_proved(path: Path) -> None:

@@ -34,7 +34,6 @@ from modelcheck.support.source import Source
 from tests.differential.solver.cross_check import Agreement, Disagreement, cross_check
 from tests.fuzz.ranked import drawn, holds, judged, proved
 from tests.loading import load
-from tests.markers import nightly_if
 from tests.searching import plain_search
 from tests.seeds import NewSeeds
 
@@ -326,6 +325,7 @@ STEPS_THAT_FAIL = {
 CASES = FAIRNESS | CLAIMS | RANKS
 
 
+@pytest.mark.ci_cases(11)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
 def test_a_small_system_comes_to_its_verdict(name: str) -> None:
@@ -333,6 +333,7 @@ def test_a_small_system_comes_to_its_verdict(name: str) -> None:
     assert came(proved(text)) == expected
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", STEPS_THAT_FAIL)
 def test_no_proof_counts_on_a_step_that_fails(name: str) -> None:
@@ -571,8 +572,8 @@ def test_an_editor_completes_and_renames_the_names_of_a_rank(tmp_path: Path) -> 
 # --- the examples ------------------------------------------------------------------------
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("name", nightly_if(lambda name: name == "lease_queue", RAISED_BY))
+@pytest.mark.nightly
+@pytest.mark.parametrize("name", RAISED_BY)
 def test_an_example_is_proved_and_its_wrong_rank_refused(name: str) -> None:
     file = loader.load(EXAMPLES / f"{name}.model")
     right, wrong = run_proofs(file)
@@ -629,7 +630,7 @@ def test_no_example_is_proved_that_a_missing_line_has_made_false(name: str) -> N
 # --- drawn systems -----------------------------------------------------------------------
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_no_drawn_rank_proves_what_the_search_refutes() -> None:
     results = {seed: judged(seed) for seed in range(25)}
     assert [seed for seed, result in results.items() if result is False] == []

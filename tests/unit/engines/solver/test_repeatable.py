@@ -126,7 +126,7 @@ def test_symbols_that_share_a_name_or_have_a_positional_one_stay_apart() -> None
     assert solver.check() == z3.unsat
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_slow_machine_makes_the_same_attempts(monkeypatch: pytest.MonkeyPatch) -> None:
     """An hour passes whenever the clock is read, and only the last round proves anything."""
     only(monkeypatch, full=[*GROUPS["quick"]])
@@ -168,7 +168,7 @@ def test_a_time_limit_allows_more_work(monkeypatch: pytest.MonkeyPatch) -> None:
     assert ask(pigeons(3), ProofOptions(seconds=1e6)).status == "unsat"
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_hint_saves_attempts_and_is_not_trusted(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:

@@ -140,6 +140,7 @@ VARIANTS = {
 }
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("variant", VARIANTS)
 def test_a_livelock_that_only_the_model_of_a_check_has_is_noticed(

@@ -189,6 +189,7 @@ def variant(name: str, is_true: bool) -> str:
     return re.sub("«(.*?)\\|(.*?)»", r"\1" if is_true else r"\2", CASES[name], flags=re.DOTALL)
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
 def test_the_true_variant_is_proved(name: str) -> None:
@@ -197,6 +198,7 @@ def test_the_true_variant_is_proved(name: str) -> None:
     assert result.verdict is ProofVerdict.PROVED
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
 def test_the_false_variant_is_violated(name: str) -> None:

@@ -12,6 +12,7 @@ from modelcheck.core.results.proof import ProofResult, ProofVerdict, Reach
 from modelcheck.engines.solver.queries import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.support.diagnostics import SpecError
+from tests.markers import nightly_after
 from tests.searching import plain_search
 
 from .tokens import opened
@@ -73,6 +74,7 @@ TRUE = {
 }
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", TRUE)
 def test_a_true_goal_is_proved_without_bounds(name: str) -> None:
@@ -80,7 +82,7 @@ def test_a_true_goal_is_proved_without_bounds(name: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("most", [2, 3, 4, 15, 16, 1000, 1023, 1024])
+@pytest.mark.parametrize("most", nightly_after(6, [2, 3, 4, 15, 16, 1000, 1023, 1024]))
 def test_a_counter_passes_every_bound(most: int) -> None:
     result = proved(file("x: int = 0", "v.x += 1", f"v.x <= {most}"))
     assert result.verdict is ProofVerdict.VIOLATED
@@ -95,7 +97,7 @@ def test_a_sequence_passes_every_length(most: int) -> None:
     assert result.runtime_errors.verdict is ProofVerdict.PROVED
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_goal_that_fails_beyond_all_instances_is_not_proved() -> None:
     assert proved(file("x: int = 0", "v.x += 1", "v.x <= 1000000")).verdict is ProofVerdict.UNKNOWN
 
@@ -137,6 +139,7 @@ proof Any
 """
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize(
     ("text", "error"),
     [

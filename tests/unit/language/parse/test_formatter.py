@@ -35,7 +35,7 @@ def formatted(text: str) -> str:
     return format_text(Source("test.model", text))
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_the_files_of_the_library_are_in_canonical_layout() -> None:
     lint(CANONICAL, is_formatted)
 

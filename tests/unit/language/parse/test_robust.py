@@ -54,7 +54,7 @@ def damaged_texts(draw: st.DrawFn) -> str:
     return text
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @given(damaged_texts())
 def test_a_damaged_text_parses_or_is_refused(text: str) -> None:
     source = Source("test.model", text)
@@ -72,7 +72,7 @@ def test_a_damaged_text_parses_or_is_refused(text: str) -> None:
     assert format_text(Source("test.model", formatted)) == formatted
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @given(st.text(max_size=60))
 def test_any_text_parses_or_is_refused(text: str) -> None:
     refusal(text)
@@ -117,7 +117,7 @@ DEEP = {
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("text", nightly_after(4, DEEP.values()), ids=DEEP)
+@pytest.mark.parametrize("text", nightly_after(1, DEEP.values()), ids=DEEP)
 def test_deep_nesting_is_a_diagnostic(text: str) -> None:
     assert ids(f"let a = {text}\n") == ["too-deep"]
 

@@ -57,6 +57,7 @@ CRASH = "fault crash\n  when caller.tries < 3\n  caller.tries := caller.tries + 
 IDLE = "fault blink\n  caller.tries := caller.tries\n"
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["deadlock", "Ends", "MayEnd"])
 def test_a_fault_that_could_go_on_is_named(name: str) -> None:

@@ -39,7 +39,7 @@ def diagrams(path: Path) -> Iterator[str]:
         yield mermaid(picture_of_finding(opened.check, opened.result))
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     "folders",
     [("fencing/fenced_leader", "commit/two_phase"), pytest.param(("",), marks=pytest.mark.release)],

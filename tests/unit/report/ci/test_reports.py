@@ -176,7 +176,7 @@ def test_a_report_file_leaves_the_log_alone(capsys):
     assert capsys.readouterr().out == re.sub(r"(?m)^::.*\n", "", made.log)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_workers_and_the_cache_change_no_report():
     for name, text in zip("abcde", [COUNTER, BROKEN, TOO_FAR, IDLE, WRONG], strict=True):
         Path(f"{name}.model").write_text(text)
@@ -257,7 +257,7 @@ def test_every_step_of_a_trace_is_shown_or_counted(steps, left_out):
     assert f"{steps - 40:,} steps left out" in made.summary
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_sarif_keeps_errors_first_and_counts_the_rest(here, monkeypatch):
     Path("a.model").write_text("word")
     error = case_at("a.model", "word", "word", "{0}")

@@ -102,7 +102,7 @@ def test_no_shell_reads_the_inputs_of_the_action():
     assert not Path("x").exists()
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_neither_the_action_nor_the_hook_takes_a_directory_for_a_check():
     """`small` is a check that passes in the first directory, and also the second directory."""
     Path("models/counter.model").write_text(COUNTER)
@@ -144,7 +144,7 @@ def test_the_pipeline_for_jenkins_leaves_its_report(installs):
     assert "<failure" in Path(*re.findall(r"junit '(.*)'", JENKINS)).read_text()
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_the_hooks_format_and_check():
     hooks = {h["id"]: h for h in yaml.safe_load((ROOT / ".pre-commit-hooks.yaml").read_text())}
     Path(name := "models/counter.model").write_text(TOO_FAR.replace(" <= ", "<="))

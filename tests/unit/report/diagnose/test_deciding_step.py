@@ -192,7 +192,7 @@ def test_a_rule_with_which_the_same_steps_violate_the_invariant_too_is_not_named
     assert deciding(shop(action.replace("stock: when shop.sold < 2", ""), "without audit")) is None
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_rule_that_only_changes_what_a_sink_shows_decides_where_that_differs():
     text = """protocol Calls
 import "pipeline.model"

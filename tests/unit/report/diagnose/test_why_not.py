@@ -246,7 +246,7 @@ def test_the_attempts_are_the_enabled_instances_and_no_others(name: str) -> None
         assert ours == right
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_the_nearest_state_is_the_first_of_a_plain_search() -> None:
     check = loader.load(FENCED)["fenced"]
     semantics = Semantics(check.model)

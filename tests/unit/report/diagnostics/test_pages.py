@@ -214,7 +214,7 @@ def _texts(help: ast.expr) -> Iterator[str]:
             yield ast.unparse(left) + ast.unparse(right)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_no_two_ids_have_the_same_help() -> None:
     owner: dict[str, str] = {}
     for id, text in helps_in_the_code():

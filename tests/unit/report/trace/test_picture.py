@@ -217,7 +217,7 @@ def test_every_key_of_the_json_is_documented():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", nightly_after(8, range(1, 21)))
+@pytest.mark.parametrize("seed", nightly_after(1, range(1, 21)))
 def test_every_trace_of_a_generated_model_is_drawn(seed):
     loaded = resolve_files(generate(seed).files)
     check = loaded.check("small")
@@ -255,7 +255,7 @@ def test_a_refinement_shows_both_levels():
     assert ">a1<" in drawn and ">Consensus:outcome.<" in drawn
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_hostile_model_gives_a_picture_and_a_diagram():
     picture = found_in(of_text(hostile()))
     tags = {e.tag.partition("}")[2] for e in ElementTree.fromstring(svg(picture, "<b>")).iter()}

@@ -69,7 +69,7 @@ def test_an_exception_during_a_pause_fails_and_unwinds_the_paused_call(drive):
     assert open_calls == []
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_call_that_never_returns_during_a_pause_is_undecided(drive):
     def spin():
         while True:

@@ -76,6 +76,7 @@ def test_a_call_that_waits_for_a_lock_in_the_server_is_blocked(drive):
     assert any("stay silent" in each for each in result.assumptions)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("add", ["atomic", "locking"])
 def test_slow_calls_that_are_taken_to_be_blocked_cause_no_failure(drive, add, monkeypatch):
     with_impatient_waits(monkeypatch)
@@ -95,6 +96,7 @@ def test_shared_lets_the_calls_of_one_member_overlap(drive):
     assert not any("same first argument" in each for each in result.assumptions)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("add", "interruption", "status"),
     [
@@ -120,6 +122,7 @@ def test_a_call_may_abort_only_during_an_overlap_and_without_an_effect(drive):
     assert "no other call" in drive("always_aborting").failure.diagnostic.headline
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("add", "gap"),
     [

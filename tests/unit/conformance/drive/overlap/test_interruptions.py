@@ -86,7 +86,7 @@ class Retrying(Remote):
                 request = request if self.keeps_id else next(self.ids)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_retry_after_a_lost_reply_must_be_idempotent(drive, server):
     assert drive(COUNTER, Retrying, server, False).failure.schedule == ("add(c1) [lost reply 1]",)
     assert drive(COUNTER, Retrying, server, True)
@@ -148,7 +148,7 @@ def test_a_retry_shows_what_an_interruption_leaves_behind(drive, interruption, c
     assert passes or result.failure.inputs == ("add(c1)", "add(c1)")
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_task_that_outlives_a_cancelled_call_may_complete_it(drive):
     class Shielded(Counter):
         interrupts = {"add": "cancellation"}

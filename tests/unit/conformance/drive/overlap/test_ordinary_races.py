@@ -55,6 +55,7 @@ def test_a_pass_says_whether_the_double_click_was_tried(drive_alone):
     assert unique and "two calls of one caller" in unique.tried.scope
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.parametrize("stock", [3, 4, 5, 10, 11])
 @pytest.mark.parametrize("sign", ["contacts", "reply", "countdown", "effect"])
 def test_the_last_item_is_raced_whatever_shows_that_it_was_the_last(drive_alone, stock, sign):

@@ -29,6 +29,7 @@ def has_overlapped(result):
     return any(e.name == "overlapping pairs" and e.covered == e.total for e in result.coverage)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("racy", ["claim", "complete", "rescue", "cancel"])
 def test_a_test_that_is_separate_from_its_update_is_found(drive, racy):
@@ -42,7 +43,7 @@ def test_a_test_that_is_separate_from_its_update_is_found(drive, racy):
     assert drive(JOBS, Jobs, racy, overlap=False, steps=200)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_conditional_updates_pass(drive):
     result = drive(JOBS, Jobs)
     assert result and has_overlapped(result)
@@ -278,7 +279,7 @@ def test_a_race_between_two_requests_is_found(drive, server):
     assert result.failure.timeline[0].detail == "is paused after the reply to `GET`"
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_call_that_waits_for_a_lock_in_the_server_is_blocked(drive, server):
     result = drive(COUNTER, Remote, server, True)
     assert result and has_overlapped(result)
@@ -454,7 +455,7 @@ def test_a_slow_observation_during_a_pause_keeps_its_connection(drive, server, m
     assert result and has_overlapped(result)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize("racy", [None, "rescue"])
 def test_a_map_can_be_observed_during_a_pause(drive, racy):
     class WithMap(Jobs):

@@ -344,7 +344,7 @@ class TwoJobs(WithKey):
         self.db.execute("insert or ignore into seen select 2 from seen")
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_background_work_meets_the_faults_in_each_round_that_has_work() -> None:
     class NoKey(TwoJobs):
         key = None

@@ -76,6 +76,7 @@ class Replacing(Table):
             self.db.execute("insert into t values (1, ?)", [n + 1])
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.parametrize("has_model", [True, False])
 @pytest.mark.parametrize(
     ("adapter", "schedule"),

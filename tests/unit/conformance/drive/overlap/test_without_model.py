@@ -77,6 +77,7 @@ def test_a_pass_claims_only_what_was_tried(drive_alone):
     assert result.tried.scope[0] == "3 states within 3 calls of the start"
 
 
+@pytest.mark.nightly
 def test_a_pass_names_the_overlaps_that_it_has_skipped(drive_alone):
     sampled, complete = (drive_alone(Settings, True, steps=each) for each in (None, 100_000))
     assert sampled and "further overlaps in these states" in sampled.tried.not_tried[-1]
@@ -124,6 +125,7 @@ def test_a_failure_says_if_the_search_was_cut_short(drive_alone, monkeypatch):
     assert "cut short by `seconds`" in " ".join(str(drive_alone(WithCounter)).split())
 
 
+@pytest.mark.nightly
 def test_each_pair_is_reported_once_and_can_be_accepted(drive_alone):
     def pairs(*waive):
         return sorted(each.pair for each in drive_alone(WithCounter, waive=waive).races)

@@ -61,6 +61,7 @@ def files(folder: Path) -> list[Path]:
     return sorted(folder.glob("*/*"))
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.usefixtures("small")
 @pytest.mark.parametrize("symmetry", nightly_if(lambda is_on: not is_on, [True, False]))
@@ -82,7 +83,7 @@ def test_a_search_in_instalments_equals_a_straight_one(
     assert not expansions
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.usefixtures("small")
 @pytest.mark.parametrize("symmetry", [True, False])
 def test_limits_end_a_resumed_search_where_they_end_another(symmetry: bool, tmp_path: Path) -> None:
@@ -97,7 +98,7 @@ def test_limits_end_a_resumed_search_where_they_end_another(symmetry: bool, tmp_
     assert [each.read_bytes() for each in files(tmp_path)] == before
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.usefixtures("small")
 @pytest.mark.parametrize("kind", ["violated", "histories"])
 def test_damage_anywhere_costs_time_and_nothing_else(kind: str, tmp_path: Path) -> None:
@@ -169,7 +170,7 @@ def test_no_memory_for_packets_is_a_warning_too(
     assert "out of memory; the search continues" in caplog.text
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_what_outgrows_the_memory_goes_on_with_more(tmp_path: Path, expansions: list[int]) -> None:
     check = loader.load(ROOT / "benchmarks/search/models/twophase.model")["n8"]
     for memory in (16, 12):  # the second has no room for what the first has written

@@ -25,6 +25,7 @@ def round_trip(words: list[int], width: int, *, in_order: bool) -> tuple[list[in
     return out[: count * width], len(packet)
 
 
+@pytest.mark.ci_cases(5)
 @pytest.mark.slow
 @pytest.mark.parametrize("in_order", [True, False])
 @pytest.mark.parametrize("width", [1, 2, 7, 8, 9, 17, 300])

@@ -33,7 +33,7 @@ from modelcheck.support.source import Source
 from tests import corpus, declared
 from tests.cases.refinement.test_refinement import SEEDED, Seeded
 from tests.in_process import InProcess
-from tests.markers import nightly_after, nightly_if
+from tests.markers import nightly_after
 from tests.outcomes import written_once
 from tests.searching import plain_search
 from tests.seeds import NewSeeds
@@ -103,6 +103,7 @@ def corpus_checks() -> Iterator[Any]:
             yield pytest.param(path, name, id=f"{path.stem}-{name}", marks=marks)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("path", "name"), list(corpus_checks()))
 def test_a_check_in_three_parts(path: Path, name: str) -> None:
@@ -112,7 +113,7 @@ def test_a_check_in_three_parts(path: Path, name: str) -> None:
             compare(check, InProcess(3, memory=4 << 30), symmetry=symmetry, threads=1)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("model", "name"),
     [
@@ -135,8 +136,8 @@ def test_a_benchmark_model_in_sixteen_parts(model: str, name: str) -> None:
     assert outcome.as_expected and machines(outcome).count == 16
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", nightly_after(1, [1, 2, 3]))
+@pytest.mark.nightly
+@pytest.mark.parametrize("seed", [1, 2, 3])
 def test_generated_models_with_their_errors(seed: int) -> None:
     compare_generated(seed)
 
@@ -158,6 +159,7 @@ def compare_generated(seed: int) -> None:
         assert said(native(check, spread)) == said(native(check, how))
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS)
 def test_parts_with_code_and_threads_of_their_own(
@@ -169,6 +171,7 @@ def test_parts_with_code_and_threads_of_their_own(
     assert bool(partitions.asked) == (kind == "histories")
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("symmetry", [True, False])
 @pytest.mark.parametrize("tuning", [Tuning(buffer=2, block=2, segment=8, lines=2), SANITY])
@@ -201,7 +204,7 @@ check all
 """
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_state_with_more_successors_than_an_outbox_holds(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(partition, "OUTBOX_WORDS", 100)
     monkeypatch.setattr(partition, "TURN_SECONDS", 0)
@@ -227,8 +230,8 @@ def test_a_small_search_never_meets_the_cluster() -> None:
 # --- refinement, which the partitions judge themselves ---
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seeded", nightly_after(2, SEEDED.values()), ids=SEEDED)
+@pytest.mark.nightly
+@pytest.mark.parametrize("seeded", list(SEEDED.values()), ids=SEEDED)
 def test_a_wrong_mapping_is_found_in_parts(seeded: Seeded, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(partition, "PIECE_STATES", 7)
     text = seeded.path.read_text("utf-8").replace(seeded.right, seeded.wrong)
@@ -311,9 +314,9 @@ def test_a_part_that_hangs_in_a_refinement_leaves_it_undecided(
 # --- losses ---
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize("saves", [False, True])
-@pytest.mark.parametrize("kind", nightly_after(1, ["violated", "liveness", "histories"]))
+@pytest.mark.parametrize("kind", ["violated", "liveness", "histories"])
 def test_a_loss_in_any_call_changes_nothing(kind: str, saves: bool, tmp_path: Path) -> None:
     """Also while partitions get ready after another, mark a trace, or hand their states back."""
     check, whole, random = check_of(kind), Losing(), Random(kind)
@@ -348,6 +351,7 @@ def test_losses_without_end_leave_the_check_unfinished() -> None:
     )
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("method", ["go_on", "end_level", "cut_level"])
 def test_a_part_that_hangs_does_not_outlast_the_end(
@@ -427,10 +431,8 @@ def test_a_violation_stays_when_its_states_are_lost_for_good(end: str) -> None:
     )
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    "kind", nightly_if(lambda kind: kind == "compressed", ["violated", "histories", "compressed"])
-)
+@pytest.mark.nightly
+@pytest.mark.parametrize("kind", ["violated", "histories", "compressed"])
 def test_one_machine_and_clusters_go_on_from_each_other(
     kind: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -482,13 +484,14 @@ def test_a_folder_that_a_part_does_not_see_is_refused(tmp_path: Path) -> None:
 # --- memory, time and balance ---
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_what_outgrows_this_machine_is_handed_over() -> None:
     check, limits = two_phase("n8"), Limits(memory=22 << 20)
     assert plain_search(check, limits, symmetry=False, disk=False).verdict == "undecided"
     assert plain_search(check, limits, symmetry=False, cluster=InProcess(4)).as_expected
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("memory", [1, 9])
 def test_a_full_part_ends_the_search_with_what_was_found(memory: int) -> None:
@@ -522,7 +525,7 @@ def test_an_end_within_a_level_keeps_a_violation_of_that_level(
     assert found.trace is not None and len(found.trace.steps) == found.steps == 13
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_liveness_that_fits_on_no_machine_is_undecided_and_says_why() -> None:
     file = loader.load(ROOT / "benchmarks/search/models/fenced_fair.model")
     check = file.instance("one", {"WRITES": 1})

@@ -28,7 +28,7 @@ def test_the_bitcode_is_fresh(part: str) -> None:
     assert fresh, "run: python -m modelcheck.engines.native.kernel.build"
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @needs_clang
 def test_python_sees_structs_and_enums_as_the_compiler_does() -> None:
     checked = set()

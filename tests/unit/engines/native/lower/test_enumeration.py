@@ -40,6 +40,7 @@ _ROW = Union(
 )
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "type_",

@@ -25,7 +25,6 @@ from modelcheck.engines.native.symmetry import NO_SYMMETRY, symmetry_of
 from modelcheck.language.loading import loader
 from modelcheck.support import cache
 from tests import corpus
-from tests.markers import nightly_after
 from tests.outcomes import differences
 from tests.searching import plain_search
 from tests.uncached import cached, uncached
@@ -279,10 +278,8 @@ def test_code_has_the_markers_of_its_own_history() -> None:
     assert lower(other, 0).module.text() != lower(first, 0).module.text()
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    "name", nightly_after(2, [corpus.TWO_PHASE, corpus.QUORUM_REGISTER, corpus.FENCED_LEADER])
-)
+@pytest.mark.nightly
+@pytest.mark.parametrize("name", [corpus.TWO_PHASE, corpus.QUORUM_REGISTER, corpus.FENCED_LEADER])
 def test_a_second_search_finds_the_same(name: str, lowerings: list[str]) -> None:
     """With histories, refinement and violated liveness, whose code has addresses."""
     for check in loader.load(name):

@@ -55,6 +55,7 @@ def agree(check: Check, *tunings: Tuning, limits: Limits | None = None) -> None:
         assert not list(differences(search.native(check, evolve(how, tuning=tuning)), right))
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("bits", [16, 31, 32, 33, 63, 64, 65, 129, 256])
 def test_parts_on_both_sides_of_each_border(bits: int) -> None:
@@ -63,6 +64,7 @@ def test_parts_on_both_sides_of_each_border(bits: int) -> None:
     agree(check, SANITY)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "check"), [("mutex", "c8"), ("replicated_log", "e3n3")])
 def test_threads_share_dictionaries_that_grow(name: str, check: str) -> None:

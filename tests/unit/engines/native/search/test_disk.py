@@ -174,7 +174,7 @@ def test_a_trace_with_too_many_marked_states_is_still_a_shortest_one(
     assert [x + y for x, y in result.trace.states] == list(range(51))
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_real_budget_is_kept_and_the_command_says_where_the_file_is(tmp_path: Path) -> None:
     seen = list[Snapshot]()
     check = loader.load(STACK).instance("b21", {"BITS": 19})
@@ -204,6 +204,7 @@ def test_liveness_and_always_possible_are_undecided() -> None:
     assert "add `without Ends, Top` to the check" in remarks(outcome)[-1]
 
 
+@pytest.mark.nightly
 def test_a_check_that_leaves_liveness_out_passes_on_disk(tmp_path: Path) -> None:
     path = tmp_path / "shelves.model"
     path.write_text(SHELVES)
@@ -473,6 +474,7 @@ def test_a_killed_search_leaves_no_file(tmp_path: Path) -> None:
 # --- checkpoints ---
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("large", [1, 1 << 12])
 @pytest.mark.parametrize(("first", "second"), [(100, 100), (100, 10**6), (10**6, 100)])

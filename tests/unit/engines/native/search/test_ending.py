@@ -175,6 +175,7 @@ def test_a_search_until_two_violations_goes_on_to_the_second(engine: str) -> Non
     assert outcome["Never"].verdict is Verdict.UNDECIDED
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("engine", ENGINES)
 def test_a_search_until_what_never_comes_visits_everything(engine: str) -> None:

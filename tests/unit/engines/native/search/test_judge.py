@@ -24,7 +24,7 @@ from tests import corpus
 from tests.fuzz.generate import generate
 from tests.fuzz.generate.loading import fixed, resolve_files
 from tests.fuzz.generate.size import size_of
-from tests.markers import nightly_after, release_after
+from tests.markers import release_after
 from tests.tuning import SANITY
 
 ROOT = Path(__file__).resolve().parents[5]
@@ -150,6 +150,7 @@ check second_line
 ROOMS_CHECKS = ("open", "locked", "narrow", "unclear", "twice", "second_line")
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ROOMS_CHECKS)
 @pytest.mark.parametrize("tuning", [None, SANITY], ids=["usual", "sanity"])
@@ -273,6 +274,7 @@ def watch(kind: int, expect: str = "Clock holds") -> Check:
     return resolve_files({"main.model": text, "clock.model": CLOCK}).check("it")
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", range(9))
 def test_a_refinement_is_judged_as_the_referee_does(small: None, kind: int) -> None:
@@ -284,7 +286,7 @@ def found_in_watch(kind: int) -> PropertyResult:
     return agree(watch(kind))["Clock"]
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_each_way_to_be_wrong_is_met() -> None:
     assert found_in_watch(0).verdict is Verdict.HOLDS
     assert reason_text(found_in_watch(1).reason) == "not a step of `Clock`"
@@ -308,7 +310,7 @@ def test_liveness_of_the_abstract_protocol_is_left_to_the_referee() -> None:
         agree(resolve_files({"main.model": whole, "clock.model": CLOCK}).check("it"))
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("path", "name"),
     [
@@ -332,8 +334,8 @@ def judged_late(check: Check) -> bool:
     return searched and any(isinstance(each, late) for each in check.model.properties)
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("block", release_after(2, nightly_after(1, range(4))))
+@pytest.mark.nightly
+@pytest.mark.parametrize("block", release_after(2, range(4)))
 def test_generated_models_agree(small: None, block: int) -> None:
     seeds = range(1 + 10 * block, 11 + 10 * block)
     checks = [

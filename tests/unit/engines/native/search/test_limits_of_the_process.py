@@ -47,6 +47,7 @@ def run(*command: str, addresses: int | None = None) -> tuple[int, str, str]:
     return done.returncode, done.stdout, done.stderr
 
 
+@pytest.mark.nightly
 def test_a_small_budget_of_memory_ends_it_honestly() -> None:
     code, out, err = run(*LARGE, "--memory", "50M", "--disk", "off")
     assert (code, err) == (3, "")
@@ -88,6 +89,7 @@ sys.exit("it was never compiled")
 """
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux enforces the limit")
 @pytest.mark.parametrize("arguments", ["0 1 search", "0 1 walk", "2000 0", "500 2"])
 def test_the_compiler_does_not_abort_for_lack_of_addresses(arguments: str) -> None:
@@ -95,6 +97,7 @@ def test_the_compiler_does_not_abort_for_lack_of_addresses(arguments: str) -> No
     assert run(sys.executable, "-c", program, *arguments.split()) == (0, "", "")
 
 
+@pytest.mark.nightly
 @pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
 @pytest.mark.parametrize("threads", ["1", "2"])
 def test_scarce_addresses_end_it_honestly(threads: str) -> None:
@@ -108,6 +111,7 @@ def test_scarce_addresses_end_it_honestly(threads: str) -> None:
     assert code == 0, (out, err)
 
 
+@pytest.mark.nightly
 @pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
 def test_an_audit_forks_no_workers_where_addresses_are_limited() -> None:
     text = (
@@ -151,6 +155,7 @@ sys.exit(main())
 """
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux enforces the limit")
 @pytest.mark.parametrize(
     ("kind", "mebibytes", "expected", "message"),
@@ -173,6 +178,7 @@ def test_an_error_is_no_bug_when_the_addresses_are_used_up(
     assert kind.partition(":")[2] in err
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("command", ["check", "simulate"])
 def test_a_full_disk_is_no_success(command: str) -> None:
     full = Path("/dev/full")
@@ -191,6 +197,7 @@ def test_a_full_disk_is_no_success(command: str) -> None:
     assert "cannot write the output" in done.stderr
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("times", [3, pytest.param(100, marks=pytest.mark.release)])
 def test_killed_at_any_moment_it_leaves_nothing_behind_that_matters(
     times: int, sample: Sample
@@ -206,6 +213,7 @@ def test_killed_at_any_moment_it_leaves_nothing_behind_that_matters(
     assert "1,568 states, depth 14" in out
 
 
+@pytest.mark.nightly
 def test_an_interruption_inside_a_level_ends_it(interruptible: None) -> None:
     # A quarter of a minute's work at least: it cannot be over.
     command = [*COMMAND, str(TWO_PHASE), "n10", "--symmetry", "off"]

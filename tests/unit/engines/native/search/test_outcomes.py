@@ -20,7 +20,7 @@ from tests import corpus, declared
 from tests.fuzz.generate import generate
 from tests.fuzz.generate.loading import resolve_files
 from tests.fuzz.generate.size import begins
-from tests.markers import nightly_if, release_after
+from tests.markers import release_after
 from tests.outcomes import EARLY, NEVER, End, compare
 from tests.searching import plain_search
 from tests.seeds import NewSeeds
@@ -63,6 +63,7 @@ def checks(most: int) -> Iterator[Any]:
             yield pytest.param(path, name, id=row, marks=marks)
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.slow
 @pytest.mark.sample(2)
 @pytest.mark.parametrize(("path", "name"), list(checks(2)))
@@ -102,11 +103,11 @@ def drawn(seed: int) -> list[Check]:
     return [check for check in resolve_files(generate(seed).files).checks() if begins(check.model)]
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.sample(5)
 @pytest.mark.parametrize(
     "seed",
-    release_after(10, nightly_if(lambda seed: not 2 <= seed <= 5, range(1, 1 + QUICK_MODELS))),
+    release_after(10, range(1, 1 + QUICK_MODELS)),
 )
 def test_generated_models(seed: int) -> None:
     for check in drawn(seed):

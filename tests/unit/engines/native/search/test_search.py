@@ -124,6 +124,7 @@ def assert_same(found: Explored, plain: Plain) -> None:
         assert sorted(listed) == sorted(states)
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.slow
 @pytest.mark.parametrize("threads", release_after(2, nightly_after(1, [2, 1, 7])))
 @pytest.mark.parametrize(
@@ -248,7 +249,7 @@ def endless(width: int = 40) -> Combinations:
     return Combinations(0, tuple(Choice(4 * n, 4, range(16)) for n in range(width)))
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_limit_of_time_ends_it_in_the_middle_of_anything() -> None:
     no_initial = still(endless(), 3, 160, least=(1 << 64) - 1)
     no_initial = evolve(no_initial, write_accept=lambda f: "false")
@@ -273,7 +274,7 @@ def test_what_was_finished_before_time_was_up_is_exact(threads: int) -> None:
     assert again.counts.depth == len(found.levels)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize("threads", [1, 2])
 @pytest.mark.parametrize("tuning", ["default", "tags"])
 def test_a_limit_of_memory_ends_it_before_more_is_taken(tuning: str, threads: int) -> None:
@@ -414,7 +415,7 @@ def python_calls(profile: cProfile.Profile) -> int:
     return sum(entry.callcount for entry in profile.getstats())
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_ten_million_levels_are_searched_without_returning_to_python_for_each() -> None:
     with cProfile.Profile() as profile:
         found = explored(counter(10_000_000))
@@ -422,7 +423,7 @@ def test_ten_million_levels_are_searched_without_returning_to_python_for_each() 
     assert python_calls(profile) < 1_000_000
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_million_initial_states_and_many_combinations_are_not_listed_by_python() -> None:
     million = still(Combinations(0, (Choice(0, 20, range(1_000_000)),)), 1, 20)
     assert explored(million).counts.distinct == 1_000_000

@@ -129,6 +129,7 @@ def test_the_command_shown_meets_the_same_again(counter: Path) -> None:
     assert run(*command[1].split())[1] == out
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("threads", ["1", "2", "5"])
 def test_threads_do_not_show_in_the_output(threads: str) -> None:
@@ -205,7 +206,7 @@ def test_seconds_end_the_walking() -> None:
     assert "stopped by seconds: 0.5" in out
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.skipif(os.name == "nt", reason="signals")
 @pytest.mark.parametrize("format_", ["text", "json"])
 def test_an_interruption_is_honest(format_: str) -> None:

@@ -143,7 +143,7 @@ def test_a_written_capacity_is_told_from_an_inferred_one_of_the_same_size(bound:
     assert failure is not None and "store.few" in failure.reason
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize("threads", [1, 3])
 def test_pauses_and_threads_do_not_change_the_result(threads: int) -> None:
     check = texts.check_of(texts.GROWING_LOG)

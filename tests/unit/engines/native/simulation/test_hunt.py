@@ -120,7 +120,7 @@ def test_a_stopped_search_has_the_violations_of_the_runs(
     assert "maybe-not-shortest" in [each.id for each in outcome.warnings]
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_search_that_is_interrupted_or_out_of_memory_keeps_the_violation() -> None:
     interrupted = hunted(deep(), Limits(), progress=lambda so_far: bool(so_far.sampled))
     assert (interrupted.verdict, interrupted.limits) == ("violated", (INTERRUPTION,))
@@ -238,6 +238,7 @@ def test_a_search_survives_a_bug_in_the_hunt(
 # --- ending the search ---
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("expect", ["Low fails", "Top fails", "Low fails, Quiet fails in 1 steps"])
 def test_the_search_ends_once_the_runs_have_found_what_it_has_not(expect: str) -> None:
@@ -268,7 +269,7 @@ def test_the_search_goes_on_for_what_runs_cannot_decide(
     assert outcome.results == plain_search(check, **settings).results
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_large_search_ends_soon_after_a_run_has_made_the_check_fail() -> None:
     check = texts.check_of(deep("holds", more=STIR))
     how = SearchOptions(limits=Limits(memory=1 << 28), hunt=evolve(AT_ONCE, grace=0))
@@ -278,6 +279,7 @@ def test_a_large_search_ends_soon_after_a_run_has_made_the_check_fail() -> None:
     assert "these are undecided: Steady" in "".join(summary.remarks(outcome))
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("expect", "more", "settings"),
@@ -299,7 +301,7 @@ def test_a_violation_of_a_run_does_not_end_these_searches(
     assert outcome.complete or outcome.limits
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_what_has_ended_the_search_is_reported_although_the_check_fails() -> None:
     text = deep("Low fails, Quiet holds", more=f"{STIR}\ninvariant Quiet\n  box.noise == 0")
     outcome = hunted(text, Limits(memory=1 << 28))
@@ -329,6 +331,7 @@ def test_a_cross_check_allows_for_the_level_that_runs_have_cut_short() -> None:
     assert isinstance(cross_check(ended), Agreement)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("expect", "resumes"), [("Low fails", False), ("Steady holds", True)])
 def test_only_an_undecided_search_offers_to_resume_from_its_checkpoint(
@@ -374,7 +377,7 @@ def test_a_hunt_without_a_budget_sleeps_until_the_search_ends(
     assert "hunt" not in [each.name for each in threading.enumerate()]
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_hunt_within_its_budget_runs_beside_the_search() -> None:
     hunting = Hunting(after=0, share=1e9)
     outcome = hunted(deep(more=STIR), Limits(), hunting, lambda so_far: bool(so_far.sampled))

@@ -73,6 +73,7 @@ BROKEN = [
 ]
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(("path", "name", "broken"), BROKEN)
 def test_a_broken_variant_is_found_out(path: str, name: str, broken: str) -> None:
     check = load(path)[name]
@@ -96,6 +97,7 @@ def test_every_expected_failure_of_a_file_is_found_or_left_open() -> None:
             assert sampled.outcome.verdict != "holds"
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("threads", [1, 2, 3, 7])
 @pytest.mark.parametrize("seed", nightly_after(1, [0, 1, 2]))
 def test_the_threads_do_not_show(seed: int, threads: int) -> None:
@@ -296,6 +298,7 @@ def test_no_initial_state_is_noticed() -> None:
     assert sampled.outcome.as_expected is None
 
 
+@pytest.mark.nightly
 def test_an_instance_that_nobody_could_exhaust() -> None:
     check = texts.check_of(texts.HUGE)
     sampled = run_simulation(check, SimulationOptions(100, steps=2000, threads=2))
@@ -379,6 +382,7 @@ check c
     assert failure.reason == "`v.x` would become 4, outside 0..3"
 
 
+@pytest.mark.nightly
 def test_shortening_a_trace_starts_no_thread_for_each_state(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -72,6 +72,7 @@ def longest(walker: Walker, run: int) -> int:
     return walker.tally().steps
 
 
+@pytest.mark.ci_cases(5)
 @pytest.mark.slow
 @pytest.mark.parametrize(("path", "name"), CHECKS)
 @pytest.mark.parametrize("seed", [0, (1 << 64) - 1])

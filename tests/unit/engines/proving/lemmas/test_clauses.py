@@ -56,7 +56,7 @@ def is_in_a_row(clause: Clause, state: Rows) -> bool:
     return any(row & clause.part == clause.row for row in all_rows(state, clause.shape))
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", TEXTS)
 def test_a_clause_that_is_pasted_into_the_file_says_what_its_rows_say(name: str) -> None:
     proof, instance, states = small(TEXTS[name])

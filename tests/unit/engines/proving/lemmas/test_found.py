@@ -11,18 +11,18 @@ from benchmarks.proofs.files import BY_PDR
 from modelcheck.core.results.proof import ProofVerdict, Suggestion
 from modelcheck.engines.solver.queries import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
-from tests.markers import nightly_after, release_after
+from tests.markers import release_after
 
 from .files import BROKEN_TICKETS, PATIENT, TICKETS, benchmark, file_with, is_found, line
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_what_is_found_proves_it_and_is_always_the_same() -> None:
     is_found(TICKETS)
     assert line(TICKETS).lemma_text == line(TICKETS + "\n").lemma_text
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_no_line_that_is_found_is_redundant() -> None:
     lines = re.split(r"\n  (?! )", line(TICKETS).lemma_text or "")
     text = TICKETS.replace("by pdr", "by induction using Found")
@@ -135,7 +135,7 @@ def test_a_true_lemma_is_suggested_though_it_is_not_enough() -> None:
     assert found.suggestion == Suggestion("lemma Suggested\n  not clock.late", proves=False)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_one_suggestion_makes_up_for_a_lemma() -> None:
     *kept, _ = re.split(r"\n  (?! )", line(TICKETS).lemma_text or "")
     text = "\n  ".join(kept) + "\n"
@@ -162,11 +162,9 @@ LITERATURE = [
 ]
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.sample(4)
-@pytest.mark.parametrize(
-    "name", release_after(len(LITERATURE), nightly_after(3, [*LITERATURE, *BY_PDR]))
-)
+@pytest.mark.parametrize("name", release_after(len(LITERATURE), [*LITERATURE, *BY_PDR]))
 def test_protocols_of_the_benchmarks_need_no_lemmas(name: str) -> None:
     is_found(hints.without_lemmas(benchmark(name)))
 

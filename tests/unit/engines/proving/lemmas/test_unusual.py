@@ -82,6 +82,7 @@ GROUPS = """\
 """
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("state", "more"),
