@@ -108,7 +108,7 @@ def test_an_interruption_of_a_native_call_is_no_bug(
     call = ctypes.CFUNCTYPE(None, ctypes.c_int)(print)
     monkeypatch.setattr(f"modelcheck.{place}", lambda *_, **__: call(Argument()))
     code, shown = prove("tokens.model")
-    assert code == 130 and ("it was interrupted" in shown) == place.startswith("proving")
+    assert code == 130 and ("it was interrupted" in shown) == place.startswith("engines")
 
 
 def test_a_counterexample_is_kept_from_the_moment_that_it_is_found() -> None:

@@ -151,7 +151,7 @@ def test_a_file_that_cannot_be_used_is_refused_and_the_others_are_proved(solver:
     Path("broken.model").write_text("protocol Broken\n", "utf-8")
     shown = prove("broken.model", "tokens.model")
     assert shown.code == 2
-    assert "PASS  Fencing  FenceWasGranted proved" in shown.both
+    assert "PASS  Fencing  FenceWasGranted, FenceNeverFalls proved" in shown.both
 
 
 def test_the_document_has_what_the_report_has(solver: Solver) -> None:
@@ -239,7 +239,7 @@ def test_all_proofs_of_a_file_or_one_can_be_asked_for(solver: Solver) -> None:
     (again,) = run_proofs(tokens(), "Fencing")
     assert again == proved
     assert modelcheck.describe(proved).startswith(
-        "PASS  Fencing  FenceWasGranted proved for any Node, MAX"
+        "PASS  Fencing  FenceWasGranted, FenceNeverFalls proved for any Node, MAX"
     )
     with pytest.raises(modelcheck.SpecError):
         run_proofs(tokens(), "Nothing")

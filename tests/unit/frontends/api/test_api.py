@@ -96,7 +96,7 @@ def test_every_public_name_exists() -> None:
 
 def test_a_type_checker_sees_the_same_public_names() -> None:
     source = Path(modelcheck.__file__).read_text("utf-8")
-    imports = re.findall(r"from modelcheck\.(\S+) import \w+ as (\w+)", source)
+    imports = re.findall(r"from modelcheck\.(\S+) import (\w+) as \2", source)
     assert {name: module for module, name in imports} == modelcheck._MODULES
 
 
