@@ -19,7 +19,6 @@ from tests.uncached import uncached
 
 pytest_plugins = [
     "pytester",
-    "tests.markers",
     "tests.seeds",
     "tests.samples",
     "tests.selection",

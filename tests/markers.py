@@ -6,32 +6,16 @@ the rest. The helpers can be nested: a case with both markers runs only before a
 
 A case is either a `pytest.param` or the value of a test's only parameter.
 
-This module is also a pytest plugin, for the marker `ci_cases(count)`. That marker suits a series in
-which no case matters more than another: CI keeps `count` cases, spread evenly over the series.
+If no case matters more than another, use the marker `ci_cases` of `selection.py` instead.
 """
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Callable, Iterable
 from typing import Any
 
 import pytest
 from _pytest.mark import ParameterSet
-
-
-@pytest.hookimpl(tryfirst=True)  # before `-m`
-def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
-    series = defaultdict[Any, list[pytest.Function]](list)
-    for item in items:
-        is_in_ci = not (item.get_closest_marker("nightly") or item.get_closest_marker("release"))
-        if is_in_ci and (mark := item.get_closest_marker("ci_cases")):
-            series[item.function, *mark.args].append(item)
-    for (_, count), cases in series.items():
-        kept = {number * len(cases) // count for number in range(count)}
-        for position, case in enumerate(cases):
-            if position not in kept:
-                case.add_marker("nightly")
 
 
 def nightly_after(count: int, cases: Iterable[Any]) -> list[Any]:

@@ -1,4 +1,4 @@
-"""A pytest plugin with the defaults of a plain `pytest`: the quick tests, on all processors.
+"""A pytest plugin that selects tests. A plain `pytest` runs the quick ones, on all processors.
 
 These defaults are not in `addopts`, because there they would also apply to a path on the command
 line, and `pytest FILE::TEST` would deselect a slow test instead of running it.
@@ -7,6 +7,7 @@ line, and `pytest FILE::TEST` would deselect a slow test instead of running it.
 from __future__ import annotations
 
 import os
+from collections import defaultdict
 from typing import Any
 
 import pytest
@@ -47,6 +48,21 @@ def pytest_cmdline_main(config: pytest.Config) -> None:
             option.numprocesses = "logical"
         if option.numprocesses and option.dist == "no":
             option.dist = "loadgroup"  # The tests of one `xdist_group` share an expensive setup.
+
+
+@pytest.hookimpl(tryfirst=True)  # before `-m`
+def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
+    """Apply `ci_cases(count)`: CI keeps so many cases of a test, spread evenly over its series."""
+    series = defaultdict[Any, list[pytest.Function]](list)
+    for item in items:
+        is_in_ci = not (item.get_closest_marker("nightly") or item.get_closest_marker("release"))
+        if is_in_ci and (mark := item.get_closest_marker("ci_cases")):
+            series[item.function, *mark.args].append(item)
+    for (_, count), cases in series.items():
+        kept = {number * len(cases) // count for number in range(count)}
+        for position, case in enumerate(cases):
+            if position not in kept:
+                case.add_marker("nightly")
 
 
 @pytest.hookimpl(optionalhook=True)
