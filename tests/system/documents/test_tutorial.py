@@ -121,6 +121,19 @@ def test_pytest_fails_on_the_broken_sink_as_the_readme_shows(project: pytest.Pyt
     assert same(shown, ran.stdout.str())
 
 
+def browsed_page(arguments: str) -> str:
+    """Run `modelcheck browse`, and return the page that it would open."""
+    command = [sys.executable, "-m", "modelcheck", "browse", *arguments.split(), "--no-open"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
+        try:
+            words = (word for line in server.stdout for word in line.split())
+            address = next(word for word in words if word.startswith("http://"))
+            with build_opener(ProxyHandler({})).open(address) as page:
+                return page.read().decode()
+        finally:
+            server.kill()
+
+
 @pytest.mark.nightly
 @pytest.mark.usefixtures("broken_sink")
 @pytest.mark.parametrize(
@@ -128,15 +141,14 @@ def test_pytest_fails_on_the_broken_sink_as_the_readme_shows(project: pytest.Pyt
 )
 def test_a_browse_command_of_the_readme_shows_the_duplicate(arguments: str) -> None:
     shutil.copytree(ROOT / "counterexamples", "counterexamples")
-    command = [sys.executable, "-m", "modelcheck", "browse", *arguments.split(), "--no-open"]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
-        try:
-            words = (word for line in server.stdout for word in line.split())
-            address = next(word for word in words if word.startswith("http://"))
-            with build_opener(ProxyHandler({})).open(address) as page:
-                assert "NoDuplicate fails" in page.read().decode()
-        finally:
-            server.kill()
+    assert "NoDuplicate fails" in browsed_page(arguments)
+
+
+@pytest.mark.nightly
+def test_the_browse_command_of_the_guide_to_traces_shows_the_lost_update() -> None:
+    page = (ROOT / "docs" / "how-to" / "pictures.md").read_text("utf-8")
+    (arguments,) = re.findall(r"^modelcheck browse (.*)$", page, re.M)
+    assert "NoLostUpdate fails" in browsed_page(arguments)
 
 
 def test_the_picture_in_the_readme_is_that_of_its_example(tmp_path: Path, accept: bool) -> None:
