@@ -104,7 +104,7 @@ def _row(claim: Claim, outcome: Outcome) -> str:
     """A line of the table."""
     name = f"[{claim.mechanism}]({claim.source})" if claim.source else claim.mechanism
     shown = linked(f"`{claim.check}`", claim.file, claim.check)
-    states = counts(outcome).split(", ")[0].removesuffix(" states")
+    states = counts(outcome).split(", ")[0].replace(" states", "")
     cells = [name, claim.claim, shown, said(outcome), states]
     return f"| {' | '.join(cells)} |"
 
