@@ -95,8 +95,9 @@ _STAMPED = """
     tray.copy := tray.stamp
   action stamp
     when tray.copy != none
-    tray.stamp := fresh(Stamp)
-    if tray.copy == fresh(Stamp)
+    let made = fresh(Stamp)
+    tray.stamp := made
+    if tray.copy == made
       tray.held := {}"""
 """More members for `Tray`. It would be emptied if `fresh` returned a value that is in use."""
 

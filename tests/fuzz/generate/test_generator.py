@@ -14,6 +14,7 @@ import pytest
 
 from .construct_names import ALL
 from .drawn import generate
+from .loading import resolve_files
 from .population import Specimen, constructs, model, population
 from .report import LEAST_SHARE, Report
 
@@ -54,6 +55,13 @@ def test_every_construct_is_in_one_of_twenty_models():
 def test_every_kind_of_violation_occurs():
     kinds = {kind for each in _few() for kind in each.violations}
     assert {"invariant", "step", "liveness", "range", "undefined", "capacity"} <= kinds
+
+
+def test_a_model_with_fresh_values_is_accepted():
+    """Most fuzzers skip a rejected model, so they would not notice if they never saw `fresh`."""
+    seeds = range(418, MANY.stop)  # 418 has fresh values; the others stand in if that changes
+    generated = next(model(seed) for seed in seeds if "fresh(" in model(seed).text)
+    assert resolve_files(generated.files).checks()
 
 
 def test_constructs_are_named_once():
