@@ -3,8 +3,8 @@
 A message is a string literal, or an f-string, with a word beside a space or a backtick. Each
 occurrence gets nonsense of its own, so a message no longer equals a copy of itself in another
 place, and no pattern matches it. What is filled into an f-string stays, but runs into the nonsense
-around it. Only literals that are written for a machine are left alone: keywords, the lexer's
-regular expression, lists of solver variables, and LLVM IR.
+around it. Only literals that are written for a machine are left alone: keywords, type annotations,
+the lexer's regular expression, lists of solver variables, and LLVM IR.
 """
 
 from __future__ import annotations
@@ -26,6 +26,9 @@ _KEYWORDS = {
 }  # fmt: skip
 """Keywords of the language that have two words. They are also the tags of `Literal` types."""
 
+_OPTIONAL_TYPE = re.compile(r"\w+ \| None")
+"""The builder of syntax trees looks up the annotations of fields by their text."""
+
 _LLVM_MODULES = (
     "engines.native.ir",
     "engines.native.jit",
@@ -41,8 +44,8 @@ _LLVM = re.compile(
 
 
 def _is_code(text: str, module: str) -> bool:
-    """Whether a literal is a keyword or LLVM IR."""
-    if text in _KEYWORDS or module.startswith(_LLVM_MODULES):
+    """Whether a literal is a keyword, a type annotation or LLVM IR."""
+    if text in _KEYWORDS or _OPTIONAL_TYPE.fullmatch(text) or module.startswith(_LLVM_MODULES):
         return True
     return module.startswith("engines.native.") and _LLVM.search(text) is not None
 
