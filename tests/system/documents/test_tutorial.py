@@ -134,6 +134,11 @@ def browsed_page(arguments: str) -> str:
             server.kill()
 
 
+def title(page: str) -> str:
+    """The rest of a run's page has the model's source, with its lines `expect P fails`."""
+    return page.partition("<title>")[2].partition("</title>")[0]
+
+
 @pytest.mark.nightly
 @pytest.mark.usefixtures("broken_sink")
 @pytest.mark.parametrize(
@@ -141,14 +146,16 @@ def browsed_page(arguments: str) -> str:
 )
 def test_a_browse_command_of_the_readme_shows_the_duplicate(arguments: str) -> None:
     shutil.copytree(ROOT / "counterexamples", "counterexamples")
-    assert "NoDuplicate fails" in browsed_page(arguments)
+    page = browsed_page(arguments)
+    # A gallery has no single counterexample, and lists the headline of each.
+    assert "NoDuplicate fails" in (page if arguments == "counterexamples" else title(page))
 
 
 @pytest.mark.nightly
 def test_the_browse_command_of_the_guide_to_traces_shows_the_lost_update() -> None:
     page = (ROOT / "docs" / "how-to" / "pictures.md").read_text("utf-8")
     (arguments,) = re.findall(r"^modelcheck browse (.*)$", page, re.M)
-    assert "NoLostUpdate fails" in browsed_page(arguments)
+    assert "NoLostUpdate fails" in title(browsed_page(arguments))
 
 
 def test_the_picture_in_the_readme_is_that_of_its_example(tmp_path: Path, accept: bool) -> None:
