@@ -3,8 +3,8 @@
 A message is a string literal, or an f-string, with a word beside a space or a backtick. Each
 occurrence gets nonsense of its own, so a message no longer equals a copy of itself in another
 place, and no pattern matches it. What is filled into an f-string stays, but runs into the nonsense
-around it. Only literals that are written for a machine are left alone: keywords, type annotations,
-the lexer's regular expression, lists of solver variables, and LLVM IR.
+around it. Only literals that are written for a machine are left alone: keywords, annotations of the
+form `Name | None`, the lexer's regular expression, lists of solver variables, and LLVM IR.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ _LLVM = re.compile(
 
 
 def _is_code(text: str, module: str) -> bool:
-    """Whether a literal is a keyword, a type annotation or LLVM IR."""
+    """Whether a literal is a keyword, the annotation of an optional type, or LLVM IR."""
     if text in _KEYWORDS or _OPTIONAL_TYPE.fullmatch(text) or module.startswith(_LLVM_MODULES):
         return True
     return module.startswith("engines.native.") and _LLVM.search(text) is not None
