@@ -63,7 +63,7 @@ def search_result(phrase: str) -> str | None:
 
 
 def passages() -> Iterator[search.Passage]:
-    """Yield what a search finds to read: guides, references and the library's doc comments."""
+    """Yield what a search finds to read: the documentation and the library's doc comments."""
     for word, name in _pages().items():
         yield from search.sections(word, _document(name))
     for path in sorted(shipped.specs_directory().rglob(f"*{shipped.SUFFIX}")):
@@ -81,7 +81,7 @@ def examples() -> Iterator[search.Passage]:
 
 
 def _pages() -> dict[str, str]:
-    """Return the paths below docs/ of all guides and references, by the word that asks for each."""
+    """Return the paths below docs/ of all searchable pages, by the word that asks for each."""
     return {
         f"{folder}/{path.stem}": f"{folder}/{path.name}"
         for folder in reference_pages.FOLDERS

@@ -21,7 +21,7 @@ BY_SECTION: Final = {
 }
 """The pages that are too long for that. pyproject.toml puts both kinds into the wheel."""
 
-FOLDERS: Final = ("reference", "how-to")
+FOLDERS: Final = ("reference", "how-to", "explanation")
 """Every page in these folders can be read by section, under a name such as `how-to/pytest`."""
 
 _HEADING: Final = re.compile(r"^#(#+) (.*)$", re.MULTILINE)

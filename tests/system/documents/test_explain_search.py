@@ -63,6 +63,7 @@ def test_markup_is_not_taken_for_content() -> None:
         ("kubernetes", "reference/modules kubernetes-watches"),
         ("procedure", "reference/language procedures"),
         ("pytest", "how-to/pytest"),
+        ("exit codes", "explanation/guarantees exit-codes"),
         ("enable.auto.commit", "Consumer"),
     ],
 )

@@ -22,6 +22,7 @@ from textwrap import dedent
 import pytest
 from attrs import frozen
 
+from modelcheck.report.help.reference_pages import FOLDERS
 from modelcheck.report.help.topics import TOPICS
 from tests.markers import nightly_after
 
@@ -166,6 +167,8 @@ def test_the_wheel_holds_the_specifications_and_not_the_tests(wheel: Path) -> No
     assert "modelcheck/frontends/starters/lease.model" in names
     assert "modelcheck/shipped/docs/tour.toml" in names
     assert {f"modelcheck/shipped/docs/{each.page}" for each in TOPICS} <= names
+    searched = (page for folder in FOLDERS for page in (ROOT / "docs" / folder).glob("*.md"))
+    assert {f"modelcheck/shipped/{page.relative_to(ROOT).as_posix()}" for page in searched} <= names
     explained = {p.name for p in (ROOT / "modelcheck" / "report" / "help" / "explain").iterdir()}
     assert {f"modelcheck/report/help/explain/{name}" for name in explained} <= names
     tops = {name.split("/")[0] for name in names}

@@ -23,7 +23,7 @@ def run(words: tuple[str, ...], list_: bool) -> int:
     A PAGE is `sheet` (the syntax sheet), `skill` (a SKILL.md for coding agents), or one of the
     references `language`, `modules` and `templates`, followed by the heading of a section.
 
-    Any other WORD is searched for in the headings, and then the text, of the guides, references,
+    Any other WORD is searched for in the headings, and then the text, of the documentation,
     library modules, shipped protocols and the tour. A setting can be spelled as its vendor does:
     enable.auto.commit.
     """
