@@ -39,6 +39,8 @@ If the claim is that a rule is necessary, the check removes that rule and finds 
 [the gallery](../../counterexamples/README.md).
 Each verdict applies to the instance in the model file; see
 [what a verdict means](../explanation/guarantees.md).
+A count `by stages` is that of a pipeline that was searched
+[stage by stage](../explanation/guarantees.md#pipelines-are-searched-stage-by-stage).
 
 `python -m tests.protocols.mechanisms` generates this page by running the checks listed in
 `mechanisms.toml`.

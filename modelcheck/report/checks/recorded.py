@@ -7,7 +7,7 @@
        "trace": [{"action": null, ..., "changes": {"row.epoch": 0, ...}}, ...]}]}
 
 The first entry of a trace has every variable, the others those that the step has changed, in the
-encoding of `itf`. docs/how-to/counterexamples.md describes it.
+encoding of `itf`. docs/reference/json.md describes it.
 """
 
 from __future__ import annotations

@@ -107,7 +107,7 @@ TOPICS: Final = (
     Topic("jenkins", "Jenkins", "jenkinsfile", "how-to/ci.md"),
     Topic(
         "drive",
-        "Test code against a model",
+        "The steps of a model-based test",
         "model-based testing, mbt, implementation",
         "how-to/test-your-code.md",
     ),
