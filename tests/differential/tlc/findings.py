@@ -5,6 +5,7 @@ from __future__ import annotations
 from attrs import evolve, frozen
 
 from modelcheck.core.model.model import Check
+from modelcheck.core.model.pipeline import Pipeline
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.support.limits import Limits
 from tests.searching import plain_search
@@ -30,8 +31,7 @@ class TlcFindings:
 
 def unreduced(check: Check) -> Check:
     """Return a check that is searched as a whole even if it is a pipeline, like its export."""
-    # Only a model with views is searched stage by stage.
-    return check.with_model(lambda model: evolve(model, views=()))
+    return check.with_model(lambda model: evolve(model, pipeline=Pipeline()))
 
 
 def search_within(check: Check, steps: int | None, engine: str = "native") -> Outcome:

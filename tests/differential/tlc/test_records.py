@@ -13,6 +13,7 @@ from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.tla.export import export_model
 from tests.differential.mutation import Mutant
 from tests.markers import nightly_after, release_after
+from tests.unit.engines.search.test_stages import CHAIN, check_of
 
 from .__main__ import main
 from .comparison import TlcDisagrees, runtime_errors, silently_left_out
@@ -65,6 +66,13 @@ def test_a_generated_model_has_the_results_of_tlc(subject: ComparedCheck) -> Non
 @pytest.mark.parametrize("subject", of_groups("protocols", "starters", "specs"), ids=str)
 def test_a_shipped_check_has_the_results_of_tlc(subject: ComparedCheck) -> None:
     assert_agrees(subject, RECORDED[subject])
+
+
+def test_a_pipeline_is_compared_as_a_whole() -> None:
+    """TLC counts the states of the whole model, so our search must not go stage by stage."""
+    outcome = search_within(check_of(*CHAIN), None, "reference")
+    # Each of three relays is running or done, with or without a mark, for all marks before it.
+    assert outcome.stats.distinct == 1 + 4 + 8 + 16
 
 
 def test_every_group_has_records() -> None:
