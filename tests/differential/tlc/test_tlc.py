@@ -73,7 +73,11 @@ def test_a_mistake_in_the_exporter_is_noticed(
             compare(FENCED.load(), tmp_path, states=10_000, seconds=SECONDS)
 
 
-def test_a_mistake_in_an_engine_is_noticed_and_not_recorded(tmp_path: Path) -> None:
+def test_a_mistake_in_an_engine_is_noticed_and_not_recorded(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # The spot check would notice it before TLC can.
+    monkeypatch.setattr("modelcheck.engines.search.native.spot_check", lambda *_: None)
     with MISTAKES["native"].applied():
         assert main(["record", str(FENCED), f"--seconds={SECONDS}"], tmp_path) == 1
     assert read_records(tmp_path) == {}
