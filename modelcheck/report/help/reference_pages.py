@@ -24,6 +24,9 @@ BY_SECTION: Final = {
 FOLDERS: Final = ("reference", "how-to", "explanation")
 """Every page in these folders can be read by section, under a name such as `how-to/pytest`."""
 
+FOR_CONTRIBUTORS: Final = "explanation/reading.md"
+"""The one exception. Its headings, such as "Add a warning", would displace the users' pages."""
+
 _HEADING: Final = re.compile(r"^#(#+) (.*)$", re.MULTILINE)
 
 

@@ -170,6 +170,8 @@ def section(topic: Topic, page: str, width: int) -> str:
     for block in blocks[start + 1 :]:
         if block.startswith("## "):
             break
+        if block.startswith("!["):  # an image
+            continue
         if block.startswith("```"):
             shown.append(block)
             continue

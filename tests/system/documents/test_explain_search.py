@@ -90,6 +90,12 @@ def test_a_main_subject_leads_first_to_a_protocol_or_the_tour(phrase: str, comma
     assert f"  modelcheck {command}" in run("explain", phrase).out.splitlines()[:5]
 
 
+def test_the_guide_for_contributors_does_not_answer_a_user() -> None:
+    listed = re.findall(r"(?m)^  modelcheck explain (.*)", run("explain", "warning").out)
+    assert listed[0] == "how-to/vacuity the-warnings"
+    assert not [each for each in listed if each.startswith("explanation/reading")]
+
+
 def test_a_protocol_is_not_found_by_what_it_leaves_out() -> None:
     text = "## A lock.\n##\n## It has a\n## lease.\n##\n## Not modelled: time.\nprotocol Queue\n"
     lock = [search.protocol("lock", text)]

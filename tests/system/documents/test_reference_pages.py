@@ -13,7 +13,7 @@ import modelcheck
 from modelcheck.frontends.cli import program
 from modelcheck.language.resolve.symbols.builtins import BUILTINS
 from modelcheck.report.help.markdown_source import FENCED
-from modelcheck.report.help.reference_pages import BY_SECTION, WHOLE
+from modelcheck.report.help.reference_pages import BY_SECTION, FOLDERS, WHOLE
 from modelcheck.report.help.topics import TOPICS
 from tests.command import run
 
@@ -75,7 +75,7 @@ def test_a_part_of_a_heading_finds_its_section_and_an_unknown_one_the_contents()
 def test_the_wheel_has_every_reference_page_and_the_page_of_every_topic() -> None:
     project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))
     included = project["tool"]["hatch"]["build"]["targets"]["wheel"]["force-include"]
-    for page in (*WHOLE.values(), *BY_SECTION.values(), *(each.page for each in TOPICS)):
+    for page in (*WHOLE.values(), *BY_SECTION.values(), *FOLDERS, *(each.page for each in TOPICS)):
         name = page.partition("/")[0]
         assert included[f"docs/{name}"] == f"modelcheck/shipped/docs/{name}"
 

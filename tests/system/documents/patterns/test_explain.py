@@ -86,6 +86,7 @@ def test_a_section_is_set_for_a_terminal() -> None:
         "## Before\n\nNo.\n\n## This\n\n"
         "See **all** of [that](tla.md#the-notes), `a b c`\nand [it](#how-do-i-choose-bounds).\n\n"
         "```model\n## A doc comment.\n\n[a](b)\n```\n\n"
+        "![A terminal cannot show this](picture.svg)\n\n"
         "1. One that is too long for a line.\n2. Two.\n\n"
         "| a | b |\n|---|---|\n| `x \\| y` | z |\n\n## After\n\nNo.\n"
     )
