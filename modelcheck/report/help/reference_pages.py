@@ -25,7 +25,7 @@ FOLDERS: Final = ("reference", "how-to", "explanation")
 """Every page in these folders can be read by section, under a name such as `how-to/pytest`."""
 
 FOR_CONTRIBUTORS: Final = "explanation/reading.md"
-"""The one exception. Its headings, such as "Add a warning", would displace the users' pages."""
+"""`explain` leaves this page out: a search for `warning` would list "Add a warning" first."""
 
 _HEADING: Final = re.compile(r"^#(#+) (.*)$", re.MULTILINE)
 

@@ -71,7 +71,7 @@ def test_a_shipped_check_has_the_results_of_tlc(subject: ComparedCheck) -> None:
 def test_a_pipeline_is_compared_as_a_whole() -> None:
     """TLC counts the states of the whole model, so our search must not go stage by stage."""
     outcome = search_within(check_of(*CHAIN), None, "reference")
-    # Each of three relays is running or done, with or without a mark, for all marks before it.
+    # After the initial state, a relay has 4 states for each combination of earlier relays' marks.
     assert outcome.stats.distinct == 1 + 4 + 8 + 16
 
 

@@ -135,7 +135,10 @@ def browsed_page(arguments: str) -> str:
 
 
 def title(page: str) -> str:
-    """The rest of a run's page has the model's source, with its lines `expect P fails`."""
+    """Return the title of a page, which names its counterexample.
+
+    The body proves nothing, because it includes the model's source with `expect P fails`.
+    """
     return page.partition("<title>")[2].partition("</title>")[0]
 
 
@@ -147,8 +150,10 @@ def title(page: str) -> str:
 def test_a_browse_command_of_the_readme_shows_the_duplicate(arguments: str) -> None:
     shutil.copytree(ROOT / "counterexamples", "counterexamples")
     page = browsed_page(arguments)
-    # A gallery has no single counterexample, and lists the headline of each.
-    assert "NoDuplicate fails" in (page if arguments == "counterexamples" else title(page))
+    if arguments == "counterexamples":  # the gallery lists many, so its title names none
+        assert "NoDuplicate fails" in page
+    else:
+        assert "NoDuplicate fails" in title(page)
 
 
 @pytest.mark.nightly
