@@ -71,7 +71,7 @@ class Incident:
 
     @property
     def is_monitored(self) -> bool:
-        """Whether the remedy is an alert. It justifies a setting against a loss, but no code."""
+        """Whether it has a `watch` line, which justifies a setting against a loss, but no code."""
         return self.kind in (IncidentKind.DEFECT, IncidentKind.MISTAKE) and bool(self.watched)
 
     def has_happened(self, taken: Collection[str]) -> bool:
