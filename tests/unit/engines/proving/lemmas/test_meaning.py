@@ -14,6 +14,7 @@ from modelcheck.core.model.model import Invariant
 from modelcheck.core.model.proof import Argument, Proof
 from modelcheck.core.model.terms import Term
 from modelcheck.core.model.values import values_of
+from modelcheck.engines.proving.lemmas.atoms import HEAVIEST
 from modelcheck.engines.proving.lemmas.clauses import Clause, ClauseShape
 from modelcheck.engines.proving.lemmas.instance import FiniteInstance
 from modelcheck.engines.proving.lemmas.text import declaration, term_of
@@ -154,6 +155,30 @@ def test_a_candidate_ranges_over_a_collection_where_it_exists(name: str) -> None
     text = alarm("s.armed", state, BATCHES)
     proof, instance, _ = small(text, False)
     lines = [line for line in candidates(proof) if beginning in printed(proof, line)]
+    assert_defined_and_pasted_alike(text, proof, instance, lines)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["member", "local"])
+def test_exists_ranges_over_nothing_where_a_collection_does_not_exist(name: str) -> None:
+    text = alarm("s.armed", CONDITIONAL[name][0], BATCHES)
+    proof, instance, _ = small(text, False)
+    vocabulary = Vocabulary(proof)
+    shapes = [ClauseShape(vocabulary, (kind,), HEAVIEST) for kind in vocabulary.kinds]
+    nested = (
+        term_of(Clause(shape, 1 << number, 0), vocabulary, proof.names)
+        for shape in shapes
+        for number, (atom, _) in enumerate(shape.atoms)
+        if atom.body is not None
+    )
+    lines = [line for line in nested if "else {})" in printed(proof, line)]
+    assert_defined_and_pasted_alike(text, proof, instance, lines)
+
+
+def assert_defined_and_pasted_alike(
+    text: str, proof: Proof, instance: FiniteInstance, lines: list[Term]
+) -> None:
+    """Each line has a value in every state, and the same one after it is pasted into the file."""
     assert lines
     _, pasted, _ = small(f"{text}  Pasted by induction\n{printed(proof, *lines)}\n", False)
     lemma = pasted.proof.model.property("Pasted")
