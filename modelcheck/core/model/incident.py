@@ -71,7 +71,10 @@ class Incident:
 
     @property
     def is_monitored(self) -> bool:
-        """Whether it has a `watch` line, which justifies a setting against a loss, but no code."""
+        """Whether it is a defect or a mistake with a `watch` line.
+
+        An audit proposes a setting against it only to prevent a loss, and never a change of code.
+        """
         return self.kind in (IncidentKind.DEFECT, IncidentKind.MISTAKE) and bool(self.watched)
 
     def has_happened(self, taken: Collection[str]) -> bool:
