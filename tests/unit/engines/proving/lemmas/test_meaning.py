@@ -160,7 +160,8 @@ def test_a_candidate_ranges_over_a_collection_where_it_exists(name: str) -> None
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["member", "local"])
-def test_exists_ranges_over_nothing_where_a_collection_does_not_exist(name: str) -> None:
+def test_a_pasted_exists_over_a_conditional_collection_keeps_its_meaning(name: str) -> None:
+    """It is printed as `exists r in (if ... else {})`. `candidates` skips such nested atoms."""
     text = alarm("s.armed", CONDITIONAL[name][0], BATCHES)
     proof, instance, _ = small(text, False)
     vocabulary = Vocabulary(proof)
@@ -172,6 +173,7 @@ def test_exists_ranges_over_nothing_where_a_collection_does_not_exist(name: str)
         if atom.body is not None
     )
     lines = [line for line in nested if "else {})" in printed(proof, line)]
+    assert any("exists" in printed(proof, line) for line in lines)
     assert_defined_and_pasted_alike(text, proof, instance, lines)
 
 
