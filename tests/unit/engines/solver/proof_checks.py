@@ -58,7 +58,7 @@ def is_proved(path: Path, name: str) -> None:
 class Variant:
     """A check that expects goals of a proof to fail.
 
-    switches  what it sets, apart from what the proof leaves open
+    switches  what it sets in the design, apart from what the proof leaves open
     failing   those goals
     """
 
@@ -77,7 +77,7 @@ def variants(file: File, info: CheckInfo) -> Iterator[Variant]:
     for each in file.proofs:
         proof = open_proof(file.resolved, each.name)
         goals = {goal.name for argument in proof.arguments for goal in argument.goals}
-        switches = info.settings.excluding(proof.general).excluding_faults()
+        switches = info.settings.excluding(proof.general).excluding_faults().excluding_properties()
         if not switches and not happens_no_more_often(file[info.name].model, proof.model):
             continue  # it fails by a fault that the file, and so the proof, does not allow
         # Otherwise the proof is about another variant.
