@@ -163,16 +163,19 @@ class Searched:
 class OpenGoal:
     """A goal for which the lemmas that inference has proved are not enough.
 
-    claim   a goal, or a lemma of the file
+    claim   a goal, a lemma of the file, or the lemma that inference has left unproved
     line    which of its lines, from 0
     action  the action that is not known to preserve it; None for the initial states
-    step    None if the solver has no answer for any size, but no instance has a counterexample
+    step    None if the query for any size is not proved, but no small instance has a counterexample
+
+    `is_inferred` says that the claim is the unproved lemma, which has no place in the file.
     """
 
     claim: Goal
     line: int
     action: str | None
     step: Counterexample | None
+    is_inferred: bool = False
 
 
 @frozen
@@ -181,10 +184,12 @@ class PartialProof:
 
     lemma_name, lemma_text  a `lemma` declaration that is proved for any size, without the goals;
                             None if there is none
+    unproved_text           a `lemma` declaration that holds in sampled states, but may be false
     """
 
     lemma_name: str | None
     lemma_text: str | None
+    unproved_text: str | None
     open: OpenGoal | None
 
 

@@ -13,7 +13,7 @@ from modelcheck.support.text import visible, wrap
 
 
 def paragraphs(partial: PartialProof, width: int, *, with_lemma: bool = True) -> Iterator[str]:
-    """Yield the lemmas that were proved, and then the open goal with its counterexample.
+    """Yield the lemmas that were proved, those that were not, and then the open goal.
 
     with_lemma  false if the report shows the proved lemmas elsewhere
     """
@@ -23,21 +23,27 @@ def paragraphs(partial: PartialProof, width: int, *, with_lemma: bool = True) ->
             f"to keep them, add them to the file and write `using {partial.lemma_name}`:"
         )
         yield with_source(intro, partial.lemma_text, width)
+    if partial.unproved_text is not None:
+        intro = "these lemmas held in sampled runs of small instances, but are not proved:"
+        yield with_source(intro, partial.unproved_text, width)
     if partial.open is not None:
         yield from _open(partial.open, width)
 
 
 def _open(goal: OpenGoal, width: int) -> Iterator[str]:
     what = f"`{goal.claim.name}`"
+    if goal.is_inferred:
+        what = f"the first line of {what}"
     if goal.step is not None:
         head = f"still open: no lemma was found that keeps `{goal.action}` from breaking {what}"
     elif goal.action is not None:
         head = f"still open: the solver could not show that `{goal.action}` preserves {what}"
     else:
         head = f"still open: the solver could not show that {what} holds in the initial states"
-    yield "\n".join([*wrap(head, width), heading(goal.claim, goal.line, width)])
+    place = [] if goal.is_inferred else [heading(goal.claim, goal.line, width)]
+    yield "\n".join([*wrap(head, width), *place])
     if goal.step is None:
-        notes = ["note: no instance that was tried has a counterexample"]
+        notes = ["note: no counterexample was found within the bounds of the small instances"]
     else:
         yield trace_table(goal.step, width)
         sizes = instance(goal.step.instance)
@@ -61,6 +67,7 @@ def record(partial: PartialProof) -> dict[str, Any]:
     """Convert a partial proof to JSON data; docs/reference/json.md describes it."""
     return {
         "proved": partial.lemma_text,
+        "unproved": partial.unproved_text,
         "open": None if partial.open is None else _open_record(partial.open),
     }
 

@@ -6,7 +6,7 @@ induction.
 Start at `search.py`. `atoms.py` and `clauses.py` define what a candidate is, and `vocabulary.py`
 lists its kinds. `samples.py` collects reachable states, `rows.py` evaluates candidates in them, and
 `separate.py` finds one that excludes a bad state. `any_size.py` has the solver prove the result.
-Before all that, `quorum/` tries the argument of an election.
+Before all that, `quorum/` tries the argument of an election. `partial.py` salvages a failure.
 
 Terms, for the lemma `forall n in Node, m in sent: m.term <= n.term`:
 
@@ -29,7 +29,6 @@ A name such as `token_bucket` is that of a protocol in the proof benchmarks.
 from __future__ import annotations
 
 import sys
-from collections.abc import Sequence
 from contextlib import suppress
 from itertools import count, islice, takewhile
 
@@ -37,10 +36,9 @@ from attrs import evolve
 
 from modelcheck.core.model.model import Invariant
 from modelcheck.core.model.proof import Argument, Proof
-from modelcheck.core.model.terms import Term
 from modelcheck.core.results.proof import GoalResult, ProofVerdict, Suggestion
 from modelcheck.engines.proving.lemmas.instance import Violated
-from modelcheck.engines.proving.lemmas.partial import partial_proof
+from modelcheck.engines.proving.lemmas.partial import salvage, without_implied_lines
 from modelcheck.engines.proving.lemmas.quorum.prove import by_quorum
 from modelcheck.engines.proving.lemmas.search import LemmaSearch
 from modelcheck.engines.proving.lemmas.sizes import Sizes
@@ -60,7 +58,7 @@ seconds. The fallback search gets a third as much again."""
 _SALVAGE_SHARE = 0.15
 _SALVAGE_SECONDS = 10.0
 """The part of a time limit that is kept for the report of a failure, and the most processor time
-that the report takes."""
+that its lemmas get."""
 
 _MOST_PROCESSOR_SECONDS = 150
 """Ends a search whose work is counted too low. Z3 counts almost none in nonlinear arithmetic."""
@@ -89,7 +87,8 @@ def prove_by_inference(
     proof = task.proof
     options = task.options
     before = takewhile(lambda other_argument: other_argument != argument, proof.arguments)
-    name = _unused("Found", proof, sum(a.method == "inference" for a in before))
+    earlier = sum(other_argument.method == "inference" for other_argument in before)
+    name = _unused("Found", proof, earlier)
     unknown = GoalResult(argument, ProofVerdict.UNKNOWN, ())
     limited, limit = _limits_of_a_search(options)
     search = LemmaSearch(evolve(task, options=limited), argument, known)
@@ -116,8 +115,11 @@ def prove_by_inference(
         return evolve(unknown, reason=unsupported.reason), None
     if result is None:
         task.on_progress("looking for lemmas: proving those that are inductive")
-        partial = partial_proof(search, name, options.within_processor_time(_SALVAGE_SECONDS))
-        return evolve(unknown, reason=reason, partial=partial), None
+        brief = evolve(task, options=options.within_processor_time(_SALVAGE_SECONDS))
+        salvaged = salvage(search, brief, name, _unused("Unproved", proof, earlier))
+        if not isinstance(salvaged, GoalResult):
+            return evolve(unknown, reason=reason, partial=salvaged), None
+        result = salvaged
     if election is not None:
         result = evolve(result, queries=election.queries + result.queries, quorum=election.quorum)
     # There is no lemma if the goals turned out to be inductive by themselves.
@@ -152,8 +154,8 @@ def suggest_lemma(
     """
     name = _unused("Suggested", task.proof)
 
-    def suggestion(lines: Sequence[Term], proves: bool) -> Suggestion:
-        return Suggestion(declaration(Invariant(name, tuple(lines)), task.proof), proves)
+    def suggestion(lemma: Invariant, proves: bool) -> Suggestion:
+        return Suggestion(declaration(lemma, task.proof), proves)
 
     options = evolve(task.options, effort=SolverEffort.LITTLE)
     task = evolve(task, options=options, certificate=None)
@@ -164,7 +166,7 @@ def suggest_lemma(
             result = whole.prove(name)
         if result is not None and result.lemma is not None:
             # A rank is checked only later.
-            return suggestion(result.lemma.parts, not argument.rankings), False
+            return suggestion(result.lemma, not argument.rankings), False
     except OutOfTime:
         is_cut_off = True
     except (Violated, Unsupported):
@@ -179,8 +181,9 @@ def suggest_lemma(
         # the counterexample, and proves that alone, with further lemmas if it needs them.
         for line in search().against(example):
             if (result := search(Invariant("#first", (line,))).prove(name)) is not None:
-                lines = [line, *(result.lemma.parts if result.lemma else ())]
-                return suggestion(lines, proves=False), is_cut_off
+                lines = (line, *(result.lemma.parts if result.lemma else ()))
+                lemma = without_implied_lines(task, Invariant(name, lines), known)
+                return suggestion(lemma, proves=False), is_cut_off
     return None, is_cut_off
 
 

@@ -1,13 +1,14 @@
 """Salvages a failed search for lemmas, so that the user can continue the proof by hand.
 
-The result has two parts. The *proved lemmas* are those candidates that are inductive for any size
-without assuming the goals. The *open goal* is one of the user's, with a step that breaks it
-although those lemmas hold. A candidate that is not proved may be false, and is never shown.
+The result has three parts. The *proved lemmas* are those candidates that are inductive for any size
+without assuming the goals. The *unproved* ones are the others that the goals seem to need: they
+hold in the sampled states, but may be false. The *open goal* is the query at which the search has
+stalled, or else a step that breaks one of the user's goals although the proved lemmas hold.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from random import Random
 
@@ -16,25 +17,37 @@ from attrs import evolve
 from modelcheck.core.analysis.reachable import reachable
 from modelcheck.core.model.model import Invariant
 from modelcheck.core.model.proof import Argument, NoRuntimeErrors
-from modelcheck.core.results.proof import Counterexample, OpenGoal, PartialProof, Reach
+from modelcheck.core.model.terms import Term
+from modelcheck.core.results.proof import Counterexample, GoalResult, OpenGoal, PartialProof, Reach
 from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.core.results.trace import Trace
 from modelcheck.engines.proving.lemmas.clauses import Clause
-from modelcheck.engines.proving.lemmas.search import LemmaSearch
+from modelcheck.engines.proving.lemmas.search import LemmaSearch, Stall
 from modelcheck.engines.proving.lemmas.solver import Cti, Solver
 from modelcheck.engines.proving.lemmas.text import declaration
 from modelcheck.engines.proving.relevance import variables_of_step
 from modelcheck.engines.proving.solver_trace import first_false_line
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.solver.counterexample import BRIEF_WORK
+from modelcheck.engines.solver.engine import try_induction
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.queries import ProofOptions, ask
+from modelcheck.engines.solver.task import Task
 from modelcheck.support.callbacks import never
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.stopping import OutOfTime, WorkLimit
 
 _MOST_CANDIDATES = 30
 """An inductive subset is sought among so many relevant candidates, and so many cheap ones."""
+
+_CHEAP_COST = 3
+"""The highest cost of the candidates that are proved first: one element and two literals."""
+
+_ENOUGH_PROVED = 5
+"""Cheap candidates that no goal is known to need are added until this many lemmas are proved."""
+
+_MOST_UNPROVED = 12
+"""The most unproved lemmas that are shown, unless they are all that a stalled proof needs."""
 
 _DONORS = 30
 """The number of reachable states whose values show which variables of a counterexample matter."""
@@ -45,42 +58,132 @@ _STEP_WORK = 10_000_000
 _QUERY_WORK = 2_000_000
 """The work of Z3 after which a candidate counts as not proved."""
 
+_CONSEQUENCE_WORK = 100_000
+"""The work of Z3 after which a line counts as not implied by the others."""
 
-def partial_proof(search: LemmaSearch, name: str, options: ProofOptions) -> PartialProof | None:
+_GRACE_SECONDS = 2.0
+"""The time that each of the last, short steps gets even after the deadline."""
+
+
+def salvage(
+    search: LemmaSearch, task: Task, proved_name: str, unproved_name: str
+) -> GoalResult | PartialProof | None:
     """Return what a search that has ended without a proof has achieved; None if nothing.
 
-    name  for the lemma that is proved
+    That is a whole proof if the lemmas that are proved here turn out to be enough.
 
-    The lemmas are left out if they are not proved by the deadline of the options. The step is the
-    main part of the report, so its work is bounded instead, and it is found after the deadline too.
+    The lemmas that are not proved by the deadline of the task count as unproved. The rest of the
+    report is short, and is made after the deadline too.
     """
+    stall = search.stall
+    wanted = [claim for claim in search.wanted() if isinstance(claim, Clause)]
+    needed = list(stall.candidates) if stall else wanted
+    relevant = list(dict.fromkeys((*needed, *_relevant(search, wanted))))
     proved: list[Clause] = []
-    if search.candidates:
-        with suppress(OutOfTime, Unsupported), options.stopping():
-            proved = _for_any_size(search, _inductive(search, options), options)
-    open_goal = None
-    untimed = evolve(options, deadline=Deadline(), work=_STEP_WORK)
-    with suppress(OutOfTime, Unsupported), WorkLimit(never, BRIEF_WORK).applied():
-        open_goal = _open_goal(search, [search.lemma_of[clause] for clause in proved], untimed)
-    if not proved:
-        return None if open_goal is None else PartialProof(None, None, open_goal)
-    lines = tuple(search.lemma_of[clause].parts[0] for clause in proved)
-    return PartialProof(name, declaration(Invariant(name, lines), search.task.proof), open_goal)
+    with suppress(OutOfTime, Unsupported), task.options.stopping():
+        for group in _proved_groups(search, relevant, task.options):
+            proved += group
+    others = [clause for clause in needed if clause not in proved]
+    found = without_implied_lines(task, _lemma(search, proved_name, proved), search.known)
+    unproved = _lemma(search, unproved_name, others if stall else others[:_MOST_UNPROVED])
+    open_goal = None if stall is None else _stalled_query(search, stall, unproved)
+    open_goal = open_goal or _breaking_step(search, task, found)
+    may_be_enough = bool(found.parts) and (open_goal is None or open_goal.step is None)
+    if may_be_enough and (result := _whole_proof(search, task, found)) is not None:
+        return result
+    known = (*search.known, found)
+    if open_goal is not None and open_goal.is_inferred:
+        # The report refers to the open line as the first.
+        lines = dict.fromkeys((unproved.parts[open_goal.line], *unproved.parts))
+        unproved = without_implied_lines(task, evolve(unproved, parts=tuple(lines)), known, kept=1)
+        open_goal = evolve(open_goal, claim=unproved, line=0)
+    else:
+        unproved = without_implied_lines(task, unproved, known)
+    if not (found.parts or unproved.parts or open_goal):
+        return None
+    proof = task.proof
+    return PartialProof(
+        proved_name if found.parts else None,
+        declaration(found, proof) if found.parts else None,
+        declaration(unproved, proof) if unproved.parts else None,
+        open_goal,
+    )
+
+
+def without_implied_lines(
+    task: Task, lemma: Invariant, known: tuple[Invariant, ...], kept: int = 0
+) -> Invariant:
+    """Remove each line that follows for any size from the others and the known invariants.
+
+    kept  the number of lines at the beginning that stay in any case
+
+    The last line is tried first. The result is equivalent to the lemma where `known` holds.
+    """
+    options = evolve(_with_grace(task.options), work=_CONSEQUENCE_WORK)
+    lines = list(lemma.parts)
+    with suppress(OutOfTime, Unsupported), options.stopping():
+        for position in reversed(range(kept, len(lines))):
+            options.check_time()
+            line = Invariant("#line", (lines[position],))
+            others = Invariant("#others", (*lines[:position], *lines[position + 1 :]))
+            induction = task.induction(Argument((line,), (), "induction"), (*known, others))
+            answers = (ask(query, options) for query in induction.corollary_queries())
+            if all(answer.status == "unsat" for answer in answers):
+                del lines[position]
+    return evolve(lemma, parts=tuple(lines))
+
+
+def _with_grace(options: ProofOptions) -> ProofOptions:
+    return evolve(options, deadline=options.deadline.at_least(_GRACE_SECONDS))
+
+
+def _lemma(search: LemmaSearch, name: str, clauses: Iterable[Clause]) -> Invariant:
+    """Return the lemma with a line for each clause, the cheapest first."""
+    ordered = sorted(clauses, key=lambda clause: clause.cost)
+    return Invariant(name, tuple(search.lemma_of[clause].parts[0] for clause in ordered))
 
 
 # --- proved lemmas ---------------------------------------------------------------------
 
 
-def _inductive(search: LemmaSearch, options: ProofOptions) -> list[Clause]:
-    """Return the relevant candidates that are inductive in the first instance, and their support.
+def _proved_groups(
+    search: LemmaSearch, relevant: Sequence[Clause], options: ProofOptions
+) -> Iterator[list[Clause]]:
+    """Prove a few candidates at a time, the cheap ones first, so that a limit leaves those.
+
+    Each group is inductive for any size if the earlier groups hold.
+    """
+    if not search.candidates:
+        return
+    solver = Solver(search.solvers[0].instance, (), search.known, options)
+    first = search.candidates[:_MOST_CANDIDATES]
+    everything = list(dict.fromkeys((*relevant[:_MOST_CANDIDATES], *first)))
+    cheap = [clause for clause in everything if clause.cost <= _CHEAP_COST]
+    proved: list[Clause] = []
+    for pool in (cheap, everything):
+        needs = _inductive(search, solver, pool)
+        failed: set[Clause] = set()
+        for clause in (candidate for candidate in pool if candidate in needs):
+            if clause in proved or (clause not in relevant and len(proved) >= _ENOUGH_PROVED):
+                continue
+            group = [c for c in reachable([clause], needs.__getitem__) if c not in proved]
+            if failed.isdisjoint(group):
+                new = _for_any_size(search, group, proved, options)
+                proved += new
+                yield new
+                if clause not in new:
+                    failed.add(clause)
+
+
+def _inductive(
+    search: LemmaSearch, solver: Solver, candidates: Sequence[Clause]
+) -> dict[Clause, list[Clause]]:
+    """Return the candidates that are inductive in the solver's instance, with those they need.
 
     This is Houdini: drop a candidate that some step breaks although all are assumed, until there is
     none. The goals are not assumed, because they are not proved.
     """
-    relevant = _relevant(search)
-    cheap = search.candidates[:_MOST_CANDIDATES]
-    pool = list(dict.fromkeys((*relevant[:_MOST_CANDIDATES], *cheap)))
-    solver = Solver(search.solvers[0].instance, (), search.known, options)
+    pool = list(candidates)
     needs: dict[Clause, list[Clause]] = {}
     while (clause := next((c for c in pool if c not in needs), None)) is not None:
         # The indices of the assumptions that suffice, or None if a step breaks the clause.
@@ -90,13 +193,12 @@ def _inductive(search: LemmaSearch, options: ProofOptions) -> list[Clause]:
             needs = {candidate: some for candidate, some in needs.items() if clause not in some}
         else:
             needs[clause] = [pool[index] for index in core]
-    kept = reachable((candidate for candidate in relevant if candidate in needs), needs.__getitem__)
-    return [candidate for candidate in search.candidates if candidate in kept]
+    return needs
 
 
-def _relevant(search: LemmaSearch) -> list[Clause]:
+def _relevant(search: LemmaSearch, needed: Sequence[Clause]) -> list[Clause]:
     """List the candidates that the goals need so far, and those made for the open claims."""
-    wanted = [claim for claim in search.wanted() if isinstance(claim, Clause)]
+    wanted = list(needed)
     claims = {id(claim) for claim in (*search.goals, *(search.lemma_of[c] for c in wanted))}
     for clause in (candidate for candidate in search.candidates if candidate in search.excluded):
         # The claim that a step broke, and the state before that step, which the clause excludes.
@@ -108,14 +210,15 @@ def _relevant(search: LemmaSearch) -> list[Clause]:
 
 
 def _for_any_size(
-    search: LemmaSearch, clauses: list[Clause], options: ProofOptions
+    search: LemmaSearch, clauses: list[Clause], proved: Sequence[Clause], options: ProofOptions
 ) -> list[Clause]:
     """Remove candidates until the solver proves every query of the induction for the rest."""
+    known = (*search.known, _lemma(search, "#proved", proved))
     while clauses:
         named = {f"#{number}": clause for number, clause in enumerate(clauses)}
         lemmas = tuple(evolve(search.lemma_of[clause], name=name) for name, clause in named.items())
         failed: set[str] = set()
-        induction = search.task.induction(Argument((), lemmas, "induction"), search.known)
+        induction = search.task.induction(Argument((), lemmas, "induction"), known)
         for query in induction.queries():
             options.check_time()
             limited = evolve(options, work=_QUERY_WORK)
@@ -127,28 +230,63 @@ def _for_any_size(
     return clauses
 
 
+def _whole_proof(search: LemmaSearch, task: Task, lemma: Invariant) -> GoalResult | None:
+    """Prove the goals with as few lines of a lemma as possible; None if all are not enough.
+
+    The search can overlook such a proof. If each step that breaks a goal exceeds the inferred
+    bounds of the small instances, the goal seems to need no lemma there.
+    """
+
+    def attempt(lines: Iterable[Term], task: Task) -> GoalResult | None:
+        shorter = evolve(lemma, parts=tuple(lines), lemma=True)
+        whole = evolve(search.argument, lemmas=(*search.argument.lemmas, shorter))
+        with suppress(OutOfTime), task.options.stopping():
+            result = try_induction(task, whole, search.known)
+            return None if result is None else evolve(result, lemma=shorter)
+        return None
+
+    trial = evolve(task, options=_with_grace(task.options), certificate=None)
+    lines = list(lemma.parts)
+    if attempt(lines, trial) is None:
+        return None
+    for line in reversed(lemma.parts):
+        others = [other for other in lines if other is not line]
+        if others and attempt(others, trial) is not None:
+            lines = others
+    # Shortening may have used up the time, which must not cost the proof.
+    return attempt(lines, evolve(task, options=_with_grace(task.options)))
+
+
 # --- the open goal ---------------------------------------------------------------------
 
 
-def _open_goal(
-    search: LemmaSearch, lemmas: Sequence[Invariant], options: ProofOptions
-) -> OpenGoal | None:
-    """Find a step that breaks a goal under the lemmas, or else name a query without an answer."""
+def _stalled_query(search: LemmaSearch, stall: Stall, unproved: Invariant) -> OpenGoal | None:
+    """Return the query of a stall, if it is about a goal or a line of the unproved lemma."""
+    claim, about = stall.claim, stall.query.about
+    action = about.action if isinstance(about, InductiveStep) else None
+    if claim in search.goals and not isinstance(claim, NoRuntimeErrors):
+        return OpenGoal(claim, stall.query.line, action, None)
+    if isinstance(claim, Invariant) and claim.parts[0] in unproved.parts:
+        line = unproved.parts.index(claim.parts[0])
+        return OpenGoal(unproved, line, action, None, is_inferred=True)
+    return None
+
+
+def _breaking_step(search: LemmaSearch, task: Task, lemma: Invariant) -> OpenGoal | None:
+    """Find a step of a small instance that breaks a goal, although the lemma holds."""
+    options = evolve(task.options, deadline=Deadline(), work=_STEP_WORK)
     goals = [goal for goal in search.goals if not isinstance(goal, NoRuntimeErrors)]
     small = (search.samples.instance(search.samples.sizes.uniform(size)) for size in (2, 3))
     solved = (solver.instance for solver in search.solvers)
-    for instance in dict.fromkeys(filter(None, (*solved, *small))) if goals else ():
-        with suppress(OutOfTime, Unsupported):
-            solver = Solver(instance, goals, search.known, options)
-            for goal in (goal for goal in goals if solver.core(goal, lemmas) is None):
-                cti = solver.cti()
-                if (step := _sliced_step(search, cti)) is not None:
-                    return OpenGoal(goal, step.line, cti.action, step)
-    if not goals or (query := search.unproved) is None:
-        return None
-    action = query.about.action if isinstance(query.about, InductiveStep) else None
-    claim = next(goal for goal in search.goals if goal.name == query.name)
-    return OpenGoal(claim, query.line, action, None)
+    with suppress(OutOfTime), WorkLimit(never, BRIEF_WORK).applied():
+        for instance in dict.fromkeys(filter(None, (*solved, *small))) if goals else ():
+            with suppress(OutOfTime, Unsupported):
+                solver = Solver(instance, goals, search.known, options)
+                for goal in (goal for goal in goals if solver.core(goal, [lemma]) is None):
+                    cti = solver.cti()
+                    if (step := _sliced_step(search, cti)) is not None:
+                        return OpenGoal(goal, step.line, cti.action, step)
+    return None
 
 
 def _sliced_step(search: LemmaSearch, cti: Cti) -> Counterexample | None:

@@ -48,6 +48,7 @@ from modelcheck.engines.solver.counterexample import Example, scopes
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.queries import Query
 from modelcheck.engines.solver.task import Task
+from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.stopping import spend
 
 _MOST_COST = 7
@@ -89,6 +90,18 @@ Claim: TypeAlias = int | Clause
 """A goal or a given lemma, by its number, or a candidate."""
 
 
+@frozen
+class Stall:
+    """Candidates that are inductive in the small instances, and a query that was not proved.
+
+    claim  the goal, or the lemma of one of the candidates, that the query is about
+    """
+
+    candidates: tuple[Clause, ...]
+    claim: Goal
+    query: Query
+
+
 class LemmaSearch:
     """The search for lemmas that make the goals of one proof argument inductive.
 
@@ -102,10 +115,11 @@ class LemmaSearch:
     lemma_of     each candidate as a lemma of one line
     candidates   those that are not refuted, the cheapest first
     excluded     for each candidate but the seeds: the claim that it was made for, and the bad state
-    unproved     the last query for any size that was not proved, if it is about a goal
+    stall        the first attempt for any size whose failure no instance explains, if the
+                 samples have refuted none of its candidates
 
-    `goals` also has the lemmas that the user gave. `solvers` has one solver for each finite
-    instance in which candidates must be inductive.
+    `argument` omits what is already proved. `goals` also has the lemmas that the user gave.
+    `solvers` has one solver for each finite instance in which candidates must be inductive.
     """
 
     def __init__(
@@ -118,8 +132,8 @@ class LemmaSearch:
         self.task = task
         proof = task.proof
         self.known = known
-        self._argument = evolve(argument.without(known), k=1)
-        self.goals = self._argument.claims
+        self.argument = evolve(argument.without(known), k=1)
+        self.goals = self.argument.claims
         # A `limit` in one step may be what keeps a later step from leaving a range.
         with_limits = NO_RUNTIME_ERRORS in self.goals
         self.samples: Samples = (
@@ -129,7 +143,7 @@ class LemmaSearch:
         self.lemma_of: dict[Clause, Invariant] = {}
         self.candidates: list[Clause] = []
         self.excluded: dict[Clause, tuple[Goal, Rows]] = {}
-        self.unproved: Query | None = None
+        self.stall: Stall | None = None
         self._actions = {action.name: action for action in proof.model.actions}
         self._unsupported: Unsupported | None = None
         """Why the last instance that could not be encoded was left out."""
@@ -147,7 +161,7 @@ class LemmaSearch:
         Raises Unsupported and Violated.
         """
         self._start()
-        any_size = AnySize(self.task, self.samples, self._argument, self.known)
+        any_size = AnySize(self.task, self.samples, self.argument, self.known)
         small = (sizes for sizes, _ in scopes(self.task.proof, self.task.instances))
         # Begin with size 2 throughout, or else with the first small instance that can be encoded.
         first = chain([self.samples.sizes.uniform(2)], small)
@@ -168,8 +182,10 @@ class LemmaSearch:
             outcome = any_size.attempt(name, lemmas, solved, refute)
             if isinstance(outcome, GoalResult):
                 return outcome
-            self.unproved = outcome.query if outcome.goal in self.goals else None
             self.task.options.check_time()
+            if outcome.instance in (None, *solved) and set(self.candidates).issuperset(chosen):
+                # Later attempts only try substitutes, which are less plain than the first choice.
+                self.stall = self.stall or Stall(tuple(chosen), outcome.goal, outcome.query)
             spend(_ATTEMPT_WORK * self._query_work)
             # Go on if there is a new instance with a counterexample (`outcome.instance` is None if
             # none was found), or if `refute` has dropped a chosen clause during the attempt.
@@ -230,7 +246,7 @@ class LemmaSearch:
         for sizes in wanted:
             if self._add_sample(sizes):
                 # `all()` also appends the new sample to the list that the separator shares.
-                self._keep(self.samples.all()[-1].allows)
+                self._refute(self.samples.all()[-1].allows)
 
     def _refuted_by_runs(self, sizes: Sizes) -> bool:
         """Test the new candidates on many random runs. Return true if one is false.
@@ -250,7 +266,7 @@ class LemmaSearch:
                 rows = self.rows(instance, state)
                 # From now on, no clause that excludes this state is proposed.
                 self._separator.assumed.append(rows)
-                self._keep(rows.allows)
+                self._refute(rows.allows)
         return len(self.candidates) < before
 
     def _untested(self) -> list[Clause]:
@@ -438,6 +454,14 @@ class LemmaSearch:
         self.candidates = list(filter(is_kept, self.candidates))
         left = set(self.candidates)
         self._needs = {claim: some for claim, some in self._needs.items() if left.issuperset(some)}
+
+    def _refute(self, allows: Callable[[Clause], bool]) -> None:
+        """Remove the candidates that some reachable states refute, and the stall if it has one."""
+        # The stall is set aside meanwhile, because a limit may end the evaluation.
+        stall, self.stall = self.stall, None
+        self._keep(allows)
+        if stall is not None and all(map(allows, stall.candidates)):
+            self.stall = stall
 
     def _minimised(self, chosen: list[Clause]) -> list[Clause]:
         """Remove the candidates that induction does not need, the most costly first."""

@@ -1,9 +1,10 @@
-"""A failed inference reports the lemmas that it has proved, and the step that is still open."""
+"""A failed inference reports the proved lemmas, the unproved ones, and what is still open."""
 
 from __future__ import annotations
 
 import json
 from functools import cache
+from typing import Any
 
 import pytest
 from attrs import evolve
@@ -11,12 +12,17 @@ from attrs import evolve
 from modelcheck import describe
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
 from modelcheck.engines.proving import lemmas
+from modelcheck.engines.proving.lemmas import partial as salvaging
+from modelcheck.engines.proving.lemmas.clauses import Clause
 from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.task import Task
 from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.resolve.proof import open_proof
 from modelcheck.report.proofs import default_proof
 from modelcheck.report.proofs import json_output as proof_json
+from modelcheck.support.stopping import OutOfTime
 
-from .files import NO_SELF_CHECK, file_with, line
+from .files import NO_SELF_CHECK, TICKETS, file_with, line
 
 pytestmark = pytest.mark.slow
 
@@ -117,6 +123,61 @@ def test_the_line_of_a_lemma_is_named_without_a_counterexample() -> None:
     assert "`append` preserves `Mine`\n    Mine, line 17: log.head != 1000\n" in text
 
 
+def test_the_query_at_which_the_search_stalls_is_named() -> None:
+    """`0 <= log.head` is true, but only a step beyond the small instances shows what it lacks."""
+    text = STRIDES.partition("invariant")[0] + (
+        "action rewind\n  when log.head == 1000\n  log.head := -1\n"
+        "invariant Positive\n  log.flushed >= 0\n"
+        "proof AnySize\n  for any MAX\n  Positive by inference\n"
+    )
+    report = describe(failed(text))
+    assert "    lemma Unproved\n      0 <= log.head\n" in report
+    assert "could not show that `rewind` preserves the first line of `Unproved`" in report
+    partial = proof_json.record(failed(text))["arguments"][0]["partial"]
+    assert partial["unproved"] == "lemma Unproved\n  0 <= log.head"
+    assert (partial["open"]["name"], partial["open"]["line"]) == ("Unproved", 1)
+
+
+def test_a_limit_leaves_proved_lemmas_and_unproved_ones_that_can_be_pasted() -> None:
+    options = evolve(NO_SELF_CHECK, inference_work=140_000)
+    (result,) = run_proofs(file_with(TICKETS), options=options)
+    partial = result.goal_results[0].partial
+    assert partial is not None and partial.lemma_text and partial.unproved_text
+    text = TICKETS.replace("OneAtATime by inference", "Found by induction")
+    pasted = f"{text}{partial.lemma_text}\n{partial.unproved_text}\n"
+    assert line(pasted).verdict is ProofVerdict.PROVED
+
+
+def test_a_limit_during_the_salvage_leaves_what_was_proved_before(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    for_any_size = salvaging._for_any_size
+
+    def first_group_only(*arguments: Any) -> list[Clause]:
+        _, _, proved, _ = arguments
+        if proved:
+            raise OutOfTime
+        return for_any_size(*arguments)
+
+    monkeypatch.setattr(salvaging, "_for_any_size", first_group_only)
+    (result,) = run_proofs(file_with(THIRDS + BLOCK), options=NO_SELF_CHECK)
+    partial = result.goal_results[0].partial
+    assert partial is not None and partial.lemma_text == "lemma Found\n  s.a == s.b"
+
+
+def test_only_the_lines_that_follow_for_any_size_are_left_out() -> None:
+    mine = (
+        "lemma Bounds\n  log.flushed <= log.head\n  0 <= log.head\n  0 <= log.flushed\n"
+        "  log.head != 1000\n  log.flushed <= log.head + 1\n"
+    )
+    text = STRIDES.replace("using Mine", "using Bounds") + mine
+    proof = open_proof(file_with(text).resolved, "AnySize")
+    (lemma,) = proof.arguments[0].lemmas
+    task = Task(proof, lambda _: None, NO_SELF_CHECK)
+    left = salvaging.without_implied_lines(task, lemma, ())
+    assert left.parts == (lemma.parts[0], lemma.parts[2], lemma.parts[3])
+
+
 def test_the_block_of_a_default_proof_keeps_the_lemmas() -> None:
     block = default_proof.block(failed(THIRDS))
     assert block.startswith("lemma Found\n") and "by induction using Found" in block
@@ -165,7 +226,8 @@ def test_inference_ends_at_its_limit_on_work_unless_the_user_gives_seconds() -> 
 
 def test_the_work_of_the_solver_counts_towards_that_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(lemmas, "Z3_UNITS", 1e-6)
-    assert "within the limit on work" in describe(right_by_inference(NO_SELF_CHECK))
+    (result,) = run_proofs(file_with(THIRDS + BLOCK), options=NO_SELF_CHECK)
+    assert "within the limit on work" in describe(result)
 
 
 def test_the_limit_on_processor_time_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
