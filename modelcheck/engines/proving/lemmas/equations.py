@@ -33,7 +33,8 @@ Point: TypeAlias = tuple[int, ...]
 
 _MOST_TERMS = 6
 _MOST_FACTOR = 3
-"""An equation with more terms, or a larger factor, is most likely a coincidence of the sample."""
+"""An equation with more terms, or a larger factor, is most likely a coincidence of the sample.
+Between just two numbers, as in `cents == 25 * calls`, any factor is plausible."""
 
 
 class Observer(Protocol):
@@ -66,7 +67,8 @@ def equations(
                 for factor, measure in zip(factors, measures, strict=True)
                 if factor
             ]
-            if max(map(abs, factors)) <= _MOST_FACTOR and is_informative(places, used, constant):
+            is_plausible = len(used) == 2 or max(map(abs, factors)) <= _MOST_FACTOR
+            if is_plausible and is_informative(places, used, constant):
                 terms = merged(used)
                 if len(terms) <= _MOST_TERMS:
                     yield Operand(Equal(*sides(terms, constant)), uses=position_mask(places))
@@ -100,8 +102,8 @@ def is_informative(
 
     used  its terms, each with its factor
 
-    It must mention all the quantified elements. It must also relate a stored number to a size,
-    count or sum, or to two more terms; or relate a sum to more than totals over the same elements.
+    It must mention all the quantified elements. It must also relate a stored number to another
+    term, or relate a sum to more than totals over the same elements.
 
     A law about counts alone, or about sums over the same elements, usually follows from clauses
     about single elements.
@@ -111,8 +113,7 @@ def is_informative(
     is_stored = any(is_stored_number(measure) for _, measure in used)
     domains = {tuple(b.domain for b in getattr(measure.term, "binders", ())) for _, measure in used}
     is_sum = any(isinstance(m.term, Sum) for _, m in used) and (len(domains) > 1 or constant != 0)
-    is_counted = any(measure.reads and measure.indirect for _, measure in used)
-    return is_sum or (is_stored and (is_counted or len(used) > 2))
+    return is_sum or (is_stored and len(used) > 1)
 
 
 def is_stored_number(measure: Operand) -> bool:

@@ -183,3 +183,58 @@ def test_shipped_proofs_need_no_lemmas(path: str) -> None:
             file_with(hints.without(text, hints.lemmas(text), "inference")), options=NO_SELF_CHECK
         )
         assert proof.verdict is ProofVerdict.PROVED
+
+
+BILLING = """\
+protocol Billing
+param BUDGET: int
+axiom Positive
+  BUDGET >= 1
+state
+  meter
+    calls: int = 0
+    cents: int = 0
+action call
+  limit meter.calls < BUDGET
+  meter.calls += 1
+  meter.cents += {price}
+invariant WithinBudget
+  meter.cents <= {price} * BUDGET
+proof AnySize
+  for any BUDGET
+  WithinBudget by inference
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("price", [1, 2, 25])
+def test_a_law_can_relate_just_two_numbers(price: int) -> None:
+    """At the price 25, a single call exceeds the inferred bounds of the small instances."""
+    text = BILLING.format(price=price)
+    is_found(text)
+    assert len((line(text).lemma_text or "").splitlines()) == 2
+
+
+_DRAW = "  desk.drawn := desk.drawn + 1\n"
+
+# No instance that is sampled, or whose steps the solver examines, is large enough for these faults.
+LATE_FAULTS = {
+    "the counter sticks": (_DRAW, f"  if desk.drawn != 9\n  {_DRAW}"),
+    "a crowd shares numbers": (_DRAW, f"  if (count other in Guest: true) < 9\n  {_DRAW}"),
+    "the number wraps": (
+        "Served(c.number)",
+        "Served(if c.number == 10 then 1 else c.number)",
+    ),
+}
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("fault", LATE_FAULTS)
+def test_a_fault_that_needs_a_size_above_eight_is_not_proved(fault: str) -> None:
+    correct, broken = LATE_FAULTS[fault]
+    # Without the test of the order, two guests with one number are both served.
+    unordered = TICKETS.replace(" and n == desk.serving + 1", "")
+    assert correct in unordered
+    is_found(unordered)
+    options = ProofOptions(self_check=False, suggest=False, inference_work=500_000)
+    assert line(unordered.replace(correct, broken), options).verdict is not ProofVerdict.PROVED
