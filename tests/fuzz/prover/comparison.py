@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import traceback
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from attrs import Factory, define
 
@@ -50,15 +50,21 @@ def compare_seed(seed: int, *, whole_pipeline: bool = True) -> Result:
     whole_pipeline  whether some seeds go through it; its time limits make the counts vary
     """
     is_whole = whole_pipeline and seed % WHOLE_PIPELINE_EVERY == 0
-    return compare(draw(seed), is_whole=is_whole, is_measured=seed % MEASURED_EVERY == 0)
+    prover = provers.whole_pipeline if is_whole else provers.verdicts_only
+    return compare(draw(seed), prover, is_measured=seed % MEASURED_EVERY == 0)
 
 
-def compare(drawn: Drawn, *, is_whole: bool = False, is_measured: bool = False) -> Result:
+def compare(
+    drawn: Drawn,
+    prover: Callable[[File, Drawn], ProofResult] = provers.verdicts_only,
+    *,
+    is_measured: bool = False,
+) -> Result:
     """The result for one protocol."""
     result = Result()
     try:
         file = load_uncached(drawn.text)
-        proved = (provers.whole_pipeline if is_whole else provers.verdicts_only)(file, drawn)
+        proved = prover(file, drawn)
     except SpecError:
         result.counts["rejected protocols"] += 1
         return result
@@ -76,12 +82,13 @@ def compare(drawn: Drawn, *, is_whole: bool = False, is_measured: bool = False) 
         if line.verdict is ProofVerdict.VIOLATED and not _is_confirmed(file, drawn, line):
             result.findings.append(f"{line.argument.names} is violated for the prover only")
     result.counts["protocols"] += 1
-    result.counts["protocols through the whole pipeline"] += is_whole
+    result.counts["protocols through the whole pipeline"] += prover is provers.whole_pipeline
     result.counts["goals"] += len(goals)
     for line in proved.goal_results:
         result.counts[f"goals {line.verdict.value}"] += 1
         if line.verdict is ProofVerdict.PROVED:
             result.counts[f"goals proved by {line.argument.method}"] += 1
+        result.counts["goals with inferred lemmas"] += line.lemma is not None
     if is_measured:
         result.counts["measured goals"] += len(goals)
         wrong = goals if NO_RUNTIME_ERRORS.name in false else false.keys() & goals

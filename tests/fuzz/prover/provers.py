@@ -48,6 +48,13 @@ def verdicts_only(file: File, drawn: Drawn) -> ProofResult:
         )
 
 
+def with_inference(file: File, drawn: Drawn) -> ProofResult:
+    """Make a short search for lemmas for each line `by inference`, even if it is inductive."""
+    options = ProofOptions(suggest=False, self_check=False, inference_work=250_000)
+    with patch.object(prove._Run, "_without_inference", lambda *_: None):
+        return _prove(file, drawn, options)
+
+
 def without_inference(file: File, drawn: Drawn) -> ProofResult:
     """As `verdicts_only`, but repeatable: `by inference` gets only the lemmas of modules."""
     with _without_instances(), patch.object(prove, "prove_by_inference", _nothing_found):

@@ -9,6 +9,7 @@ from contextlib import AbstractContextManager
 from itertools import count
 
 import pytest
+from attrs import evolve
 
 from tests.seeds import NewSeeds
 
@@ -16,7 +17,7 @@ from .comparison import compare, compare_seed, failure_text
 from .counts import compare_counts, draw_counts
 from .faults import FAULTS, nearly_all_is_off_by_one
 from .protocols import draw
-from .provers import shifted_first
+from .provers import shifted_first, with_inference
 from .without_blocks import compare_default, without_block
 
 SAMPLE = (95, *range(1, 36))
@@ -43,6 +44,17 @@ def test_no_proved_goal_of_the_sample_is_false() -> None:
 def test_no_proved_goal_of_new_protocols_is_false(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         _compare(seed, whole_pipeline=True)
+
+
+@pytest.mark.nightly
+def test_no_goal_proved_by_inference_is_false(new_seeds: NewSeeds) -> None:
+    for seed in new_seeds:
+        drawn = draw(seed)
+        drawn = evolve(
+            drawn, text=re.sub(r"by (k-induction \d+|induction)", "by inference", drawn.text)
+        )
+        result = compare(drawn, with_inference)
+        assert not result.findings, failure_text(result, drawn)
 
 
 def _seed_with_a_shift(seed: int) -> int:
