@@ -16,6 +16,11 @@ LARGE_DESIGNS = {
 
 ADDED = "# Added after the first attempt.\n"
 
+BLIND_DESIGNS = {
+    path.stem: path for path in sorted(Path(__file__).parent.glob("blind_designs/*.model"))
+}
+"""More sinks and logs of that size. They have no lemmas, and inference was not tuned on them."""
+
 PIPELINES = {path.stem: path for path in sorted(Path(__file__).parent.glob("pipelines/*.model"))}
 """Each has the check `correct`, and is proved by the lemmas of its stages."""
 

@@ -12,7 +12,15 @@ from attrs import evolve
 
 from benchmarks import ROOT
 from benchmarks.cases import Case, Figures, Output, Program, Table, python, script
-from benchmarks.proofs.files import ADDED, DESIGNS, FILES, LARGE_DESIGNS, PIPELINES, WITH_LEMMAS
+from benchmarks.proofs.files import (
+    ADDED,
+    BLIND_DESIGNS,
+    DESIGNS,
+    FILES,
+    LARGE_DESIGNS,
+    PIPELINES,
+    WITH_LEMMAS,
+)
 from benchmarks.proofs.hints import shipped_without_lemmas, without_lemmas
 
 CPU_SECONDS = 90
@@ -132,6 +140,12 @@ def last_attempt(name: str) -> Case:
     return proof_of(name, lambda: text, 60, **expected)
 
 
+def blind_attempt(name: str) -> Case:
+    """Return the case that proves one of the `BLIND_DESIGNS` within a minute."""
+    expected = {"verdict": "proved"} if name == "connect_fenced_tasks" else {}
+    return proof_of(name, partial(BLIND_DESIGNS[name].read_text, "utf-8"), 60, **expected)
+
+
 def starter(path: Path) -> Case:
     """Return the case that proves a starter as it is written."""
     return proof_of(path.stem, partial(path.read_text, "utf-8"), STARTER_SECONDS, verdict="proved")
@@ -206,6 +220,7 @@ TABLES = (
     Table("designs", _COLUMNS, tuple(map(design, DESIGNS))),
     Table("first_attempts", _COLUMNS, tuple(map(first_attempt, LARGE_DESIGNS))),
     Table("last_attempts", ("verdict", "lemmas"), tuple(map(last_attempt, LARGE_DESIGNS))),
+    Table("blind_attempts", _COLUMNS, tuple(map(blind_attempt, BLIND_DESIGNS))),
     Table("pipelines", ("verdict",), tuple(map(pipeline, PIPELINES))),
     Table(
         "shipped",
