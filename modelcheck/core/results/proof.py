@@ -60,6 +60,8 @@ class QueryResult:
     line    the index of its line, from 0
     answer  "proved" (no counterexample exists), "counterexample" or "unknown"
     reason  why the answer is "unknown"
+
+    `was_searched` says that small instances were searched for a counterexample, in vain.
     """
 
     about: Subject
@@ -68,6 +70,7 @@ class QueryResult:
     answer: Literal["proved", "counterexample", "unknown"]
     seconds: float = field(default=0.0, eq=False)
     reason: str | None = None
+    was_searched: bool = field(default=False, eq=False)
 
 
 class Reach(Enum):

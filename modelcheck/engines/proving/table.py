@@ -68,6 +68,8 @@ _GLANCE_WORK = BRIEF_WORK // 15
 _SHORTCUT_WORK = 300_000
 """Z3's work for an early attempt to derive a line of a `lemma` from earlier proof lines."""
 
+_SHORT_TRY = "the solver has had only a short try"
+
 
 @define(eq=False)
 class Table:
@@ -96,6 +98,8 @@ class Table:
     _derived: set[str] = field(factory=set, init=False)
     """The invariants that were derived from the other goals and lemmas of this table."""
     _tried: set[tuple[str, SolverEffort]] = field(factory=set, init=False)
+    _searched: set[Query] = field(factory=set, init=False)
+    """The open queries for which the search of the small instances has found nothing."""
     _listed: Examples = field(init=False)
     """Finds counterexamples quickly, by giving large sets only a few elements."""
     _exact: Examples = field(init=False)
@@ -135,8 +139,12 @@ class Table:
     def _open_result(self, query: Query, answer: Answer) -> QueryResult:
         # Before that round, the solver's reason for "unknown" would sound more final than it is.
         if SolverEffort.REST not in self._rounds and answer.reason not in (None, TIME_UP, STALLED):
-            answer = evolve(answer, reason="the solver has had only a short try")
-        return open_result(query, answer, is_refuted=query in self.broken or self._is_false(query))
+            is_final = self.task.options.deadline.has_expired
+            answer = evolve(answer, reason=TIME_UP if is_final else _SHORT_TRY)
+        result = open_result(
+            query, answer, is_refuted=query in self.broken or self._is_false(query)
+        )
+        return evolve(result, was_searched=query in self._searched)
 
     def _unasked(self) -> tuple[str, ...]:
         """Name the actions, and the base case, that the first round has not finished."""
@@ -213,8 +221,11 @@ class Table:
                 continue
             elif self._is_refuted(query):
                 self._find_example(query, BRIEF_WORK)
-            elif is_hopeful:
-                self._derive(query.name, SolverEffort.LITTLE)
+            else:
+                self.task.options.check_time()  # the deadline may have ended that search
+                self._searched.add(query)
+                if is_hopeful:
+                    self._derive(query.name, SolverEffort.LITTLE)
 
     def _retry(self) -> None:
         """Try larger instances and the remaining strategies on the queries without an answer."""

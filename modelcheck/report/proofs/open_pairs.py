@@ -15,12 +15,16 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
 from modelcheck.core.model.proof import Goal, NoRuntimeErrors, line_count
+from modelcheck.core.model.types import Seq
 from modelcheck.core.results.proof import GoalResult, ProofResult, QueryResult
 from modelcheck.core.results.query_subject import InitialValue, RankCondition
 from modelcheck.report.proofs.counterexamples import of_proof
+from modelcheck.report.proofs.hard_constructs import suspicions
 from modelcheck.support.text import plural, visible, wrap
 
 _LABEL = len("      not preserved by  ")
+_NO_ANSWER = "no answer for"
+_CONTINUED = " " * 8
 
 
 def overview(goal_result: GoalResult, width: int) -> list[str]:
@@ -43,7 +47,9 @@ def overview(goal_result: GoalResult, width: int) -> list[str]:
                 when = f"after {plural(steps, 'step')}" if steps else "in an initial state"
                 rows = [("false", when)]
             if rows:
-                lines.append(heading(claim, index, width))
+                # Without a counterexample, the text of the line is all that the reader has.
+                is_whole = any(label == _NO_ANSWER for label, _ in rows)
+                lines.append(heading(claim, index, width, is_whole=is_whole))
                 lines += (part for label, text in rows for part in _row(label, text, width))
     if goal_result.unasked:
         lines.append("    the proof was stopped")
@@ -78,17 +84,22 @@ def _rows(claim: Goal, queries: Sequence[QueryResult]) -> Iterator[tuple[str, st
         if query.answer == "unknown":
             by_reason[query.reason].append(str(query.about))
     for reason, subjects in by_reason.items():
-        yield "no answer for", f"{', '.join(subjects)} ({reason})"
+        yield _NO_ANSWER, f"{', '.join(subjects)} ({reason})"
 
 
-def heading(claim: Goal, index: int, width: int) -> str:
-    """Name a line of a goal or lemma, with its number in the file and as much text as fits."""
+def heading(claim: Goal, index: int, width: int, *, is_whole: bool = False) -> str:
+    """Name a line of a goal or lemma, with its number in the file and as much text as fits.
+
+    is_whole  whether a long text is wrapped, and not cut
+    """
     if isinstance(claim, NoRuntimeErrors):
         return "    runtime errors"
     span = claim.parts[index].span
     if span is None:
         return f"    {claim.name}"
     text = visible(f"    {claim.name}, line {span.line}: {' '.join(span.text.split())}")
+    if is_whole:
+        return "\n".join(wrap(text, width, _CONTINUED))
     return text if len(text) <= width else f"{text[: width - 3]}..."
 
 
@@ -112,13 +123,31 @@ def help_text(proof_result: ProofResult, command: str, width: int) -> str:
             "help: each `assumed` state satisfies all goals and lemmas, and shows only the "
             "variables that matter; state in a lemma why it is unreachable"
         )
-    if any(query.answer == "unknown" for line in proof_result.lines for query in line.queries):
-        notes.append(
-            "help: a pair without an answer may be true; the solver makes its longest attempts "
-            "only when no other pair has a counterexample"
-        )
+    notes += _about_no_answer(proof_result, has_counterexample=bool(every))
     notes.append("help: `modelcheck explain lemmas` shows how to write lemmas")
     lines = [line for note in notes for line in wrap(note, width, "  ")]
     if command:  # not wrapped, so that it can be pasted
         lines.append(f"reproduce: {command}")
     return "\n".join(lines)
+
+
+def _about_no_answer(proof_result: ProofResult, *, has_counterexample: bool) -> Iterator[str]:
+    """Yield the likely causes of the pairs without an answer, if there are such pairs."""
+    queries = (query for line in proof_result.lines for query in line.queries)
+    if not (unanswered := [query for query in queries if query.answer == "unknown"]):
+        return
+    suspected = list(suspicions(proof_result))
+    yield from (f"note: {suspicion}" for suspicion in suspected)
+    if has_counterexample:
+        yield (
+            "help: a pair without an answer may be true; the solver makes its longest attempts "
+            "only when no other pair has a counterexample"
+        )
+    elif all(query.was_searched for query in unanswered):
+        yield "note: no counterexample was found in small instances, so these lines may be true"
+        variables = proof_result.proof.model.variables
+        if not suspected and any(isinstance(variable.type, Seq) for variable in variables):
+            yield (
+                "help: the solver does no induction along a sequence; a fact that needs one, such "
+                "as that each position is in some batch, must be a lemma"
+            )

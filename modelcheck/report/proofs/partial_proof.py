@@ -40,7 +40,11 @@ def _open(goal: OpenGoal, width: int) -> Iterator[str]:
         head = f"still open: the solver could not show that `{goal.action}` preserves {what}"
     else:
         head = f"still open: the solver could not show that {what} holds in the initial states"
-    place = [] if goal.is_inferred else [heading(goal.claim, goal.line, width)]
+    place = (
+        []
+        if goal.is_inferred
+        else [heading(goal.claim, goal.line, width, is_whole=goal.step is None)]
+    )
     yield "\n".join([*wrap(head, width), *place])
     if goal.step is None:
         notes = ["note: no counterexample was found within the bounds of the small instances"]

@@ -1,0 +1,105 @@
+"""A report without a counterexample says where to look."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from modelcheck import describe
+from modelcheck.core.results.query_subject import InductiveStep
+from modelcheck.engines.proving import prove, table
+from modelcheck.engines.solver import queries
+from modelcheck.engines.solver.queries import Answer, ProofOptions, Query
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.support.deadline import Deadline
+
+from .tokens import opened
+
+pytestmark = pytest.mark.slow
+
+LOG = """\
+protocol Log
+param MAX: int
+state
+  v
+    log: seq of 0..1 up to 2 = []
+    mark: int = 0
+let zeros = count x in v.log: x == 0
+action append
+  when len(v.log) < 2
+  v.log += 1
+action stuck
+  v.mark := {mark}
+invariant Goal
+  {goal}
+proof Any
+  for any MAX
+  Goal by induction
+"""
+
+
+@pytest.fixture(autouse=True)
+def no_answer_for_one_action(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Which queries defeat the solver changes with its version, so it is made to give up."""
+    ask = queries.ask
+
+    def giving_up(query: Query, *more: Any) -> Answer:
+        is_stuck = query.about == InductiveStep("stuck")
+        return Answer("unknown", 0, "it gave up") if is_stuck else ask(query, *more)
+
+    monkeypatch.setattr(queries, "ask", giving_up)
+    monkeypatch.setattr(prove._Run, "_search_larger_instances", lambda *_: None)
+
+
+def report(goal: str, mark: str = "len(v.log)", options: ProofOptions | None = None) -> str:
+    """Return the report as one line."""
+    (result,) = run_proofs(
+        opened(LOG.format(goal=goal, mark=mark)), None, options or ProofOptions()
+    )
+    shown = " ".join(describe(result).split())
+    assert "no answer for stuck" in shown
+    return shown
+
+
+def test_the_open_line_is_whole_and_may_need_an_induction_along_a_sequence() -> None:
+    goal = " or ".join(f"v.mark >= {-bound}" for bound in range(9))
+    shown = report(goal)
+    assert f"Goal, line 14: {goal} no answer for" in shown
+    assert shown.count("no counterexample was found in small instances") == 1
+    assert "no induction along a sequence" in shown
+    assert "may be why" not in shown and "longest attempts" not in shown
+
+
+@pytest.mark.parametrize(("mark", "line"), [("zeros", 7), ("sum i in 1..len(v.log): v.log[i]", 12)])
+def test_a_total_over_a_sequence_in_the_action_is_suspected(mark: str, line: int) -> None:
+    shown = report("v.mark >= 0", mark)
+    assert "the `count` or `sum` over a sequence at " in shown
+    assert f".model:{line} may be why the solver has no answer" in shown
+    assert "no induction along a sequence" not in shown
+
+
+@pytest.mark.parametrize(
+    ("goal", "is_suspected"),
+    [
+        ("forall i in 1..v.mark: exists j in 1..len(v.log): i == j", True),
+        ("exists i in 0..2: i == v.mark", False),
+        ("forall i in 0..2: (exists j in 0..2: i + j == 1) implies v.mark >= 0", False),
+        ("forall i in 0..2: not exists j in 0..2: v.mark == -1 - i - j", False),
+    ],
+)
+def test_only_an_exists_that_needs_witnesses_is_suspected(goal: str, is_suspected: bool) -> None:
+    assert ("the `exists` below a `forall` at " in report(goal)) == is_suspected
+
+
+def test_a_spent_limit_is_not_called_a_short_try(monkeypatch: pytest.MonkeyPatch) -> None:
+    deadline = Deadline()
+
+    def running_out(*_: object) -> bool:
+        deadline.cancel()
+        return False
+
+    monkeypatch.setattr(table.Table, "_find_small_example", running_out)
+    shown = report("v.mark >= 0", options=ProofOptions(deadline=deadline))
+    assert "stuck (the time limit was reached)" in shown
+    assert "no counterexample was found" not in shown
