@@ -196,17 +196,17 @@ def _inductive(
     return needs
 
 
-def _relevant(search: LemmaSearch, needed: Sequence[Clause]) -> list[Clause]:
+def _relevant(search: LemmaSearch, wanted: Sequence[Clause]) -> list[Clause]:
     """List the candidates that the goals need so far, and those made for the open claims."""
-    wanted = list(needed)
+    relevant = list(wanted)
     claims = {id(claim) for claim in (*search.goals, *(search.lemma_of[c] for c in wanted))}
     for clause in (candidate for candidate in search.candidates if candidate in search.excluded):
         # The claim that a step broke, and the state before that step, which the clause excludes.
         made_for, state = search.excluded[clause]
         # Two candidates that were made for one state are often the same in other words.
-        if id(made_for) in claims and all(map(state.allows, wanted)):
-            wanted.append(clause)
-    return wanted
+        if id(made_for) in claims and all(map(state.allows, relevant)):
+            relevant.append(clause)
+    return relevant
 
 
 def _for_any_size(
@@ -253,8 +253,8 @@ def _whole_proof(search: LemmaSearch, task: Task, lemma: Invariant) -> GoalResul
         others = [other for other in lines if other is not line]
         if others and attempt(others, trial) is not None:
             lines = others
-    # Shortening may have used up the time, which must not cost the proof.
-    return attempt(lines, evolve(task, options=_with_grace(task.options)))
+    # Shortening may have used up the time, but these queries are known to need little work.
+    return attempt(lines, evolve(task, options=evolve(task.options, deadline=Deadline())))
 
 
 # --- the open goal ---------------------------------------------------------------------
