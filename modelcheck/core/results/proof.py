@@ -61,7 +61,7 @@ class QueryResult:
     answer  "proved" (no counterexample exists), "counterexample" or "unknown"
     reason  why the answer is "unknown"
 
-    `was_searched` says that small instances were searched for a counterexample, in vain.
+    `was_searched` says that small instances were searched, and no counterexample was found.
     """
 
     about: Subject

@@ -137,10 +137,10 @@ class Table:
         return GoalResult(self.argument, verdict, (*self.proved, *rest), met, self._unasked())
 
     def _open_result(self, query: Query, answer: Answer) -> QueryResult:
-        # Before that round, the solver's reason for "unknown" would sound more final than it is.
+        # Before the round `REST`, the solver's reason would sound more final than it is.
         if SolverEffort.REST not in self._rounds and answer.reason not in (None, TIME_UP, STALLED):
-            is_final = self.task.options.deadline.has_expired
-            answer = evolve(answer, reason=TIME_UP if is_final else _SHORT_TRY)
+            is_time_up = self.task.options.deadline.has_expired
+            answer = evolve(answer, reason=TIME_UP if is_time_up else _SHORT_TRY)
         result = open_result(
             query, answer, is_refuted=query in self.broken or self._is_false(query)
         )

@@ -5,7 +5,7 @@ Many queries with such a construct are answered all the same, so each is only a 
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from pathlib import PurePath
 from typing import Any
 
@@ -23,7 +23,7 @@ from modelcheck.core.model.terms import (
     Values,
 )
 from modelcheck.core.model.types import Seq
-from modelcheck.core.model.visit import children, walk
+from modelcheck.core.model.visit import children, names_read, walk
 from modelcheck.core.results.proof import ProofResult
 from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.support.text import visible
@@ -38,34 +38,51 @@ _INNER_EXISTS = (
     "the `exists` below a `forall` at {places} may be why the solver has no answer; record its "
     "witness in a `proof` variable, and state the line about that variable"
 )
+_INDUCTION = (
+    "the solver does no induction along a sequence; if the line needs a fact that follows only "
+    "that way, state the fact as a lemma"
+)
 
 
-def suspicions(proof_result: ProofResult) -> Iterator[str]:
-    """Yield a note for each kind of hard construct in the lines and actions without an answer."""
+def suspicions(proof_result: ProofResult) -> list[str]:
+    """Return a note for each likely cause, from the lines and actions that have no answer.
+
+    A query counts only after small instances were searched. Before that, the likeliest cause is a
+    missing lemma or a lack of time.
+    """
     actions = {action.name: action for action in proof_result.proof.model.actions}
     lines: list[Term] = []
-    steps = []
+    open_actions = []
     for goal_result in proof_result.lines:
         claims = {claim.name: claim for claim in goal_result.argument.claims}
-        for query in (query for query in goal_result.queries if query.answer == "unknown"):
+        for query in goal_result.queries:
+            if query.answer != "unknown" or not query.was_searched:
+                continue
             claim = claims.get(query.name)
             if claim is not None and not isinstance(claim, NoRuntimeErrors):
                 lines.append(claim.parts[query.line])
             if isinstance(query.about, InductiveStep):
-                steps.append(actions[query.about.action])
-    counts = [node for node in walk((*lines, *steps)) if _is_total_over_sequence(node)]
-    for found, note in ((counts, _TOTAL), (_inner_exists(lines), _INNER_EXISTS)):
-        if places := _places(found):
-            yield note.format(places=", ".join(places))
+                open_actions.append(actions[query.about.action])
+    totals = [node for node in walk((*lines, *open_actions)) if _is_total_over_sequence(node)]
+    notes = [
+        note.format(places=", ".join(places))
+        for found, note in ((totals, _TOTAL), (_inner_exists(lines), _INNER_EXISTS))
+        if (places := _places(found))
+    ]
+    # Most logs have a sequence, so this cause is named only if there is no more specific one.
+    has_sequence = any(isinstance(getattr(n, "type", None), Seq) for n in walk(tuple(lines)))
+    return notes or ([_INDUCTION] if has_sequence else [])
 
 
 def _is_total_over_sequence(node: object) -> bool:
+    """Return true for a count or sum over the items of a sequence, or over their positions."""
     if not isinstance(node, Count | Sum):
         return False
+    indices = tuple(inner.index for inner in walk(node, called=False) if isinstance(inner, At))
     for binder in node.binders:
         if isinstance(binder.domain, Values) and isinstance(binder.domain.term.type, Seq):
             return True
-        if isinstance(binder.domain, Interval) and any(isinstance(n, At) for n in walk(node)):
+        if isinstance(binder.domain, Interval) and binder.name in names_read(indices):
             return True
     return False
 
@@ -79,19 +96,19 @@ def _inner_exists(lines: list[Term]) -> list[Term]:
     seen = set()
     waiting: list[tuple[Any, bool, bool]] = [(line, True, False) for line in lines]
     while waiting:
-        node, is_asserted, is_below = waiting.pop()
+        node, is_asserted, is_below_forall = waiting.pop()
         # The body of a `let` is shared by its calls, whose paths could be very many.
-        if (id(node), is_asserted, is_below) in seen:
+        if (id(node), is_asserted, is_below_forall) in seen:
             continue
-        seen.add((id(node), is_asserted, is_below))
-        if isinstance(node, Exists) and is_asserted and is_below:
+        seen.add((id(node), is_asserted, is_below_forall))
+        if isinstance(node, Exists) and is_asserted and is_below_forall:
             found.append(node)
-        is_below |= isinstance(node, Forall) and is_asserted
+        is_below_forall |= isinstance(node, Forall) and is_asserted
         for child in children(node):
             is_premise = isinstance(node, Implies) and child is node.left
             is_filter = isinstance(node, Forall) and child is not node.body
             is_negated = isinstance(node, Not) or is_premise or is_filter
-            waiting.append((child, is_asserted != is_negated, is_below))
+            waiting.append((child, is_asserted != is_negated, is_below_forall))
     return found
 
 

@@ -15,7 +15,6 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
 from modelcheck.core.model.proof import Goal, NoRuntimeErrors, line_count
-from modelcheck.core.model.types import Seq
 from modelcheck.core.results.proof import GoalResult, ProofResult, QueryResult
 from modelcheck.core.results.query_subject import InitialValue, RankCondition
 from modelcheck.report.proofs.counterexamples import of_proof
@@ -88,9 +87,9 @@ def _rows(claim: Goal, queries: Sequence[QueryResult]) -> Iterator[tuple[str, st
 
 
 def heading(claim: Goal, index: int, width: int, *, is_whole: bool = False) -> str:
-    """Name a line of a goal or lemma, with its number in the file and as much text as fits.
+    """Name a line of a goal or lemma, with its number in the file and its text.
 
-    is_whole  whether a long text is wrapped, and not cut
+    is_whole  whether a long text is wrapped into several lines, and not cut
     """
     if isinstance(claim, NoRuntimeErrors):
         return "    runtime errors"
@@ -136,18 +135,13 @@ def _about_no_answer(proof_result: ProofResult, *, has_counterexample: bool) -> 
     queries = (query for line in proof_result.lines for query in line.queries)
     if not (unanswered := [query for query in queries if query.answer == "unknown"]):
         return
-    suspected = list(suspicions(proof_result))
-    yield from (f"note: {suspicion}" for suspicion in suspected)
     if has_counterexample:
         yield (
             "help: a pair without an answer may be true; the solver makes its longest attempts "
             "only when no other pair has a counterexample"
         )
-    elif all(query.was_searched for query in unanswered):
+        return
+    is_complete = not any(line.unasked for line in proof_result.lines)
+    if is_complete and all(query.was_searched for query in unanswered):
         yield "note: no counterexample was found in small instances, so these lines may be true"
-        variables = proof_result.proof.model.variables
-        if not suspected and any(isinstance(variable.type, Seq) for variable in variables):
-            yield (
-                "help: the solver does no induction along a sequence; a fact that needs one, such "
-                "as that each position is in some batch, must be a lemma"
-            )
+    yield from (f"note: {suspicion}" for suspicion in suspicions(proof_result))

@@ -63,7 +63,7 @@ def report(goal: str, mark: str = "len(v.log)", options: ProofOptions | None = N
 
 
 def test_the_open_line_is_whole_and_may_need_an_induction_along_a_sequence() -> None:
-    goal = " or ".join(f"v.mark >= {-bound}" for bound in range(9))
+    goal = " or ".join(f"v.mark >= {-bound}" for bound in range(9)) + " or len(v.log) > 5"
     shown = report(goal)
     assert f"Goal, line 14: {goal} no answer for" in shown
     assert shown.count("no counterexample was found in small instances") == 1
@@ -77,6 +77,11 @@ def test_a_total_over_a_sequence_in_the_action_is_suspected(mark: str, line: int
     assert "the `count` or `sum` over a sequence at " in shown
     assert f".model:{line} may be why the solver has no answer" in shown
     assert "no induction along a sequence" not in shown
+
+
+def test_a_count_that_only_compares_with_an_item_is_not_suspected() -> None:
+    mark = "count i in 0..1: len(v.log) > 0 and i < v.log[1]"
+    assert "may be why" not in report("v.mark >= 0", mark)
 
 
 @pytest.mark.parametrize(
