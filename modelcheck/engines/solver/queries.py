@@ -447,7 +447,8 @@ def _ask(
         if options.seconds is None and sum(o.has_stalled for o in outcomes) >= _MOST_STALLS:
             break
         # Skip a strategy that weakens the query at least as much as one that has found a model.
-        if any(
+        # The fact about prefixes is in no other attempt, so that model may violate it.
+        if not strategy.prefixes and any(
             strategy.order >= weak_strategy.order and strategy.costly <= weak_strategy.costly
             for weak_strategy in too_weak
         ):
@@ -468,8 +469,8 @@ def _ask(
             return Answer("unsat", time.monotonic() - started, strategy=strategy)
         if not is_over():
             memory.attempts[key] = outcome
-        if strategy.bare or strategy.counting or strategy.filters or strategy.shifted:
-            continue  # any other answer is about a different query
+        if strategy.only_proves:
+            continue
         if outcome.status != z3.sat:
             reason = outcome.reason
             continue

@@ -15,7 +15,15 @@ from typing import Any, NamedTuple
 
 import z3
 
-from modelcheck.engines.solver.formulas.finite_sets import CHANGE, COSTLY, CUT, HALF, POSITION, SIZE
+from modelcheck.engines.solver.formulas.finite_sets import (
+    CHANGE,
+    COSTLY,
+    CUT,
+    HALF,
+    POSITION,
+    PREFIX,
+    SIZE,
+)
 from modelcheck.engines.solver.formulas.sums import PROLIFIC
 
 
@@ -40,6 +48,8 @@ class Strategy(NamedTuple):
              skip the attempt, and only its answer "unsat" counts
     cuts     with `filters`, whether it has the fact about filters that keep a prefix or a suffix
     positions  with `filters`, whether it has the facts about where each element comes from
+    prefixes whether the attempt has the fact about a `count` of a prefix, in place of those about
+             sizes. A query without that fact skips the attempt, and only its "unsat" counts
     simple   whether Z3's preprocessing tactics are skipped. One of them, `ctx-simplify`, can use
              up the whole `rlimit` on the guard of a large action before the search begins. The
              assertions are the same, so both "unsat" and "sat" mean what they do otherwise. This
@@ -60,9 +70,15 @@ class Strategy(NamedTuple):
     filters: bool = False
     cuts: bool = False
     positions: bool = False
+    prefixes: bool = False
     simple: bool = False
     light: bool = False
     long: bool = False
+
+    @property
+    def only_proves(self) -> bool:
+        """True if any answer but "unsat" is about a different query, and so means nothing."""
+        return self.bare or self.counting or self.filters or self.prefixes or self.shifted
 
     def solver(self, context: z3.Context) -> Any:
         """Create a solver with this strategy's preprocessing, and no options set."""
@@ -129,6 +145,7 @@ _QUICK = (
 )
 _SHIFTED = Strategy(600_000, _shallow(3.0, 6.0, mbqi=True), light=True, shifted=True)
 _SHORT = (
+    Strategy(2_000_000, {}, order=True, prefixes=True),
     _SHIFTED,
     _through_filters(4_000_000),
     Strategy(1_000_000, {}, order=True),
@@ -196,11 +213,15 @@ def assertions_for(strategy: Strategy, labels: Sequence[str | None]) -> list[int
             left_out.add(POSITION)
     if not strategy.cuts:
         left_out.add(CUT)
+    if strategy.prefixes:
+        left_out = {CHANGE, COSTLY, PROLIFIC, SIZE, POSITION, CUT}
+    else:
+        left_out.add(PREFIX)
     if strategy.bare:
         left_out = {label for label in labels if label is not None}
     if not left_out or (strategy.counting and CHANGE not in labels):
         return None
-    if strategy.filters and CUT not in labels:
+    if (strategy.filters and CUT not in labels) or (strategy.prefixes and PREFIX not in labels):
         return None
     return [i for i, label in enumerate(labels) if label not in left_out] or None
 

@@ -73,6 +73,8 @@ POSITION = "position"
 """The facts that give the position from which each element of a filtered sequence comes."""
 CUT = "cut"
 """The fact that gives those positions if the filter keeps a prefix or a suffix."""
+PREFIX = "prefix"
+"""The fact that a `count` of the first positions of a sequence is the last of these positions."""
 
 _MOST_CHANGED = 4
 """The number of choices of a set's arguments that are tried as the element that a step changes."""
@@ -182,6 +184,21 @@ class FiniteSets:
         if whole is not None:
             self._take_from(variables, has, whole)
         return _size(members)
+
+    def relate_size_to_prefix(self, variable: Any, has: Expr) -> None:
+        """Add the axiom that the integers which satisfy `has` are `1..size`, unless they skip one.
+
+        So it is with `count e in log: e.epoch <= epoch` in a sorted log. The other facts imply this
+        only by induction along the log.
+        """
+        if has is False:
+            return
+        schema = self._schema([variable], has)
+        size = _size(applied(schema.name, _sets_of((NUMBER,)), schema.places))
+        (element,) = schema.elements
+        (inside,) = schema.formulas
+        fact = _is_prefix_or_skips(lambda number: z3.substitute(inside, (element, number)), size)
+        self.facts[PREFIX, schema.name] = [always(schema.places, fact, size, name=PREFIX)]
 
     def sum(self, variables: Sequence[Any], summand: Expr, bound: Sequence[Any] = ()) -> Expr:
         """Build the term for the sum of `summand` over all values of the variables.
@@ -463,6 +480,20 @@ def _of_cuts() -> Any:
     is_part = _is_part(s, first, last)
     fact = implied(is_part, both(size >= 0, prefix, suffix))
     return always([s, first, last], fact, is_part, name=CUT)
+
+
+def _is_prefix_or_skips(has: Callable[[Any], Any], size: Any) -> Expr:
+    """State that a set of integers is `1..size`, or else has a gap or a member below 1.
+
+    The formula only compares numbers, so that `solver/order.py` can rewrite it.
+    """
+    kept, dropped = z3.Int("a member"), z3.Int("a gap")  # no parameter can have these names
+    follows_a_gap = exists([dropped], both(dropped >= 1, dropped < kept, negated(has(dropped))))
+    skips = exists([kept], both(has(kept), some([kept < 1, follows_a_gap])))
+    ends_at_size = both(
+        for_all([kept], implied(has(kept), kept <= size)), implied(size >= 1, has(size))
+    )
+    return both(size >= 0, some([skips, ends_at_size]))
 
 
 def _of_changes(
