@@ -260,8 +260,6 @@ class _Run:
     def _retry_open_queries(self) -> None:
         """Examine the open queries, and then give them more work while the proof may succeed."""
         if self.task.options.suggest:
-            if waiting := [t.result() for t in self.tables.values() if t.awaits_second_round]:
-                self.task.options.on_open(waiting)
             for effort in (SolverEffort.MORE, SolverEffort.REST, SolverEffort.ALL):
                 for table in self.tables.values():
                     fails = bool(self.violations.found) or any(

@@ -119,11 +119,6 @@ class Table:
         """True if the line is known not to go through, however much time the solver gets."""
         return bool(self.broken) or any(map(self._is_false, self.open_queries))
 
-    @property
-    def awaits_second_round(self) -> bool:
-        """True if the first round has left queries open, and nothing has been done about them."""
-        return bool(self.open_queries) and not self._rounds
-
     def result(self) -> GoalResult:
         """Return what the solver has shown so far. A line `by rank` needs more than this table."""
         if self._unsupported is not None:

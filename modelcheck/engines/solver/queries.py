@@ -24,7 +24,6 @@ from typing import Any, Literal, NamedTuple
 import z3
 from attrs import evolve, field
 
-from modelcheck.core.results.proof import GoalResult
 from modelcheck.core.results.query_subject import Consequence, Subject
 from modelcheck.engines.solver import interruptible
 from modelcheck.engines.solver.formulas.algebra import Expr, operands_of, term_of
@@ -123,7 +122,6 @@ class ProofOptions:
     effort       the strategies that a query gets; the prover sets this for each of its rounds
     work         a lower limit on Z3's work for each query, after which no attempt is begun
     hint         gives the strategy that `ask` tries first at a query, with any effort but `LEAST`
-    on_open      called with the lines of the proof whose first round has left queries open
     on_work      called after each call of Z3, with the work that it has counted
     """
 
@@ -140,7 +138,6 @@ class ProofOptions:
     effort: SolverEffort = SolverEffort.ALL
     work: int | None = None
     hint: Callable[[Query], Strategy | None] = field(default=lambda _: None, eq=False)
-    on_open: Callable[[Sequence[GoalResult]], None] = field(default=lambda _: None, eq=False)
     on_work: Callable[[int], None] = field(default=lambda _: None, eq=False)
 
     def within(self, seconds: float | None) -> ProofOptions:

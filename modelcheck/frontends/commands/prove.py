@@ -10,7 +10,7 @@ from attrs import evolve
 
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.model.model import Check
-from modelcheck.core.results.proof import GoalResult, Interrupted, ProofResult
+from modelcheck.core.results.proof import Interrupted, ProofResult
 from modelcheck.engines.proving.solver_trace import Disagreement
 from modelcheck.engines.solver.memory import Memory
 from modelcheck.engines.solver.queries import ProofOptions
@@ -35,14 +35,10 @@ from modelcheck.pipelines.proofs.claims import is_proved_by_stages
 from modelcheck.pipelines.proofs.report import early_gaps
 from modelcheck.pipelines.proofs.result import PipelineProofResult
 from modelcheck.report.checks.report import bounded_report
-from modelcheck.report.proofs import open_pairs
 from modelcheck.report.proofs import text as proof_text
 from modelcheck.report.usage_errors import no_proof_blocks
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.text import command_line
-
-_FEW_QUERIES = 15
-"""If the open lines have no more queries, their table follows too soon to be worth a preview."""
 
 
 @frozen
@@ -133,20 +129,13 @@ class Proving:
                 )
                 early = proof_result
 
-        # This is progress for the author of a `proof` block: later rounds may still prove them.
-        def show_open(goal_results: Sequence[GoalResult]) -> None:
-            if file.proofs and sum(len(r.queries) for r in goal_results) > _FEW_QUERIES:
-                bar.show_or_leave("")
-                for line in open_pairs.after_first_round(goal_results, terminal_width()):
-                    complain(line)
-
         try:
             with stages(name or shipped.called(file.path)) as bar:
                 replaced = self.options.settings
                 (proof_result,) = run_proofs(
                     file,
                     name,
-                    evolve(self._starting_now(), on_open=show_open),
+                    self._starting_now(),
                     bar.show_or_leave,
                     replaced,
                     show_early,

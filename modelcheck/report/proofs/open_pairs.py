@@ -56,24 +56,6 @@ def overview(goal_result: GoalResult, width: int) -> list[str]:
     return lines
 
 
-def after_first_round(goal_results: Sequence[GoalResult], width: int) -> list[str]:
-    """Return the rows that name the open pairs, while nothing more is known about them."""
-    lines = wrap("open after the first round; looking for proofs and counterexamples:", width)
-    for goal_result in goal_results:
-        queries = [query for query in goal_result.queries if query.answer != "proved"]
-        for claim in goal_result.argument.claims:
-            for index in range(line_count(claim)):
-                subjects = [
-                    str(query.about)
-                    for query in queries
-                    if (query.name, query.line) == (claim.name, index)
-                ]
-                if subjects:
-                    lines.append(heading(claim, index, width))
-                    lines += _row("open for", ", ".join(subjects), width)
-    return lines
-
-
 def _rows(claim: Goal, queries: Sequence[QueryResult]) -> Iterator[tuple[str, str]]:
     if broken := [str(query.about) for query in queries if query.answer == "counterexample"]:
         label = "may happen in" if isinstance(claim, NoRuntimeErrors) else "not preserved by"

@@ -30,7 +30,6 @@ from modelcheck.engines.solver.queries import (
 from modelcheck.engines.solver.strategies import GROUPS, SHARED, Strategy
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.support.deadline import Deadline
-from tests.command import run
 from tests.uncached import cached
 
 from .tokens import opened
@@ -192,21 +191,6 @@ def test_a_limit_that_ends_the_self_check_is_named() -> None:
     (result,) = run_proofs(opened(VOTING), None, ProofOptions(deadline=deadline), stop)
     assert result.verdict is ProofVerdict.UNKNOWN and all(e.is_proved for e in result.lines)
     assert "time limit was reached during the self-check" in " ".join(describe(result).split())
-
-
-def test_the_open_pairs_are_printed_before_counterexamples_are_looked_for(
-    monkeypatch: pytest.MonkeyPatch, here: Path
-) -> None:
-    def interrupt(*_: object) -> None:
-        raise KeyboardInterrupt
-
-    monkeypatch.setattr("modelcheck.frontends.commands.prove._FEW_QUERIES", 0)
-    monkeypatch.setattr("modelcheck.engines.proving.table.Table.go_on", interrupt)
-    Path("voting.model").write_text(VOTING.replace(" using MyVotes", ""), "utf-8")
-    shown = run("prove", "voting.model").err
-    assert re.search(
-        r"open after the first round.*\n +MyGoal, line .*\n +open for +my_win\n", shown
-    )
 
 
 def test_a_kept_memory_gets_the_core_that_another_thread_has_found(
