@@ -61,7 +61,8 @@ class QueryResult:
     answer  "proved" (no counterexample exists), "counterexample" or "unknown"
     reason  why the answer is "unknown"
 
-    `was_searched` says that small instances were searched, and no counterexample was found.
+    For an "unknown", `was_searched` says that small instances were searched and no counterexample
+    was found. `needs` has the lines of goals and lemmas from which it follows in those instances.
     """
 
     about: Subject
@@ -71,6 +72,7 @@ class QueryResult:
     seconds: float = field(default=0.0, eq=False)
     reason: str | None = None
     was_searched: bool = field(default=False, eq=False)
+    needs: tuple[Term, ...] = field(default=(), eq=False, repr=False)
 
 
 class Reach(Enum):

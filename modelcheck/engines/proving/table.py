@@ -14,7 +14,8 @@ as the second has shown that the proof fails:
 1. `SolverEffort.LITTLE`: every query is asked with little work.
 2. `SolverEffort.MORE`: the open ones get counterexamples from small instances, or a little more
    work.
-3. `SolverEffort.REST`: what has no answer gets larger instances and the solver's other strategies.
+3. `SolverEffort.REST`: what has no answer gets an attempt with only the hypotheses that finite
+   instances need, larger instances, and the solver's other strategies.
 4. `SolverEffort.ALL`: the rest gets several times as much work.
 
 Every limit here counts work, not time. The shared solver gets its queries in one order, however
@@ -31,6 +32,7 @@ from math import inf
 from attrs import Factory, evolve, field
 
 from modelcheck.core.model.proof import Argument
+from modelcheck.core.model.terms import Term
 from modelcheck.core.results.proof import Counterexample, GoalResult, ProofVerdict, QueryResult
 from modelcheck.core.results.query_subject import BaseCase, InductiveStep, Subject
 from modelcheck.engines.proving.hints import StrategyHints
@@ -48,6 +50,7 @@ from modelcheck.engines.solver.engine import open_result
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.induction import Induction
 from modelcheck.engines.solver.memory import Memory
+from modelcheck.engines.solver.needed_lines import reduced
 from modelcheck.engines.solver.queries import (
     STALLED,
     TIME_UP,
@@ -100,6 +103,8 @@ class Table:
     _tried: set[tuple[str, SolverEffort]] = field(factory=set, init=False)
     _searched: set[Query] = field(factory=set, init=False)
     """The open queries for which the search of the small instances has found nothing."""
+    _needs: dict[Query, tuple[Term, ...]] = field(factory=dict, init=False)
+    """For a query without an answer: the lines of invariants that prove it in finite instances."""
     _listed: Examples = field(init=False)
     """Finds counterexamples quickly, by giving large sets only a few elements."""
     _exact: Examples = field(init=False)
@@ -139,7 +144,8 @@ class Table:
         result = open_result(
             query, answer, is_refuted=query in self.broken or self._is_false(query)
         )
-        return evolve(result, was_searched=query in self._searched)
+        needs = self._needs.get(query, ())
+        return evolve(result, was_searched=query in self._searched, needs=needs)
 
     def _unasked(self) -> tuple[str, ...]:
         """Name the actions, and the base case, that the first round has not finished."""
@@ -225,7 +231,10 @@ class Table:
     def _retry(self) -> None:
         """Try larger instances and the remaining strategies on the queries without an answer."""
         for query in self._undecided():
-            self._find_example(query, inf if self._is_refuted(query) else BRIEF_WORK)
+            if self._is_refuted(query):
+                self._find_example(query, inf)
+            elif not self._is_proved_with_needed_lines(query):
+                self._find_example(query, BRIEF_WORK)
         for query in self._unproved(self._unanswered(), self._options_for(SolverEffort.REST)):
             self.violations.search_briefly()  # this is how the solver answers for a false goal
             self._derive(query.name, SolverEffort.REST)
@@ -278,6 +287,20 @@ class Table:
                 self.task.on_progress(f"{counts}, at {query.about}")
                 if query in self.open_queries:
                     yield query
+
+    def _is_proved_with_needed_lines(self, query: Query) -> bool:
+        """Ask a query with only the hypotheses that finite instances need."""
+        if (smaller := reduced(query, self._listed, self.task.options)) is None:
+            return False
+        self._needs[query] = smaller.lines
+        answer = ask(smaller.query, evolve(self.task.options, effort=SolverEffort.BOUNDED))
+        # Any other answer may be due to a missing hypothesis. No hint is recorded, because it would
+        # be tried on the whole query.
+        if answer.status != "unsat":
+            return False
+        del self.open_queries[query]
+        self.proved.append(self.task.proved(smaller.query, answer))
+        return True
 
     def _is_proved_with(self, query: Query, effort: SolverEffort) -> bool:
         return not list(self._unproved([query], evolve(self._options_for(effort), threads=1)))

@@ -17,6 +17,7 @@ import z3
 from attrs import evolve, field
 
 from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Goal, Instances, Proof
+from modelcheck.core.model.terms import Term
 from modelcheck.core.model.types import Type
 from modelcheck.core.model.values import State, Value
 from modelcheck.core.results.query_subject import InductiveStep
@@ -220,6 +221,18 @@ class Examples:
 
         return self._first(query, candidates(), options)
 
+    def situations(
+        self, query: Query, options: ProofOptions, work: float
+    ) -> Iterator[tuple[tuple[Term, ...], Situation]]:
+        """Yield the `assumed_lines` and the query of each instance that the work suffices for."""
+        proof = self.induction.proof
+        self._work_left = work
+        for _, instance in _sized(proof, self.instances, _wanted(proof)):
+            if self._work_left <= 0 or options.deadline.has_expired:
+                return
+            if (situation := self._situation(instance, query, options)) is not None:
+                yield self._finite[id(instance)].assumed_lines, situation
+
     def _first(
         self,
         query: Query,
@@ -258,21 +271,10 @@ class Examples:
         None proves nothing: it is also the result if the pair was tried before, if the instance
         cannot be encoded, or if a limit is reached.
         """
-        if id(instance) not in self._finite:
-            self._finite[id(instance)] = _finite_induction(self.induction, instance, self.slots)
         if (query, id(instance)) in self._tried:
             return None
         self._tried.add((query, id(instance)))
-        induction = self._finite.pop(id(instance))  # it is not kept if its encoding is cut off
-        allowed = (options.finite_work or FULL_WORK * Z3_UNITS) // Z3_UNITS
-        # Building the query gets as much work and time as answering it.
-        limit = WorkLimit(options.deadline.within(options.seconds).is_over, allowed)
-        situation = None
-        with suppress(Unsupported, OutOfTime), limit.applied():
-            situation = induction.situation_of(query.about, query.name, query.line)
-            self._finite[id(instance)] = induction
-        self._work_left -= allowed - limit.work
-        if situation is None:
+        if (situation := self._situation(instance, query, options)) is None:
             return None
         with suppress(Unsupported, OutOfTime):
             solver = Incremental(options)
@@ -284,6 +286,21 @@ class Examples:
                     self._large.append((dict(sizes), instance))
                 return _decoded(sizes, instance, situation, Decoder(solution))
         return None
+
+    def _situation(self, instance: Proof, query: Query, options: ProofOptions) -> Situation | None:
+        """Build a query again for a finite instance; None if that fails, or if it is trivial."""
+        if id(instance) not in self._finite:
+            self._finite[id(instance)] = _finite_induction(self.induction, instance, self.slots)
+        induction = self._finite.pop(id(instance))  # it is not kept if its encoding is cut off
+        allowed = (options.finite_work or FULL_WORK * Z3_UNITS) // Z3_UNITS
+        # Building the query gets as much work and time as answering it.
+        limit = WorkLimit(options.deadline.within(options.seconds).is_over, allowed)
+        situation = None
+        with suppress(Unsupported, OutOfTime), limit.applied():
+            situation = induction.situation_of(query.about, query.name, query.line)
+            self._finite[id(instance)] = induction
+        self._work_left -= allowed - limit.work
+        return situation
 
 
 def solvers_sizes(proof: Proof, query: Query, options: ProofOptions) -> dict[str, int] | None:

@@ -124,20 +124,29 @@ class Encoder:
 
     The methods that encode raise Unsupported. Each hypothesis should be an assertion of its own,
     so that `Memory` can tell which ones an answer rests on.
+
+    hypotheses  for each assertion that only assumes a line of an invariant: its index, and the line
     """
 
     encoding: Encoding
     states: tuple[SymbolicState, ...] = ()
+    hypotheses: tuple[tuple[int, Term], ...] = ()
     _assertions: list[Expr] = Factory(list)
     _sets: dict[FiniteSets, None] = Factory(dict)
 
     def copy(self) -> Encoder:
         """Return an independent encoder that starts with what this one has collected."""
-        return Encoder(self.encoding, self.states, list(self._assertions), dict(self._sets))
+        return evolve(self, assertions=list(self._assertions), sets=dict(self._sets))
 
     def add(self, assertions: Iterable[Expr]) -> None:
         """Add assertions to the query."""
         self._assertions += [assertion for assertion in assertions if assertion is not True]
+
+    def add_hypothesis(self, line: Term, assertion: Expr) -> None:
+        """Add an assertion that says no more than that a line of an invariant holds somewhere."""
+        if assertion is not True:
+            self.hypotheses += ((len(self._assertions), line),)
+            self._assertions.append(assertion)
 
     def query(self, about: Subject, name: str, line: int, violation: Expr) -> Query:
         """Build the query whether the violation is possible together with the assertions."""
@@ -204,7 +213,8 @@ class Encoder:
 
     def assume(self, lines: Iterable[Term]) -> None:
         """Assert lines of invariants in the last state."""
-        self.add(self.holds(line, self.states[-1], assumed=True) for line in lines)
+        for line in lines:
+            self.add_hypothesis(line, self.holds(line, self.states[-1], assumed=True))
 
     # --- steps ---
 

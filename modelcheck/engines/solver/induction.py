@@ -60,11 +60,13 @@ class Situation:
 
     states  the consecutive symbolic states
     ends    the possible last steps, each with the condition under which it violates the line
+    hypotheses  the assertions of the query that assume a line of an invariant, as in `Encoder`
     """
 
     query: Query
     states: tuple[tuple[Sym, ...], ...]
     ends: tuple[tuple[Expr, Transition], ...]
+    hypotheses: tuple[tuple[int, Term], ...]
 
 
 @define(eq=False)
@@ -91,6 +93,11 @@ class Induction:
         """The invariant goals and the lemmas, which must be inductive together."""
         goals = tuple(goal for goal in self.argument.goals if isinstance(goal, Invariant))
         return (*goals, *self.argument.lemmas)
+
+    @property
+    def assumed_lines(self) -> tuple[Term, ...]:
+        """The lines of the induction hypothesis. Every instance has them in this order."""
+        return tuple(_parts((*self.known, *self.invariants)))
 
     def queries(self, done: Container[tuple[str, int]] = ()) -> Iterator[Query]:
         """Yield the base-case queries, then the inductive-step queries of each action, lazily.
@@ -282,7 +289,8 @@ def _situation(
     """Build the query whether one of the `ends` is possible: violations, with their steps."""
     query = run.query(about, goal.name, line, some(fails for fails, _ in ends))
     steps = tuple((fails, step.transition) for fails, step in ends if step is not None)
-    return Situation(query, tuple(tuple(state.values) for state in run.states), steps)
+    states = tuple(tuple(state.values) for state in run.states)
+    return Situation(query, states, steps, run.hypotheses)
 
 
 def _parts(invariants: Iterable[Invariant]) -> Iterator[Term]:
@@ -302,9 +310,8 @@ def _assume_after(run: Encoder, chosen: dict[SymbolicStep, Expr], lines: Iterabl
     """Assert that lines, which are asserted before the steps, hold after a chosen one."""
     for line in lines:
         changing = (step for step in chosen if run.may_change(step, line))
-        run.add(
-            [every(implied(chosen[s], run.holds(line, s.after, assumed=True)) for s in changing)]
-        )
+        after = (implied(chosen[s], run.holds(line, s.after, assumed=True)) for s in changing)
+        run.add_hypothesis(line, every(after))
 
 
 def _violates(run: Encoder, step: SymbolicStep, prop: Invariant | StepProperty, line: int) -> Expr:

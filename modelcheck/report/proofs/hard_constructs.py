@@ -14,6 +14,7 @@ from modelcheck.core.model.terms import (
     At,
     Count,
     Exists,
+    Fold,
     Forall,
     Implies,
     Interval,
@@ -34,6 +35,10 @@ _TOTAL = (
     "the `count` or `sum` over a sequence at {places} may be why the solver has no answer; use a "
     "position instead, such as the `max` of those that match, or keep the total in a variable"
 )
+_FILTER = (
+    "the `where` in the sequence at {places} may be why the solver has no answer; if it keeps a "
+    "range of positions, write that range, as in `[s[i] | i in first..last]`"
+)
 _INNER_EXISTS = (
     "the `exists` below a `forall` at {places} may be why the solver has no answer; record its "
     "witness in a `proof` variable, and state the line about that variable"
@@ -46,6 +51,8 @@ _INDUCTION = (
 
 def suspicions(proof_result: ProofResult) -> list[str]:
     """Return a note for each likely cause, from the lines and actions that have no answer.
+
+    The lines that such a query needs as hypotheses are examined too.
 
     A query counts only after small instances were searched. Before that, the likeliest cause is a
     missing lemma or a lack of time.
@@ -61,12 +68,18 @@ def suspicions(proof_result: ProofResult) -> list[str]:
             claim = claims.get(query.name)
             if claim is not None and not isinstance(claim, NoRuntimeErrors):
                 lines.append(claim.parts[query.line])
+            lines += query.needs
             if isinstance(query.about, InductiveStep):
                 open_actions.append(actions[query.about.action])
-    totals = [node for node in walk((*lines, *open_actions)) if _is_total_over_sequence(node)]
+    nodes = list(walk((*lines, *open_actions)))
+    suspects = {
+        _TOTAL: [node for node in nodes if _is_total_over_sequence(node)],
+        _FILTER: [node for node in nodes if _is_filtered_sequence(node)],
+        _INNER_EXISTS: _inner_exists(lines),
+    }
     notes = [
         note.format(places=", ".join(places))
-        for found, note in ((totals, _TOTAL), (_inner_exists(lines), _INNER_EXISTS))
+        for note, found in suspects.items()
         if (places := _places(found))
     ]
     # Most logs have a sequence, so this cause is named only if there is no more specific one.
@@ -85,6 +98,11 @@ def _is_total_over_sequence(node: object) -> bool:
         if isinstance(binder.domain, Interval) and binder.name in names_read(indices):
             return True
     return False
+
+
+def _is_filtered_sequence(node: object) -> bool:
+    """Return true for a sequence comprehension with `where`, which the resolver makes a `fold`."""
+    return isinstance(node, Fold) and isinstance(node.type, Seq) and node.binder.where is not None
 
 
 def _inner_exists(lines: list[Term]) -> list[Term]:

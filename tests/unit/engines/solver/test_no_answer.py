@@ -49,6 +49,7 @@ def no_answer_for_one_action(monkeypatch: pytest.MonkeyPatch) -> None:
         return Answer("unknown", 0, "it gave up") if is_stuck else ask(query, *more)
 
     monkeypatch.setattr(queries, "ask", giving_up)
+    monkeypatch.setattr(table, "ask", giving_up)
     monkeypatch.setattr(prove._Run, "_search_larger_instances", lambda *_: None)
 
 
@@ -79,6 +80,20 @@ def test_a_total_over_a_sequence_in_the_action_is_suspected(mark: str, line: int
     assert "no induction along a sequence" not in shown
 
 
+def test_a_sequence_is_suspected_only_if_it_is_filtered() -> None:
+    shown = report("v.mark >= 0", "len([x | x in 1..MAX where x != 2])")
+    assert "the `where` in the sequence at tokens.model:12 may be why" in shown
+    assert "may be why" not in report("v.mark >= 0", "len([x | x in 1..MAX])")
+
+
+def test_a_construct_in_a_line_that_the_query_needs_is_suspected() -> None:
+    needed = "forall i in 0..1: exists j in 0..1: j == i and v.floor >= j"
+    unneeded = "forall i in 0..1: exists j in 0..1: j == i or v.floor == 7"
+    text = LOG.format(goal=f"v.mark >= 0\n  {needed}\n  {unneeded}", mark="v.floor")
+    (result,) = run_proofs(opened(text.replace("= 0\nlet", "= 0\n    floor: int = 1\nlet")))
+    assert "below a `forall` at tokens.model:16 may be why" in " ".join(describe(result).split())
+
+
 def test_a_count_that_only_compares_with_an_item_is_not_suspected() -> None:
     mark = "count i in 0..1: len(v.log) > 0 and i < v.log[1]"
     assert "may be why" not in report("v.mark >= 0", mark)
@@ -87,7 +102,7 @@ def test_a_count_that_only_compares_with_an_item_is_not_suspected() -> None:
 @pytest.mark.parametrize(
     ("goal", "is_suspected"),
     [
-        ("forall i in 1..v.mark: exists j in 1..len(v.log): i == j", True),
+        ("forall i in 0..1: exists j in 0..2: i + j + v.mark >= 0", True),
         ("exists i in 0..2: i == v.mark", False),
         ("forall i in 0..2: (exists j in 0..2: i + j == 1) implies v.mark >= 0", False),
         ("forall i in 0..2: not exists j in 0..2: v.mark == -1 - i - j", False),

@@ -1,0 +1,112 @@
+"""Leaves out of a hard query the lines of invariants that finite instances do not need for it.
+
+A query assumes every line of every lemma, and usually needs a few. Each of the others gives the
+solver more quantifiers to instantiate. In a finite instance, an unsat core tells which are needed.
+
+Nothing here is trusted: if some assertions of a query contradict one another, so do all. If a line
+is missing, the smaller query is only not proved.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import NamedTuple
+
+import z3
+from attrs import evolve
+
+from modelcheck.core.model.terms import Term
+from modelcheck.engines.solver.counterexample import BRIEF_WORK, Z3_UNITS, Examples
+from modelcheck.engines.solver.induction import Situation
+from modelcheck.engines.solver.queries import Incremental, ProofOptions, Query
+
+_WORK = BRIEF_WORK // 2
+"""The work for encoding the instances of one query, and as much again for finding their cores."""
+
+_CHECK_WORK = 1_000_000
+"""Z3's work for one call."""
+
+
+class Reduced(NamedTuple):
+    """A query without the hypotheses that no instance needs, and the lines that it still has."""
+
+    query: Query
+    lines: tuple[Term, ...]
+
+
+class _Refuted(Exception):
+    """A finite instance has a counterexample to the whole query."""
+
+
+def reduced(query: Query, examples: Examples, options: ProofOptions) -> Reduced | None:
+    """Reduce a query of `examples.induction`; None if the instances refute it, or decide nothing.
+
+    Cost: a few seconds, bounded by work.
+    """
+    needed: set[int] | None = None
+    work_left = _WORK
+    # A larger instance may need more lines, as three nodes may need one that two do not.
+    for lines, situation in examples.situations(query, options, _WORK):
+        solver = Incremental(evolve(options, work=_CHECK_WORK))
+        try:
+            more = _further_lines(situation, _numbered(situation, lines), needed or set(), solver)
+        except _Refuted:
+            return None
+        if more is not None:
+            needed = (needed or set()) | more
+        work_left -= solver.work_done // Z3_UNITS
+        if more is None or work_left <= 0:
+            break
+    general = examples.induction.situation_of(query.about, query.name, query.line)
+    if needed is None or general is None:
+        return None
+    lines = examples.induction.assumed_lines
+    left_out = {at for at, line in _numbered(general, lines).items() if line not in needed}
+    assertions = enumerate(general.query.assertions)
+    kept = tuple(assertion for at, assertion in assertions if at not in left_out)
+    return Reduced(evolve(query, assertions=kept), tuple(lines[line] for line in sorted(needed)))
+
+
+def _numbered(situation: Situation, lines: Sequence[Term]) -> dict[int, int]:
+    """Map the index of each hypothesis of a query to the index of its line in `lines`.
+
+    Every instance has expressions of its own, so only these indices can be compared.
+    """
+    numbers = {id(line): number for number, line in enumerate(lines)}
+    return {at: numbers[id(line)] for at, line in situation.hypotheses}
+
+
+def _further_lines(
+    situation: Situation, line_at: Mapping[int, int], given: set[int], solver: Incremental
+) -> set[int] | None:
+    """Find few lines that prove a query together with the given ones; None if the solver gives up.
+
+    Raises _Refuted.
+
+    solver  a new one
+    """
+    optional = sorted(set(line_at.values()) - given)
+    switches = {line: z3.Bool(f"line {line}") for line in optional}
+    for at, assertion in enumerate(situation.query.assertions):
+        switch = switches.get(line_at[at]) if at in line_at else None
+        solver.add(assertion if switch is None else z3.Implies(switch, assertion))
+
+    def check(lines: Iterable[int]) -> z3.CheckSatResult:
+        return solver.check(*(switches[line] for line in lines))
+
+    def last_core() -> list[int]:
+        used = {switch.get_id() for switch in solver.core()}
+        return [line for line in optional if switches[line].get_id() in used]
+
+    if check([]) == z3.unsat:
+        return set()
+    status = check(optional)
+    if status == z3.sat:
+        raise _Refuted
+    if status != z3.unsat:
+        return None
+    core = last_core()
+    for line in tuple(core):  # Z3's cores are not minimal
+        if line in core and check(other for other in core if other != line) == z3.unsat:
+            core = last_core()
+    return set(core)

@@ -1,0 +1,98 @@
+"""A query without an answer is asked again with the hypotheses that finite instances need."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from modelcheck.core.results.proof import ProofVerdict
+from modelcheck.core.results.query_subject import InductiveStep
+from modelcheck.engines.proving import table
+from modelcheck.engines.solver import needed_lines, queries
+from modelcheck.engines.solver.counterexample import Examples
+from modelcheck.engines.solver.induction import Induction
+from modelcheck.engines.solver.needed_lines import Reduced, reduced
+from modelcheck.engines.solver.queries import Answer, ProofOptions, Query, ask
+from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.language.resolve.proof import instances, open_proof
+
+from .tokens import opened
+
+pytestmark = pytest.mark.slow
+
+RELAY = """\
+protocol Relay
+sort Node
+state
+  each Node
+    got: bool = false
+    noise: bool = false
+  v
+    a: bool = false
+    b: bool = false
+    out: bool = false
+action emit(x in Node, y in Node, z in Node)
+  v.out := v.a or (v.b and x != y and y != z and x != z)
+invariant Quiet
+  not v.out
+lemma Lines
+  forall n in Node: not n.noise
+  not v.a
+  forall n in Node: not n.got
+  {last}
+proof Any
+  for any Node
+  Quiet by induction using Lines
+"""
+
+
+def reduced_step(last: str) -> tuple[Query, Reduced | None]:
+    resolved = opened(RELAY.format(last=last)).resolved
+    proof = open_proof(resolved, "Any")
+    induction = Induction(proof, proof.arguments[0])
+    (step,) = (query for query in induction.queries() if query.about == InductiveStep("emit"))
+    return step, reduced(step, Examples(induction, instances(resolved, "Any", ())), ProofOptions())
+
+
+def test_the_needed_lines_include_one_that_only_three_nodes_need() -> None:
+    whole, smaller = reduced_step("not v.b")
+    assert smaller is not None
+    assert [line.span and line.span.text for line in smaller.lines] == ["not v.a", "not v.b"]
+    kept = {assertion.get_id() for assertion in smaller.query.assertions}
+    assert kept < {assertion.get_id() for assertion in whole.assertions}
+    assert ask(smaller.query, ProofOptions()).status == "unsat"
+
+
+def test_a_query_with_a_counterexample_is_not_reduced() -> None:
+    assert reduced_step("not v.a or v.b")[1] is None
+
+
+@pytest.fixture
+def swamped_solver(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Which queries defeat the solver changes with its version, so a hypothesis is made to."""
+
+    def giving_up(query: Query, *more: Any) -> Answer:
+        is_swamped = isinstance(query.about, InductiveStep) and "noise" in query.text()
+        return Answer("unknown", 0, "it gave up") if is_swamped else ask(query, *more)
+
+    monkeypatch.setattr(queries, "ask", giving_up)
+    monkeypatch.setattr(table, "ask", giving_up)
+
+
+def verdict() -> ProofVerdict:
+    options = ProofOptions(suggest=False, self_check=False)
+    return run_proofs(opened(RELAY.format(last="not v.b")), None, options)[0].verdict
+
+
+@pytest.mark.usefixtures("swamped_solver")
+def test_a_proof_succeeds_without_the_hypothesis_that_swamps_the_solver() -> None:
+    assert verdict() is ProofVerdict.PROVED
+
+
+@pytest.mark.usefixtures("swamped_solver")
+def test_a_core_that_lacks_a_line_neither_proves_nor_refutes(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(needed_lines, "_further_lines", lambda *_: set())
+    assert verdict() is ProofVerdict.UNKNOWN
