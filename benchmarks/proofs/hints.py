@@ -22,6 +22,14 @@ def without_lemmas(text: str) -> str:
     return re.sub(r"by induction using.*(\n {4}.*)*", "by inference", text)
 
 
+def without_one_line(text: str, index: int) -> str:
+    """Return a file without the line of its first lemma that has this index."""
+    lemma = re.search(_DECLARATION.format("lemma"), text)
+    assert lemma is not None
+    lines = re.findall(r"(?m)^  \S.*\n(?:   .*\n)*", lemma[0])  # each with its continuation
+    return text.replace(lemma[0], lemma[0].replace(lines[index], ""))
+
+
 def shipped_without_lemmas(path: str) -> str:
     """Return a shipped protocol with only its first proof that uses lemmas, now `by inference`.
 

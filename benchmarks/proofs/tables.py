@@ -21,7 +21,7 @@ from benchmarks.proofs.files import (
     PIPELINES,
     WITH_LEMMAS,
 )
-from benchmarks.proofs.hints import shipped_without_lemmas, without_lemmas
+from benchmarks.proofs.hints import shipped_without_lemmas, without_lemmas, without_one_line
 
 CPU_SECONDS = 90
 """The time limit of one proof."""
@@ -47,6 +47,21 @@ STARTERS = sorted(
     if path.stem != "pipeline"
 )
 """The stages of a pipeline bring their own lemmas, so nothing is inferred for it."""
+
+BY_HAND = (
+    LARGE_DESIGNS["bookkeeper_ledger_recovery"],
+    LARGE_DESIGNS["corfu_chain_fill"],
+    LARGE_DESIGNS["delos_virtual_log"],
+    LARGE_DESIGNS["delta_txn_version"],
+    LARGE_DESIGNS["doris_label_precommit"],
+    LARGE_DESIGNS["pacifica_reconciliation"],
+    LARGE_DESIGNS["rabbitmq_publishing_id"],
+    *(path for path in STARTERS if path.stem in ("log", "migration")),
+    ROOT / "protocols" / "exactly_once" / "two_phase_sink.model",
+)
+"""Files with one finished proof `by induction`."""
+
+_LAST_LINE_IS_NOT_NEEDED = ("bookkeeper_ledger_recovery", "pacifica_reconciliation")
 
 NEEDS_LEMMAS = frozenset(
     {
@@ -134,10 +149,22 @@ def first_attempt(name: str) -> Case:
 
 def last_attempt(name: str) -> Case:
     """Return the case that proves one of the `LARGE_DESIGNS` with the lemmas of its author."""
-    frozen, _, added = LARGE_DESIGNS[name].read_text("utf-8").partition(ADDED)
-    text = frozen.partition("proof AnySize")[0] + added if added else frozen
     expected = {} if name == "neon_safekeeper_epoch" else {"verdict": "proved"}
-    return proof_of(name, lambda: text, 60, **expected)
+    return proof_of(name, partial(_finished, LARGE_DESIGNS[name]), 60, **expected)
+
+
+def missing_line(path: Path) -> Case:
+    """Return the case that runs a finished proof by hand without the last line of a lemma."""
+    index = -2 if path.stem in _LAST_LINE_IS_NOT_NEEDED else -1
+    return proof_of(
+        path.stem, lambda: without_one_line(_finished(path), index), verdict="not inductive"
+    )
+
+
+def _finished(path: Path) -> str:
+    """Return the text of a file. If a proof was added after a first attempt, it is the only one."""
+    frozen, _, added = path.read_text("utf-8").partition(ADDED)
+    return frozen.partition("proof AnySize")[0] + added if added else frozen
 
 
 def blind_attempt(name: str) -> Case:
@@ -207,6 +234,7 @@ TABLES = (
             *(missing_lemma(ROOT / "protocols" / f"{each}.model") for each in SHIPPED),
         ),
     ),
+    Table("missing_line", ("verdict",), tuple(map(missing_line, BY_HAND))),
     Table(
         "inferred",
         _COLUMNS,

@@ -75,12 +75,14 @@ def prove(
     Raises Interrupted at Ctrl-C, Disagreement if the solver and a search contradict each other,
     and OSError where a certificate is wanted and cannot be written.
     """
-    options = evolve(options, memory=options.memory or Memory())
+    solver_work: list[int] = []  # several threads append to it
+    options = evolve(options, memory=options.memory or Memory(), on_work=solver_work.append)
     certificate = None
     if options.certificate is not None:
         certificate = Certificate(options.certificate / proof.name, proof.name)
     task = Task(proof, instances, options, on_progress or (lambda _: None), certificate)
-    run = _Run(task, check_models, Violations(task, checks), StrategyHints(proof, options.seed))
+    hints = StrategyHints(proof, options.seed)
+    run = _Run(task, check_models, Violations(task, checks), hints, solver_work)
     try:
         with options.stopping():
             run.carry_out(early)
@@ -106,6 +108,7 @@ class _Run:
 
     Lines are numbered from 0, and the last is the absence of runtime errors.
 
+    solver_work  that of each call of Z3 so far, in Z3's units
     tables   those of the lines by induction that have been started
     results  the results of other lines, and those that replace the result of a table
     alive    the sizes of an instance in which the axioms hold and a step can be taken
@@ -120,6 +123,7 @@ class _Run:
     check_models: CheckModels
     violations: Violations
     hints: StrategyHints
+    solver_work: list[int]
     started: float = Factory(time.monotonic)
     tables: dict[int, Table] = Factory(dict)
     results: dict[int, GoalResult] = Factory(dict)
@@ -418,7 +422,9 @@ class _Run:
         self.task.options.check_time()
         number, example = first
         table = self.tables[number]
-        found, is_cut_off = suggest_lemma(self.task, table.argument, table.induction.known, example)
+        found, is_cut_off = suggest_lemma(
+            self.task, table.argument, table.induction.known, example, sum(self.solver_work)
+        )
         # The lemma's proof assumes what the line does, and that includes undecided lines.
         earlier = (table for at, table in self.tables.items() if at < number)
         if found is not None and not all(table.is_proved for table in earlier):

@@ -51,9 +51,9 @@ from modelcheck.support.stopping import OutOfTime, WorkLimit
 
 __all__ = ["prove_by_inference", "suggest_lemma"]
 
-SUGGESTION_WORK = 1_500_000
-"""The work for lemmas that complete a proof, in the units of `WorkLimit`: about 20 processor
-seconds. The fallback search gets a third as much again."""
+LEAST_SUGGESTION_WORK = 450_000
+"""The work that the search for a suggestion gets even if the table took less, in the units of
+`WorkLimit`: about a processor second."""
 
 _SALVAGE_SHARE = 0.15
 _SALVAGE_SECONDS = 10.0
@@ -134,7 +134,12 @@ def _limits_of_a_search(options: ProofOptions) -> tuple[ProofOptions, WorkLimit]
     if options.inference_work is not None:
         options = options.within_processor_time(_MOST_PROCESSOR_SECONDS)
     limit = WorkLimit(options.deadline.is_over, options.inference_work or sys.maxsize)
-    return evolve(options, on_work=lambda work: limit.spend(work // Z3_UNITS)), limit
+    return _counted(options, limit), limit
+
+
+def _counted(options: ProofOptions, limit: WorkLimit) -> ProofOptions:
+    """Return options with which the solver's work counts towards the limit."""
+    return evolve(options, on_work=lambda work: limit.spend(work // Z3_UNITS))
 
 
 def _ended_by(options: ProofOptions, limit: WorkLimit) -> str:
@@ -144,25 +149,31 @@ def _ended_by(options: ProofOptions, limit: WorkLimit) -> str:
 
 
 def suggest_lemma(
-    task: Task, argument: Argument, known: tuple[Invariant, ...], example: Example
+    task: Task, argument: Argument, known: tuple[Invariant, ...], example: Example, table_work: int
 ) -> tuple[Suggestion | None, bool]:
     """Find a lemma that completes a failed induction, or at least excludes its counterexample.
 
     Either is proved for any size, assuming the `known` invariants. Return the lemma or None,
     and whether the search for the first kind was cut off. It is bounded by its work, so that the
     load of the machine does not change the suggestion.
+
+    table_work  Z3's work for the proof so far. The user waits for this search in every round, and
+                it seldom completes a large proof, so it gets no more than that
     """
     name = _unused("Suggested", task.proof)
 
     def suggestion(lemma: Invariant, proves: bool) -> Suggestion:
         return Suggestion(declaration(lemma, task.proof), proves)
 
-    options = evolve(task.options, effort=SolverEffort.LITTLE)
+    work = max(table_work // Z3_UNITS, LEAST_SUGGESTION_WORK)
+    kept_for_fallback = work // 4
+    limit = WorkLimit(task.options.deadline.is_over, work - kept_for_fallback)
+    options = evolve(_counted(task.options, limit), effort=SolverEffort.LITTLE)
     task = evolve(task, options=options, certificate=None)
     whole = LemmaSearch(task, argument, known)
     is_cut_off = False
     try:
-        with WorkLimit(options.deadline.is_over, SUGGESTION_WORK).applied():
+        with limit.applied():
             result = whole.prove(name)
         if result is not None and result.lemma is not None:
             # A rank is checked only later.
@@ -175,7 +186,7 @@ def suggest_lemma(
     def search(*lemmas: Invariant) -> LemmaSearch:
         return LemmaSearch(task, Argument((), lemmas, "induction"), known, whole)
 
-    limit = WorkLimit(options.deadline.is_over, SUGGESTION_WORK // 3)
+    limit.work = max(limit.work, 0) + kept_for_fallback
     with suppress(Violated, OutOfTime, Unsupported), limit.applied():
         # The fallback leaves the goals aside. It takes a candidate that excludes the first state of
         # the counterexample, and proves that alone, with further lemmas if it needs them.

@@ -191,7 +191,7 @@ def test_a_limit_keeps_the_answered_queries_and_names_the_rest(is_interrupted: b
 def test_a_suggestion_that_is_cut_off_says_so_and_names_inference(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(lemmas, "SUGGESTION_WORK", 100)
+    monkeypatch.setattr(lemmas, "LEAST_SUGGESTION_WORK", 100)
     monkeypatch.setattr(
         "modelcheck.engines.proving.prove._Run._search_larger_instances", lambda *_: None
     )
@@ -199,6 +199,25 @@ def test_a_suggestion_that_is_cut_off_says_so_and_names_inference(
     shown = " ".join(describe(result).split())
     assert "was cut off; to search for longer, write `by inference`" in shown
     assert record(result)["arguments"][0]["suggestion_cut_off"]
+
+
+@pytest.mark.slow
+def test_a_table_that_took_more_work_allows_a_longer_search_for_a_suggestion(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    suggest = lemmas.suggest_lemma
+    table_work = []
+
+    def after_a_hard_table(*arguments: Any) -> object:
+        *others, work = arguments
+        table_work.append(work)
+        return suggest(*others, work + 10**9)  # type: ignore[call-arg]
+
+    monkeypatch.setattr(lemmas, "LEAST_SUGGESTION_WORK", 100)
+    monkeypatch.setattr("modelcheck.engines.proving.prove.suggest_lemma", after_a_hard_table)
+    (result,) = run_proofs(tokens())
+    assert table_work[0] > 0
+    assert "add this lemma" in describe(result)
 
 
 @pytest.mark.slow
