@@ -97,6 +97,7 @@ class Proof(Documented):
     sorts     those of them that are sorts
     truths    those of them that are Boolean parameters
     settings  the other settings, as written
+    fixed_sorts  the sorts to which these give a size
     defaults  the parameters that the proof does not mention, with their default values
     size_conditions  what the types, capacities and divisors of the model require of the open names
     nonempty_ranges  those of them that every query assumes, so that no declared range is empty
@@ -114,6 +115,8 @@ class Proof(Documented):
     resized   gives the same instance with other capacities, or None if the file rejects those
     module_lemmas  for each module with lemmas that the written lines do not all name, a line that
               proves them. Nothing is assumed unless it succeeds
+    limit_lemmas  a line for each bound that a `limit` suggests, if some line is proved by hand.
+              These too are assumed only if they succeed
     chosen    if the file has no `proof` block: how this proof was chosen
     uncovered  the properties that no proof of the file has as a goal or lemma
     """
@@ -126,6 +129,7 @@ class Proof(Documented):
     arguments: tuple[Argument, ...] = field(repr=False)
     fixed: tuple[int, ...] = ()
     sorts: tuple[str, ...] = ()
+    fixed_sorts: tuple[str, ...] = ()
     truths: tuple[str, ...] = ()
     numbers: tuple[Parameter, ...] = ()
     checked: tuple[tuple[tuple[str, int], ...], ...] = ()
@@ -142,6 +146,7 @@ class Proof(Documented):
     size_conditions: tuple[SizeCondition, ...] = field(default=(), repr=False)
     nonempty_ranges: tuple[SizeCondition, ...] = field(default=(), repr=False)
     module_lemmas: tuple[Argument, ...] = field(default=(), repr=False)
+    limit_lemmas: tuple[Argument, ...] = field(default=(), repr=False)
     chosen: ChosenScope | None = None
     uncovered: tuple[str, ...] = ()
 

@@ -282,8 +282,8 @@ class ProofResult(PublicResult):
                     is among the counterexamples
     size_conditions  what the types and initial values require of the open parameters, as far as it
                     does not follow from the axioms
-    module_results  the lines of `Proof.module_lemmas` that have been proved
-    unproved_module_lines  those that were tried in vain. The other lines do not assume them
+    module_results  the lines of `Proof.module_lemmas` and `Proof.limit_lemmas` that are proved
+    unproved_module_lines  those of modules that were tried in vain. No other line assumes them
     failing_checks  a gap for each check that the proof does not cover, and in which a goal fails
     unfinished_checks  the other checks that it does not cover, unless their search was complete
     waivers         the names of the gaps that the user accepts

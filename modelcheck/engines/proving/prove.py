@@ -311,7 +311,7 @@ class _Run:
         return attempt() or (attempt() if self._prove_module_lemmas() else None)
 
     def _prove_module_lemmas(self) -> bool:
-        """Prove the lemmas of the modules, at most once. Return true if more is known afterwards.
+        """Prove the lemmas of modules and of limits, once. Return true if more is known afterwards.
 
         They are proved anew for each protocol, because a protocol can write a module's variables.
         If that has broken a lemma, the proof goes on without the lemmas of that module. So it does
@@ -328,6 +328,11 @@ class _Run:
                 self.task.options.check_time()
                 self.unproved_module_lines.append(line)
             else:
+                self.module_lines.append(result)
+                self.known = _with(self.known, line.goals)
+        # These are guesses, so a failure is neither retried nor reported.
+        for line in self.task.proof.limit_lemmas:
+            if (result := engine.try_induction(self.task, line, self.known)) is not None:
                 self.module_lines.append(result)
                 self.known = _with(self.known, line.goals)
         return bool(self.module_lines)

@@ -6,11 +6,12 @@ method.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from attrs import evolve
 
+from modelcheck.core.analysis.limit_lemmas import limit_lemmas
 from modelcheck.core.model.capacities import SIZES, Inferred
 from modelcheck.core.model.model import Invariant, Model, StepProperty
 from modelcheck.core.model.proof import Argument, Goal, Proof
@@ -159,6 +160,10 @@ class _Proving:
         model = self._model(protocol, settings)
         arguments = tuple(self._argument(goal, model, protocol) for goal in self.declared.goals)
         self.instantiation.collector.raise_if_errors()
+        # Inference finds such lemmas itself, where it needs them.
+        is_by_hand = any(argument.method != "inference" for argument in arguments)
+        bounds = limit_lemmas(model) if is_by_hand else ()
+        model = evolve(model, properties=(*model.properties, *bounds))
         general = tuple(identifier.name for identifier in self.declared.generalised)
         numbers = tuple(
             term
@@ -184,7 +189,8 @@ class _Proving:
             axioms=protocol.axioms,
             arguments=arguments,
             fixed=tuple(variable.position for variable in self.instantiation.fixed),
-            sorts=tuple(n for n in general if isinstance(self.module.upper.get(n), SortEntity)),
+            sorts=self._sorts_among(general),
+            fixed_sorts=self._sorts_among(settings.values),
             truths=tuple(n for n in general if self.module.upper.get(n) in truths),
             numbers=numbers,
             lets=tuple(self._functions(lambda _, let: let.span in called)),
@@ -195,11 +201,15 @@ class _Proving:
             size_conditions=(*implied, *nonempty_ranges, *types.size_conditions),
             nonempty_ranges=nonempty_ranges,
             module_lemmas=self._module_lemmas(model, arguments),
+            limit_lemmas=tuple(Argument((b,), (), "induction", span=b.span) for b in bounds),
             doc=self.declared.doc,
             span=self.declared.name.span,
         )
         # Last, so that what the proof assumes does not depend on a `let` that it does not use.
         return proof if self.finite else evolve(proof, lets=(*proof.lets, *self._hints(proof)))
+
+    def _sorts_among(self, names: Iterable[str]) -> tuple[str, ...]:
+        return tuple(name for name in names if isinstance(self.module.upper.get(name), SortEntity))
 
     def _mentioned(self, budgets: Sequence[tree.Budget] | None) -> Iterator[tree.Identifier]:
         """Yield the qualified names of the proof's removed rules, enabled faults and goals."""
