@@ -1,6 +1,6 @@
 """Validates `proof` variables: ghost variables that exist only in proofs.
 
-A check drops their updates, and the lemmas that read them.
+A check drops their updates, each `if` and `for` that reads them, and the lemmas that read them.
 """
 
 from __future__ import annotations
@@ -19,6 +19,27 @@ from modelcheck.support.diagnostics import Collector
 def is_for_proofs(part: object) -> bool:
     """Return true if a model node is a lemma that reads a `proof` variable."""
     return isinstance(part, Invariant) and part.lemma and any(_reads(walk(part)))
+
+
+def is_dropped_by_checks(part: object) -> bool:
+    """Return true for a statement or lemma that exists only in proofs."""
+    match part:
+        case stmt.Assign(place) | stmt.Change(place):
+            return place.variable.for_proofs
+        case stmt.Choice(control) | stmt.Repeat(control):
+            return _changes_only_proof_variables(part) and any(_reads(walk(control)))
+    return is_for_proofs(part)
+
+
+def _changes_only_proof_variables(statement: stmt.Statement) -> bool:
+    match statement:
+        case stmt.Assign(place) | stmt.Change(place):
+            return place.variable.for_proofs
+        case stmt.Choice(_, then, otherwise):
+            return all(map(_changes_only_proof_variables, (*then, *otherwise)))
+        case stmt.Repeat(_, body) | stmt.Invoke(stmt.Effect(body=body)):
+            return all(map(_changes_only_proof_variables, body))
+    return isinstance(statement, stmt.Bind)
 
 
 def _reads(nodes: Iterable[object]) -> Iterator[core.Read]:
@@ -42,8 +63,8 @@ def validate_proof_ghosts(
             "a check cannot depend on a `proof` variable",
             span,
             notes=(
-                "a `proof` variable has a single initial value, and only lemmas and updates of "
-                "other `proof` variables may read it",
+                "a `proof` variable has a single initial value; only lemmas, updates of `proof` "
+                "variables, and an `if` or `for` around nothing but such updates may read it",
             ),
             help=("declare the variable `ghost` instead of `proof`",),
         )
@@ -54,8 +75,7 @@ def _in_checks(parts: Sequence[object]) -> Iterator[object]:
     seen = set[int]()
     while waiting:
         part = waiting.pop()
-        is_dropped = isinstance(part, stmt.Assign | stmt.Change) and part.place.variable.for_proofs
-        if id(part) not in seen and not is_dropped and not is_for_proofs(part):
+        if id(part) not in seen and not is_dropped_by_checks(part):
             seen.add(id(part))
             yield part
             waiting += part.mapping if isinstance(part, Refinement) else children(part)

@@ -27,6 +27,7 @@ from modelcheck.language.resolve.declarations.operations import (
     validate_returns,
 )
 from modelcheck.language.resolve.declarations.privacy import validate_call, validate_write
+from modelcheck.language.resolve.declarations.proof_ghosts import is_dropped_by_checks
 from modelcheck.language.resolve.declarations.rebinding import reject_rebinding
 from modelcheck.language.resolve.declarations.sequential import validate_order
 from modelcheck.language.resolve.declarations.simultaneous import reject_double_writes
@@ -143,7 +144,7 @@ class Statements:
             case tree.Update():
                 return self._update(statement, scope), scope
             case tree.IfStatement():
-                return [self._if(statement, scope)], scope
+                return self._if(statement, scope), scope
             case tree.For(binders, block):
                 with self.terms.watch() as reads:
                     made, inner = bind(
@@ -153,7 +154,7 @@ class Statements:
                 inside = inner.at(evolve(scope.site, operations=False, under_ghost=ghost))
                 self._reject_rebinding("for", block, scope)
                 body, _ = self.sequence(block, inside)
-                return [stmt.Repeat(made, body, span=span)], scope
+                return self._unless_for_proofs(stmt.Repeat(made, body, span=span)), scope
             case tree.Lose():
                 spans = [
                     span,
@@ -388,7 +389,7 @@ class Statements:
         in_process = self.written.own is not None
         reject_rebinding(keyword, block, scope, self.terms.collector, in_process=in_process)
 
-    def _if(self, statement: tree.IfStatement, scope: Scope) -> stmt.Choice:
+    def _if(self, statement: tree.IfStatement, scope: Scope) -> list[stmt.Statement]:
         (tested, block), *more = statement.branches
         with self.terms.watch() as reads:
             condition = self.terms.condition(tested, scope.at(_site(scope, "an `if`", ghosts=True)))
@@ -401,10 +402,19 @@ class Statements:
         otherwise: tuple[stmt.Statement, ...] = ()
         if more:
             rest = evolve(statement, branches=tuple(more))
-            otherwise = (self._if(rest, outer),)
+            otherwise = tuple(self._if(rest, outer))
         elif statement.otherwise is not None:
             otherwise, _ = self.sequence(statement.otherwise, outer)
-        return stmt.Choice(condition.term, then, otherwise, span=statement.span)
+        choice = stmt.Choice(condition.term, then, otherwise, span=statement.span)
+        return self._unless_for_proofs(choice)
+
+    def _unless_for_proofs(self, statement: stmt.Statement) -> list[stmt.Statement]:
+        """Leave out of a check an `if` or `for` that reads a `proof` variable.
+
+        The check does not update the variable, so the condition could have a false runtime error.
+        """
+        is_dropped = self.terms.purpose.is_check and is_dropped_by_checks(statement)
+        return [] if is_dropped else [statement]
 
     # --- effects and operations -----------------------------------------------------
 
