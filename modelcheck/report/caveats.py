@@ -20,6 +20,7 @@ from modelcheck.core.results.proof_assumptions import named_numbers
 from modelcheck.core.results.result import Result, Status
 from modelcheck.report.diagnose.limit_notes import endless_retries, held_at_limit
 from modelcheck.report.status import INDENT
+from modelcheck.support.diagnostics import listing
 from modelcheck.support.text import first_of, plural, visible, wrap
 
 MOST_GAPS_SHOWN = 10
@@ -161,6 +162,7 @@ def file_notes(outcomes: Sequence[Outcome], *, in_full: bool = False) -> tuple[s
     notes = [f"checked only within the {noun} {', '.join(named)}"] if named else []
     if held := dict.fromkeys(name for outcome in claiming for name in held_at_limit(outcome)):
         notes.append(endless_retries(list(held)))
+    notes += _untested_lemmas(claiming)
     uncrashed = (
         clause for outcome in claiming for clause in uncrashed_in_modules(outcome.check.model)
     )
@@ -175,6 +177,14 @@ def file_notes(outcomes: Sequence[Outcome], *, in_full: bool = False) -> tuple[s
         notes.append(library_note(of_modules, stages, len(limits) - len(named)))
     notes += audit_notes([outcome for outcome in claiming if outcome.as_expected is not False])
     return tuple(notes)
+
+
+def _untested_lemmas(outcomes: Sequence[Outcome]) -> Iterator[str]:
+    """Name the lemmas that no check can test, if there are any."""
+    names = dict.fromkeys(name for outcome in outcomes for name in outcome.check.untested_lemmas)
+    if names:
+        subject = "the lemma {}, which reads" if len(names) == 1 else "the lemmas {}, which read"
+        yield f"not tested: {subject.format(listing(names))} a `proof` variable; use `prove`"
 
 
 def audit_notes(outcomes: Sequence[Outcome]) -> Iterator[str]:

@@ -106,7 +106,7 @@ class Checking:
         options = evolve(self.options, all_traces=self.out.report_options.needs_all_traces)
 
         def run(name: str, out: Console) -> CheckResult | None:
-            reporter = TerminalReporter(self.options, out, columns)
+            reporter = TerminalReporter(self.options, out, columns, is_named=bool(names))
             outcome = Runner(options, reporter, tried_smaller=tried_smaller).run_check(file, name)
             if outcome is not None:
                 self._suggest_growth(outcome, out)

@@ -33,7 +33,7 @@ from modelcheck.report.caveats import file_notes
 from modelcheck.report.checks.other_runs import other_causes
 from modelcheck.report.checks.unfinished import interruption_line
 from modelcheck.report.reports import Report, ReportOptions, as_error
-from modelcheck.report.status import UNALIGNED, Columns
+from modelcheck.report.status import INDENT, UNALIGNED, Columns
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import Diagnostic
 from modelcheck.support.lazy_attrs import define
@@ -42,11 +42,15 @@ from modelcheck.support.text import visible
 
 @define
 class TerminalReporter(RunReporter):
-    """The reporter of the command line. It prints an error, and lets the other checks run."""
+    """The reporter of the command line. It prints an error, and lets the other checks run.
+
+    is_named  whether the user has asked for the check by its name
+    """
 
     options: CheckOptions
     out: Console
     columns: Columns = UNALIGNED
+    is_named: bool = False
     # The current check: its verdict as it was printed, and the number of internal errors before it.
     _shown: Outcome | None = None
     _has_report: bool = False
@@ -72,6 +76,8 @@ class TerminalReporter(RunReporter):
         layout = self.out.report_options
         with self.out.guarded(f"report of {outcome.check.name} of {file.path}"):
             report = report_of(file, outcome, self.options, layout, self.columns)
+            if self.is_named and report.is_expected_failure:
+                report = _with_trace_command(report, file, outcome, self.options)
             self._has_report = True
             self.out.add(report, is_final=False)
             if outcome.was_interrupted and outcome.kept_messages is None:
@@ -154,6 +160,17 @@ class TerminalReporter(RunReporter):
         if has_bug:
             report = as_error(report, f"{BUG_SUMMARY}; {report.summary}")
         return report
+
+
+def _with_trace_command(
+    report: Report, file: File, outcome: Outcome, options: CheckOptions
+) -> Report:
+    """Add to an expected failure, whose run is not printed, the command that shows the run."""
+    # If a random run has found the violation, the report has the command already.
+    if any(result.origin for result in outcome.results):
+        return report
+    command = options.command(shipped.called(file.path), outcome.check.name, "")
+    return evolve(report, line=f"{report.line}\n{INDENT} to see the run: {visible(command)}")
 
 
 def report_of(

@@ -291,7 +291,7 @@ def _advice(proof_result: ProofResult, width: int) -> Iterator[str]:
         if line.suggestion_cut_off:
             text = (
                 "the search for a lemma that completes the proof was cut off; to search for "
-                "longer, write `by inference` in place of `by induction`"
+                f"longer, write `{_by_inference(line.argument)}`"
             )
             yield "\n".join(wrap(text, width))
         if line.suggestion is not None:
@@ -303,7 +303,30 @@ def _advice(proof_result: ProofResult, width: int) -> Iterator[str]:
             if line.suggestion.conditional:
                 intro = f"if the unproved lines above hold, {intro}"
             yield partial_proof.with_source(intro, line.suggestion.text, width)
+    if proof_result.verdict is ProofVerdict.UNKNOWN:
+        yield from _about_fixed_sorts(proof_result.proof, width)
     yield from default_proof.advice(proof_result, width)
+
+
+def _by_inference(proof_line: Argument) -> str:
+    """Format the method that lets inference complete the lemmas of a line."""
+    lemmas = ", ".join(lemma.name for lemma in proof_line.lemmas)
+    return f"by inference using {lemmas}" if lemmas else "by inference"
+
+
+def _about_fixed_sorts(proof: Proof, width: int) -> Iterator[str]:
+    """Yield the advice to leave open the sorts that the user has given a size, if there are any."""
+    # A default proof keeps a sort fixed on its own only if it cannot be open.
+    kept = {} if proof.chosen is None else dict(proof.chosen.kept)
+    if sorts := [sort for sort in proof.fixed_sorts if sort not in kept]:
+        remedy = "remove the `-D` that sets it"
+        if proof.chosen is None:
+            remedy = "name it after `for any`, and set it neither after `with` nor with `-D`"
+        text = (
+            f"help: a proof for any size is often easier than for a fixed one; to leave "
+            f"{listing(sorts, 'or')} open, {remedy}"
+        )
+        yield "\n".join(wrap(text, width, "  "))
 
 
 def _noted(head: str, notes: Iterable[str], width: int) -> str:
