@@ -76,7 +76,7 @@ def test_a_guide_to_proofs_quotes_its_examples(name: str, models: list[str]) -> 
 
 def test_the_page_on_lemmas_quotes_its_example_and_is_explained() -> None:
     page = (ROOT / "docs/how-to/lemmas.md").read_text("utf-8")
-    paths = [ROOT / "docs/examples/upload.model", *WITH_LEMMAS]
+    paths = [ROOT / f"docs/examples/{name}.model" for name in ("backup_log", "term_votes")]
     example = "".join(path.read_text("utf-8") for path in paths)
     quoted = re.findall(r"^```model\n(.*?)^```$", page, re.M | re.S)
     assert quoted and all(piece in example for each in quoted for piece in each.split("\n\n"))
