@@ -10,20 +10,34 @@ from typing import NamedTuple
 
 from attrs import evolve
 
+from modelcheck.core.analysis.dependencies import variables_read
 from modelcheck.core.analysis.equations import any_value
 from modelcheck.core.model.model import Invariant, Model
 from modelcheck.core.model.statements import Guard
-from modelcheck.core.model.terms import Binder, Compare, Forall, Lookup, Name, Read, Size, Term
+from modelcheck.core.model.terms import (
+    Binder,
+    Call,
+    Compare,
+    Forall,
+    IsEmpty,
+    Lookup,
+    Name,
+    Or,
+    Read,
+    Size,
+    Term,
+)
 from modelcheck.core.model.types import Map, Seq, Type
 from modelcheck.core.model.visit import conjuncts, free_names
+from modelcheck.support.source import Span
 
 
 class _Sequences(NamedTuple):
-    """A state variable's sequence for every choice of the binders, and the variable's full name."""
+    """A state variable's sequence for every choice of the binders, with its text in reports."""
 
     binders: tuple[Binder, ...]
     sequence: Term
-    variable: str
+    text: str
 
 
 def limit_lemmas(model: Model) -> tuple[Invariant, ...]:
@@ -40,33 +54,50 @@ def limit_lemmas(model: Model) -> tuple[Invariant, ...]:
 
 def _lemma(limit: Term) -> Invariant | None:
     match limit:
-        case Compare("<", (Size(collection) as length,), (bound,)) if limit.span is not None:
-            if not isinstance(collection.type, Seq) or free_names(bound):
-                return None
-            if (sequences := _for_all_members(collection)) is None:
-                return None
-            line: Term = Compare("<=", (evolve(length, collection=sequences.sequence),), (bound,))
-            if sequences.binders:
-                line = Forall(sequences.binders, line)
-            bound_text = " ".join(limit.span.text.partition("<")[2].split())
-            name = f"len({sequences.variable}) <= {bound_text}"
-            return Invariant(name, (line,), lemma=True, span=limit.span)
-    return None
+        case Compare("<", (length,), (bound,)) | Compare(">", (bound,), (length,)):
+            while isinstance(length, Call) and not length.arguments:  # `let n = len(log)`
+                length = length.function.body
+        case _:
+            return None
+    if not isinstance(length, Size) or not isinstance(length.collection.type, Seq):
+        return None
+    sequences = _for_all_members(length.collection)
+    if sequences is None or free_names(bound) or bound.span is None:
+        return None
+    length = evolve(length, collection=sequences.sequence)
+    # A proof may leave the bound open, and then also covers a negative one.
+    line: Term = Or((Compare("<=", (length,), (bound,)), IsEmpty(sequences.sequence)))
+    if sequences.binders:
+        line = Forall(sequences.binders, line)
+    name = f"len({sequences.text}) <= {_text(bound.span)}"
+    return Invariant(name, (line,), lemma=True, span=limit.span)
 
 
 def _for_all_members(place: Term) -> _Sequences | None:
-    """Replace the member and the keys in `n.logs[p]` by bound names; None for other expressions."""
+    """Replace the member and the keys in `n.logs[p]` by bound names; None for other expressions.
+
+    A constant key stays, because the other entries may have other limits.
+    """
     match place:
         case Read(variable, None):
             return _Sequences((), place, variable.full_name)
         case Read(variable) if variable.owner.key is not None:
             binder, member = _bound(0, variable.owner.key)
             return _Sequences((binder,), evolve(place, index=member), variable.full_name)
-        case Lookup(table) if isinstance(table.type, Map) and (outer := _for_all_members(table)):
-            binder, key = _bound(len(outer.binders), table.type.key)
-            entry = Lookup(outer.sequence, key, type=place.type)
-            return _Sequences((*outer.binders, binder), entry, f"{outer.variable}[...]")
+        case Lookup(table, key) if isinstance(table.type, Map):
+            if (outer := _for_all_members(table)) is None:
+                return None
+            if key.span is not None and not free_names(key) and not variables_read(key):
+                entry = evolve(place, map=outer.sequence)
+                return _Sequences(outer.binders, entry, f"{outer.text}[{_text(key.span)}]")
+            binder, any_key = _bound(len(outer.binders), table.type.key)
+            entry = evolve(place, map=outer.sequence, key=any_key)
+            return _Sequences((*outer.binders, binder), entry, f"{outer.text}[...]")
     return None
+
+
+def _text(span: Span) -> str:
+    return " ".join(span.text.split())
 
 
 def _bound(number: int, type_: Type) -> tuple[Binder, Name]:

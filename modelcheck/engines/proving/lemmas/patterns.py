@@ -150,8 +150,8 @@ def patterns(proof: Proof) -> list[Pattern]:
     """List the patterns of the file, those of its goals first. Code in modules is left out."""
     model = proof.model
     claims = (prop for prop in model.properties if isinstance(prop, Invariant | StepProperty))
-    of_modules = {goal.name for line in proof.module_lemmas for goal in line.goals}
-    goals = tuple(claim.parts for claim in claims if claim.name not in of_modules)
+    unwritten = {name for s in (*proof.module_lemmas, *proof.limit_lemmas) for name in s.names}
+    goals = tuple(claim.parts for claim in claims if claim.name not in unwritten)
     actions = [action for action in model.actions if "." not in action.name]
     effects = (n for n in walk(tuple(actions)) if isinstance(n, stmt.Effect) and not n.module)
     code = (

@@ -22,9 +22,11 @@ state
     shards: map Key to seq of bool = []
   v
     log: seq of bool = []
+    by: map bool to seq of bool = []
     keys: set of Key = {{}}
     offset: 0..MAX = 0
     is_set: bool = false
+let length = len(v.log)
 action append(n in Node, k in Key, most in 0..2)
   limit {limit}
   {log} += true
@@ -53,6 +55,7 @@ def proved_lemmas(result: ProofResult) -> list[str]:
     ("log", "lemma"),
     [
         ("v.log", "len(v.log) <= MAX"),
+        ("v.by[true]", "len(v.by[true]) <= MAX"),
         ("n.log", "len(Node.log) <= MAX"),
         ("n.shards[k]", "len(Node.shards[...]) <= MAX"),
     ],
@@ -61,6 +64,12 @@ def test_the_bound_is_proved_and_rules_out_a_runtime_error(log: str, lemma: str)
     (result,) = run_proofs(opened(text(log)))
     assert result.verdict is ProofVerdict.PROVED
     assert f"{lemma} by induction: proved, 2 queries" in describe(result)
+
+
+def test_the_bound_is_proved_although_the_limit_may_be_negative() -> None:
+    unbounded = text().replace("offset: 0..MAX", "offset: int")
+    (result,) = run_proofs(opened(unbounded.replace("implies v.is_set", "implies v.offset <= MAX")))
+    assert result.verdict is ProofVerdict.PROVED
 
 
 @pytest.mark.slow
@@ -77,6 +86,9 @@ def test_a_bound_that_another_action_exceeds_is_not_assumed() -> None:
     [
         ("IS_ON and len(v.log) < MAX and len(n.log) < MAX + 1", 2),
         ("len(v.log) < MAX and len(v.log) < 2", 2),
+        ("MAX > len(v.log)", 1),
+        ("length < MAX", 1),
+        ("len(v.by[false]) < MAX and len(v.by[true]) < MAX and len(v.by[most < 1]) < MAX", 3),
         ("len(v.log) < most", 0),
         ("size(v.keys) < MAX", 0),
         ("IS_ON or len(v.log) < MAX", 0),
