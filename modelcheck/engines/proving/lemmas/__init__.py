@@ -158,7 +158,8 @@ def suggest_lemma(
     load of the machine does not change the suggestion.
 
     table_work  Z3's work for the proof so far. The user waits for this search in every round, and
-                it seldom completes a large proof, so it gets no more than that
+                it seldom completes a large proof, so it gets that much, or else the small
+                `LEAST_SUGGESTION_WORK`
     """
     name = _unused("Suggested", task.proof)
 

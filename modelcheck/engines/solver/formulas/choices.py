@@ -487,8 +487,10 @@ def _summands(binders: Sequence[Binder], body: Term, frame: Frame, so_far: _Choi
             summand = choose(so_far.condition, _times(value, so_far.weight), 0)
         elif variables and _is_one(so_far.weight):
             holds = both(so_far.condition, value)
-            if so_far.whole is not None and _is_one(so_far.whole.first):  # as positions do
-                sets.relate_size_to_prefix(*variables, holds)
+            # Positions start at 1, so this may count a prefix of a sequence.
+            if so_far.whole is not None and _is_one(so_far.whole.first):
+                (position,) = variables
+                sets.relate_size_to_prefix(position, holds)
             return [sets.size(variables, holds, so_far.whole, frame.reach.bound)]
         else:
             summand = choose(both(so_far.condition, value), so_far.weight, 0)

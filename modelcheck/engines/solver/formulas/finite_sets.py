@@ -74,7 +74,7 @@ POSITION = "position"
 CUT = "cut"
 """The fact that gives those positions if the filter keeps a prefix or a suffix."""
 PREFIX = "prefix"
-"""The fact that a `count` of the first positions of a sequence is the last of these positions."""
+"""The fact that the matches of a `count` end at the position `count`, if they form a prefix."""
 
 _MOST_CHANGED = 4
 """The number of choices of a set's arguments that are tried as the element that a step changes."""
