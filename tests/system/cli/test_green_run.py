@@ -79,7 +79,8 @@ def test_stats_has_all_that_was_left_out() -> None:
 
 
 def test_a_counterexample_alone_has_all_its_settings_and_no_assumptions() -> None:
-    line, _ = checked("uncapped").splitlines()
+    line, command, _ = checked("uncapped").splitlines()
+    assert command.lstrip().startswith("to see the run: modelcheck trace ")
     assert line.endswith("TOP = 2, without capped")
 
 
