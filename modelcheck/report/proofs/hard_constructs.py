@@ -5,27 +5,32 @@ Many queries with such a construct are answered all the same, so each is only a 
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from itertools import pairwise
 from pathlib import PurePath
 from typing import Any
 
 from modelcheck.core.model.proof import NoRuntimeErrors
 from modelcheck.core.model.terms import (
+    Arithmetic,
     At,
     Count,
     Exists,
     Fold,
     Forall,
     Implies,
+    In,
     Interval,
+    Name,
     Not,
+    Number,
     Sum,
     Term,
     Values,
 )
 from modelcheck.core.model.types import Seq
 from modelcheck.core.model.visit import children, names_read, walk
-from modelcheck.core.results.proof import ProofResult
+from modelcheck.core.results.proof import ProofResult, QueryResult
 from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.support.text import visible
 
@@ -43,9 +48,13 @@ _INNER_EXISTS = (
     "the `exists` below a `forall` at {places} may be why the solver has no answer; record its "
     "witness in a `proof` variable, and state the line about that variable"
 )
+_MEMBER = (
+    "the `in` at {places} may be why the solver has no answer, because it hides an `exists` for a "
+    "position in the sequence; state the line about positions"
+)
 _INDUCTION = (
-    "the solver does no induction along a sequence; if the line needs a fact that follows only "
-    "that way, state the fact as a lemma"
+    "the line at {places} relates neighbours, and the solver does no induction along a sequence; "
+    "if the open line needs a fact about all items that follows only that way, state it as a lemma"
 )
 
 
@@ -60,6 +69,7 @@ def suspicions(proof_result: ProofResult) -> list[str]:
     actions = {action.name: action for action in proof_result.proof.model.actions}
     lines: list[Term] = []
     open_actions = []
+    arguments = []
     for goal_result in proof_result.lines:
         claims = {claim.name: claim for claim in goal_result.argument.claims}
         for query in goal_result.queries:
@@ -69,22 +79,45 @@ def suspicions(proof_result: ProofResult) -> list[str]:
             if claim is not None and not isinstance(claim, NoRuntimeErrors):
                 lines.append(claim.parts[query.line])
             lines += query.needs
+            arguments += _long_argument(query)
             if isinstance(query.about, InductiveStep):
                 open_actions.append(actions[query.about.action])
     nodes = list(walk((*lines, *open_actions)))
+    witnessed = _needing_witnesses(lines)
     suspects = {
         _TOTAL: [node for node in nodes if _is_total_over_sequence(node)],
         _FILTER: [node for node in nodes if _is_filtered_sequence(node)],
-        _INNER_EXISTS: _inner_exists(lines),
+        _INNER_EXISTS: [node for node in witnessed if isinstance(node, Exists)],
+        _MEMBER: [node for node in witnessed if isinstance(node, In)],
+        _INDUCTION: [line for line in lines if _relates_neighbours(line)],
     }
     notes = [
         note.format(places=", ".join(places))
         for note, found in suspects.items()
         if (places := _places(found))
     ]
-    # Most logs have a sequence, so this cause is named only if there is no more specific one.
-    has_sequence = any(isinstance(getattr(n, "type", None), Seq) for n in walk(tuple(lines)))
-    return notes or ([_INDUCTION] if has_sequence else [])
+    return notes or arguments[:_MOST_PLACES]
+
+
+def _long_argument(query: QueryResult) -> Iterator[str]:
+    """Yield the advice to split the argument of a query, if that takes several hypotheses."""
+    if len(places := _places(query.needs, len(query.needs))) > 1:
+        yield (
+            f"in small instances, `{query.name}` after `{query.about}` follows from "
+            f"{', '.join(places)}; the solver may need an intermediate step of that argument as a "
+            "lemma"
+        )
+
+
+def _relates_neighbours(line: Term) -> bool:
+    """Return true if a line reads two items of a sequence, and has `i + 1` or `i - 1`."""
+    nodes = list(walk(line, called=False))
+    sums = (node for node in nodes if isinstance(node, Arithmetic) and node.operator in "+-")
+    has_offset = any(
+        isinstance(node.left, Name) and isinstance(node.right, Number) and node.right.value == 1
+        for node in sums
+    )
+    return has_offset and sum(isinstance(node, At) for node in nodes) > 1
 
 
 def _is_total_over_sequence(node: object) -> bool:
@@ -105,8 +138,8 @@ def _is_filtered_sequence(node: object) -> bool:
     return isinstance(node, Fold) and isinstance(node.type, Seq) and node.binder.where is not None
 
 
-def _inner_exists(lines: list[Term]) -> list[Term]:
-    """List each `exists` that a line asserts below a `forall`.
+def _needing_witnesses(lines: list[Term]) -> list[Term]:
+    """List each `exists`, and each `in` of a sequence, that a line asserts below a `forall`.
 
     One in a premise, or below a `not`, amounts to another `forall`, and does no harm.
     """
@@ -119,7 +152,8 @@ def _inner_exists(lines: list[Term]) -> list[Term]:
         if (id(node), is_asserted, is_below_forall) in seen:
             continue
         seen.add((id(node), is_asserted, is_below_forall))
-        if isinstance(node, Exists) and is_asserted and is_below_forall:
+        is_in_sequence = isinstance(node, In) and isinstance(node.collection.type, Seq)
+        if (isinstance(node, Exists) or is_in_sequence) and is_asserted and is_below_forall:
             found.append(node)
         is_below_forall |= isinstance(node, Forall) and is_asserted
         for child in children(node):
@@ -130,8 +164,11 @@ def _inner_exists(lines: list[Term]) -> list[Term]:
     return found
 
 
-def _places(terms: Sequence[Term]) -> list[str]:
-    """Name the first few places of some expressions, as in `log.model:40`."""
+def _places(terms: Sequence[Term], most: int = _MOST_PLACES) -> list[str]:
+    """Name the first few places of some expressions, as in `log.model:40` and then `41`."""
     spans = (term.span for term in terms if term.span is not None)
     places = sorted({(PurePath(span.source.path).name, span.line) for span in spans})
-    return [visible(f"{name}:{line}") for name, line in places[:_MOST_PLACES]]
+    texts = []
+    for (previous, _), (name, line) in pairwise([("", 0), *places[:most]]):
+        texts.append(str(line) if name == previous else visible(f"{name}:{line}"))
+    return texts

@@ -63,12 +63,12 @@ def report(goal: str, mark: str = "len(v.log)", options: ProofOptions | None = N
     return shown
 
 
-def test_the_open_line_is_whole_and_may_need_an_induction_along_a_sequence() -> None:
+def test_the_open_line_is_whole_and_no_construct_is_suspected_without_a_reason() -> None:
     goal = " or ".join(f"v.mark >= {-bound}" for bound in range(9)) + " or len(v.log) > 5"
     shown = report(goal)
     assert f"Goal, line 14: {goal} no answer for" in shown
     assert shown.count("no counterexample was found in small instances") == 1
-    assert "no induction along a sequence" in shown
+    assert "no induction along a sequence" not in shown
     assert "may be why" not in shown and "longest attempts" not in shown
 
 
@@ -92,6 +92,24 @@ def test_a_construct_in_a_line_that_the_query_needs_is_suspected() -> None:
     text = LOG.format(goal=f"v.mark >= 0\n  {needed}\n  {unneeded}", mark="v.floor")
     (result,) = run_proofs(opened(text.replace("= 0\nlet", "= 0\n    floor: int = 1\nlet")))
     assert "below a `forall` at tokens.model:16 may be why" in " ".join(describe(result).split())
+
+
+def test_a_line_about_neighbours_may_need_an_induction_along_the_sequence() -> None:
+    shown = report("v.mark >= 0 and forall i in 2..len(v.log): v.log[i - 1] <= v.log[i] + 1")
+    assert "the line at tokens.model:14 relates neighbours, and the solver does no induct" in shown
+
+
+def test_membership_in_a_sequence_is_suspected_only_where_it_is_asserted() -> None:
+    asserted = "forall x in 1..1: v.mark > 0 implies x in v.log or v.mark <= len(v.log)"
+    assert "the `in` at tokens.model:14 may be why" in report(asserted)
+    assert "may be why" not in report("forall x in 0..1: x in v.log implies v.mark >= 0")
+
+
+def test_without_a_suspect_the_lines_of_the_argument_are_named() -> None:
+    goal = "v.mark >= 0\n  v.floor >= -2\n  v.floor < 2\n  v.floor != -2\n  v.floor != -1"
+    text = LOG.format(goal=goal, mark="v.floor").replace("= 0\nlet", "= 0\n    floor: int = 1\nlet")
+    shown = " ".join(describe(run_proofs(opened(text))[0]).split())
+    assert "`Goal` after `stuck` follows from tokens.model:16, 18, 19; the solver may need" in shown
 
 
 def test_a_count_that_only_compares_with_an_item_is_not_suspected() -> None:
