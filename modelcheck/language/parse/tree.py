@@ -377,10 +377,11 @@ class Is(Node):
 
 @frozen
 class At(Node):
-    """A test of which action a process takes next: `h at charge`, `h at {charge, end}`."""
+    """A test of which action a process takes next: `h at charge`, `h not at {charge, end}`."""
 
     subject: Term
     actions: tuple[Identifier, ...]
+    negated: bool = False
 
 
 @frozen
@@ -564,6 +565,11 @@ class When(MayBeRule):
 
     condition: Term
     limit: bool = False
+
+    @property
+    def text(self) -> str:
+        """The condition as it is written, on one line. Reports name a `limit` by this."""
+        return " ".join(self.condition.span.text.split())
 
 
 @frozen

@@ -64,6 +64,8 @@ NODE_RULES: Final[dict[str, PlainRule | type[t.Node]]] = {
     "is_not": PlainRule(t.Is, negated=True),
     "at_one": PlainRule(t.At, "subject", "*actions"),
     "at_any": t.At,
+    "not_at_one": PlainRule(t.At, "subject", "*actions", negated=True),
+    "not_at_any": PlainRule(t.At, negated=True),
     "in_": t.In,
     "not_in": PlainRule(t.In, negated=True),
     "with_": PlainRule(t.With, "subject", "*fields"),

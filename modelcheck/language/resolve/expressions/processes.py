@@ -94,7 +94,7 @@ def has_value(process: ProcessEntity, member: core.Term | None, local: str, scop
 
 
 def at(e: ElaborationContext, term: tree.At, scope: Scope) -> TypedCondition:
-    """Elaborate `h at charge` or `h at {charge, record}` to a test of the process's variable."""
+    """Elaborate `h at charge` or `h not at {charge, record}` to a test of the process's state."""
     processes, member = _subject(e, term.subject, scope)
     process = _process_named(e, processes, term) if processes else None
     if process is None:
@@ -105,8 +105,10 @@ def at(e: ElaborationContext, term: tree.At, scope: Scope) -> TypedCondition:
         return TypedCondition(core.Parameter("at", type=BOOL, span=term.span))
     points = frozenset(point for action in term.actions for point in process.points[action.name])
     tests = tuple(core.IsVariant(state, point, span=term.span) for point in sorted(points))
-    test = tests[0] if len(tests) == 1 else core.Or(tests, span=term.span)
+    test: core.Term = tests[0] if len(tests) == 1 else core.Or(tests, span=term.span)
     others = frozenset(range(len(state.type.variants))) - points
+    if term.negated:
+        test, points, others = core.Not(test, span=term.span), others, points
     return TypedCondition(test, lets=(), when_true={state: points}, when_false={state: others})
 
 
