@@ -68,13 +68,14 @@ def too_small(
                 steps = plural(result.steps or 0, "step")
                 warning = warning_at(
                     "check-too-small",
-                    f"`{check.name}` holds, but fails at the next larger size",
+                    f"`{check.name}` holds, but fails with {name} = {size + 1}",
                     [check.span],
                     notes=(
                         f"with {name} = {size + 1}, {result.name} fails after {steps}",
                         *unchanged,
                     ),
-                    help=(f"run `{command}`",),
+                    # A parameter may be a setting, such as a timeout that must stay below a lease.
+                    help=(f"run `{command}`", "if that setting is not allowed, add an `axiom`"),
                 )
                 return [warning]
     return []

@@ -206,6 +206,34 @@ def test_a_parameter_that_bounds_only_a_fault_is_not_raised() -> None:
     )
 
 
+DEADLINE = """\
+protocol Deadline
+param LEASE: int = 3
+param DEADLINE: int = 2
+state
+  server
+    left: 0..LEASE = LEASE
+  holder
+    left: 0..DEADLINE = DEADLINE
+action tick
+  when server.left > 0
+  server.left -= 1
+  holder.left := max(holder.left - 1, 0)
+stops when server.left == 0
+invariant StopsFirst
+  holder.left < server.left or server.left == 0
+check small
+  expect holds
+"""
+
+
+def test_a_timeout_is_not_called_a_size_and_the_offered_axiom_works() -> None:
+    (warning,) = checked(load(DEADLINE)).warnings
+    assert warning.headline == "`small` holds, but fails with DEADLINE = 3"
+    assert "add an `axiom`" in warning.help[-1]
+    assert not warnings_of(load(f"{DEADLINE}axiom InTime\n  DEADLINE < LEASE\n"))
+
+
 def test_an_end_beyond_the_constraint_gets_no_warning() -> None:
     assert not warnings_of(edited("limit_of_a_module", added="constraint size(shop.orders) < 2\n"))
 
