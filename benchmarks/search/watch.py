@@ -24,6 +24,7 @@ from benchmarks.cases import python
 
 EDITS = {
     "commit": ("when p.stage == Working\n", "when p.stage in {Working}\n"),
+    "election": ("n.role == Candidate and has_won(n)", "has_won(n) and n.role == Candidate"),
     "lease": ("forall m in Node: not m.has_lease", "(count m in Node: m.has_lease) == 0"),
     "lock": ("      when database.owner == none\n", "      when database.owner in {none}\n"),
     "log": ("when leader.up and n.up\n", "when n.up and leader.up\n"),

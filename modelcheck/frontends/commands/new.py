@@ -24,6 +24,7 @@ from modelcheck.support.writing import has_content
 STARTERS = {
     "lock": "cleans_up",
     "lease": "waits",
+    "election": "retries",
     "queue": "redelivers",
     "commit": "needs_all",
     "log": "replicates_first",
@@ -34,7 +35,7 @@ STARTERS = {
     "worker": "keeps_failed_jobs",
     "pipeline": "deduplicates",
 }
-"""Five classic protocols and six designs from daily work, each with a rule to try leaving out."""
+"""Six classic protocols and six designs from daily work, each with a rule to try leaving out."""
 
 
 def new(options: CheckOptions, out: Console, starter: str | None, file: str | None) -> None:

@@ -41,9 +41,9 @@ def proposed(output: str) -> list[str]:
 )
 def test_a_starter_checks_at_once_and_what_it_proposes_works(starter: str) -> None:
     code, output = typed(f"new {starter} 'my designs/first try'")
-    assert (
-        code == 0 and "\n1 passed, 1 failed as expected in " in output and "warning" not in output
-    )
+    bugs = 2 if starter == "election" else 1  # a hang and a split brain
+    assert code == 0 and f"\n1 passed, {bugs} failed as expected in " in output
+    assert "warning" not in output
     report = output[output.index("PASS ") : output.index(" as expected in ")]
     assert len(report.splitlines()) <= (12 if starter == "pipeline" else 5)
     most_steps = 12 if starter == "pipeline" else 8  # each of its stages runs to its end

@@ -62,7 +62,8 @@ def starter(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFac
     folder = tmp_path_factory.mktemp(request.param)
     ran = run("new", request.param, cwd=folder)
     (path,) = folder.glob("*.model")
-    assert ran.code == 0 and "1 passed, 1 failed as expected" in ran.out, "`new` runs `check`"
+    bugs = 2 if request.param == "election" else 1  # a hang and a split brain
+    assert ran.code == 0 and f"1 passed, {bugs} failed as expected" in ran.out, "`new` runs `check`"
     return Starter(request.param, path, modelcheck.load(path))
 
 
@@ -117,7 +118,8 @@ def test_prove_and_paste(starter: Starter, tmp_path: Path) -> None:
     pasted.write_text(f"{starter.path.read_text('utf-8')}\n{proof['default']['block']}", "utf-8")
     extended = Starter(starter.name, pasted, modelcheck.load(pasted))
     assert not extended.file.proof_errors()
-    assert "by inference" not in extended.run("prove")
+    # The election is proved by the argument about votes, which has no lemmas to paste.
+    assert ("by inference" in extended.run("prove")) == (starter.name == "election")
     extended.run("check")
 
 

@@ -22,12 +22,12 @@ if TYPE_CHECKING:
 def run(options: CheckOptions, out: Console, starter: str | None, file: str | None) -> None:
     """Write an example model to start from, and check it.
 
-    STARTER is a classic protocol: lock, lease (a leader with a lease), queue (a queue and its
-    consumers), commit (two-phase commit) or log (a replicated log). Or it is a design from daily
-    work: payment (an idempotent handler), outbox, migration (of a schema, online), reconcile (a
-    Kubernetes controller), worker (with dead letters) or pipeline (Debezium, Kafka and Flink).
-    Without STARTER, the command asks you. FILE defaults to STARTER.model. An existing file is never
-    overwritten; it is checked again if it still has the starter's text.
+    STARTER is a classic protocol: lock, lease (a leader with a lease), election (by majority),
+    queue (a queue and its consumers), commit (two-phase commit) or log (a replicated log). Or it is
+    a design from daily work: payment (an idempotent handler), outbox, migration (of a schema,
+    online), reconcile (a Kubernetes controller), worker (with dead letters) or pipeline (Debezium,
+    Kafka and Flink). Without STARTER, the command asks you. FILE defaults to STARTER.model. An
+    existing file is never overwritten; it is checked again if it still has the starter's text.
 
     `modelcheck new adapter FILE` instead writes a Python test for the model FILE, with the skeleton
     of an adapter that connects the model to your code.
