@@ -15,6 +15,7 @@ from attrs import evolve
 
 from modelcheck.checking.allowance import stored_states
 from modelcheck.checking.grow import LEAST_SECONDS_TO_TRY, lack_of_capacity
+from modelcheck.checking.higher_limits import undecided_at_limits
 from modelcheck.core.model.model import (
     Check,
     ExpectCount,
@@ -25,7 +26,7 @@ from modelcheck.core.model.model import (
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.check_result import Proposal, SmallerInstances
 from modelcheck.core.results.expectations import is_listed, matters
-from modelcheck.core.results.outcome import VIOLATED, Outcome
+from modelcheck.core.results.outcome import Outcome
 from modelcheck.language.loading.file import LoadedCheck
 from modelcheck.support.deadline import Clock, Deadline
 from modelcheck.support.diagnostics import SpecError
@@ -100,7 +101,8 @@ def largest_that_fits(
                 untried = list(candidates(without_ranges)) or untried
         elif INTERRUPTION in tried.outcome.limits:
             break
-        elif tried.outcome.as_expected is None:  # undecided, so it is still too large
+        elif tried.outcome.as_expected is None and not undecided_at_limits(tried.outcome):
+            # Undecided, so it is still too large.
             untried = smaller
         elif tried.outcome.as_expected and not _lacks_something(tried.outcome, first):
             instances = evolve(instances, fits=tried)
@@ -162,7 +164,7 @@ def _shows_a_flaw(outcome: Outcome) -> bool:
         if isinstance(expectation, ExpectProperty)
     }
     return any(
-        result.verdict in VIOLATED
+        result.is_refuted
         and result.kind not in ("reachable", "always possible")
         and matters(check, result.name)
         and (result.name in unmet or not is_listed(check, result.name))

@@ -48,6 +48,10 @@ class Effort(NamedTuple):
         """Return the work between an earlier call of `effort_so_far` and this one."""
         return Effort._make(now - then for now, then in zip(self, earlier, strict=True))
 
+    def plus(self, other: Effort) -> Effort:
+        """Return the sum of this work and another."""
+        return Effort._make(own + others for own, others in zip(self, other, strict=True))
+
 
 class _Account(threading.local):
     def __init__(self) -> None:

@@ -11,6 +11,7 @@ from modelcheck.auditing.report.pipeline_json import pipeline_record
 from modelcheck.auditing.result import Audit
 from modelcheck.auditing.tolerance.result import Budgets, BudgetViolation, Tolerance
 from modelcheck.report import json_output
+from modelcheck.report.checks.json_output import at_limit_record
 from modelcheck.report.diagnose.proof_variables import with_proof_variables
 
 
@@ -101,6 +102,7 @@ def _budget_violation(violation: BudgetViolation, name: str) -> dict[str, Any]:
         "minimal": violation.minimal,
         "verdict": result and result.verdict.value,
         "steps": result and result.steps,
+        "at_limit": result and at_limit_record(result.at_limit),
         "trace": run,
         "loop": trace and trace.loop,
     }

@@ -40,6 +40,11 @@ class CauseSearch:
         self._shown = [
             violation for violation in violations if is_shown(outcome.check, violation.name)
         ]
+        # A run that relies on a `limit` is no failure, and has no causes. But if the check has no
+        # other, one without faults is the better to show: no fault has used up the limit there.
+        self._has_failure = any(violation.is_refuted for violation in self._shown)
+        if self._has_failure:
+            self._shown = [violation for violation in self._shown if violation.is_refuted]
         self._sinks = outcome.check.model.pipeline.audited_sinks
         self._sets: MinimalSets | None = None
 
@@ -55,14 +60,14 @@ class CauseSearch:
         """Find the faults behind each symptom, with at most a few searches."""
         traced = [violation for violation in self._shown if violation.trace is not None]
         symptoms = [v for sink in self._sinks for v in traced if outermost(v.name) == sink]
-        if not symptoms:
+        if not (symptoms and self._has_failure):
             return ()
         return causes_by_elimination(self._file, self._outcome, symptoms, self._options, deadline)
 
     @property
     def has_sets_to_try(self) -> bool:
         """True if `with_all_sets` may be called."""
-        return self._sets is not None
+        return self._sets is not None and self._has_failure
 
     def with_all_sets(self, deadline: Deadline) -> tuple[Causes, ...]:
         """Continue `without_faults` with the other sets of faults, within an allowance."""

@@ -71,6 +71,7 @@ class MinimalSets:
         self._budgets = {fault.name: fault.at_most for fault in faults if fault in chosen}
         self._no_faults = (0,) * len(chosen)
         names = tuple(violation.name for violation in violations)
+        self._refuted = {violation.name for violation in violations if violation.is_refuted}
         self._lattice = Lattice([2] * len(chosen), names, self._decide)
         search = evolve(options.search, keep_going=False, until=names, traced=names)
         variants = Variants(search, allowance=Allowance(ALLOWANCE))
@@ -108,15 +109,25 @@ class MinimalSets:
         if (outcome := self._variants.attempt(lambda: self._search(point))) is None:
             return {}
         self._record_traces(outcome)
-        # A violation counts only with its trace, for which the time may have been too short.
-        verdicts = verdicts_of(outcome).items()
-        return {n: v for n, v in verdicts if v not in VIOLATED or outcome[n].trace is not None}
+        verdicts = verdicts_of(outcome)
+        for result in outcome.results:
+            if result.verdict in VIOLATED and not self._is_witness(result):
+                is_excluded = result.at_limit is not None and result.at_limit.is_only_kind
+                verdicts[result.name] = Verdict.HOLDS if is_excluded else Verdict.UNDECIDED
+        return verdicts
+
+    def _is_witness(self, result: PropertyResult) -> bool:
+        """A violation counts only with its trace, for which the time may have been too short.
+
+        A run that relies on a `limit` is no cause of a failure that does not.
+        """
+        return result.trace is not None and (result.is_refuted or result.name not in self._refuted)
 
     def _record_traces(self, outcome: Outcome) -> None:
         """Enter each violation at the faults that its trace uses, which saves searching there."""
         for result in (outcome[name] for name in self._lattice.names):
             needed = _needed_faults(outcome, result)
-            if result.trace is not None and needed <= self._budgets.keys():
+            if self._is_witness(result) and needed <= self._budgets.keys():
                 point = tuple(int(fault in needed) for fault in self._budgets)
                 self._witnesses.setdefault((result.name, point), outcome)
                 self._lattice.record(point, {result.name: result.verdict})

@@ -94,7 +94,7 @@ class CheckResult(Outcome):
 class Cause:
     """A set of faults with which a property is violated, each with its budget in the check.
 
-    is_minimal  true if the property is known to hold without any one of them
+    is_minimal  true if it is known not to fail without any one of them
     command     the command line that shows a trace with only these faults
     outcome     a search whose violation of the property needs exactly these faults
     """

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from modelcheck.core.results.outcome import AtLimit
 from modelcheck.support.lazy_attrs import frozen
 
 
@@ -33,6 +34,7 @@ class RecordedRun:
 
     trace  empty if it has no trace
     loop   the position in `trace` to which the run returns; None if it is no lasso
+    at_limit  set if the violation relies on a `limit`; it has no result of a higher one
     """
 
     name: str
@@ -40,6 +42,7 @@ class RecordedRun:
     steps: int | None
     trace: tuple[Entry, ...]
     loop: int | None = None
+    at_limit: AtLimit | None = None
 
     @property
     def is_witness(self) -> bool:

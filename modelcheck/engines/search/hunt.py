@@ -36,6 +36,7 @@ from modelcheck.core.results.progress import NOTHING, STATES_OF_A_FAILED_CHECK, 
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.engines.native.options import Hunting, SearchOptions
 from modelcheck.engines.search.capacities import KeepsGrowing
+from modelcheck.engines.search.limit_marks import marked_run
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.recursion import deep_recursion
@@ -122,7 +123,7 @@ class Hunt:
         A search that is about to finish is worth waiting for, because its result is the same on
         every machine.
         """
-        found = () if _is_near_its_end(self._so_far) else self.found
+        found = () if _is_near_its_end(self._so_far) else self._refuting()
         # A run says nothing about the length of the shortest trace.
         names = [result.name for result in found if foresees(self._check, result.name, None)]
         is_large = self._so_far.distinct >= STATES_OF_A_FAILED_CHECK
@@ -131,6 +132,10 @@ class Hunt:
         if is_large and self._options.stop_at_failure and self._grace and self._grace.has_expired:
             names += [result.name for result in found if should_hold(self._check, result.name)]
         return names
+
+    def _refuting(self) -> tuple[PropertyResult, ...]:
+        """Return the violations that rely on no `limit`. Only the search can settle the others."""
+        return tuple(result for result in self.found if result.is_refuted)
 
     def _is_ending(self) -> bool:
         """Return true if the violations so far end the search, so that they are no news."""
@@ -148,7 +153,7 @@ class Hunt:
                 self._thread.start()
             if self._hunting.runs is not None:
                 self._join()
-        sampled = () if self._is_ending() else self.found
+        sampled = () if self._is_ending() else self._refuting()
         if self._progress is not None and self._progress(evolve(so_far, sampled=sampled)):
             self._deadline.cancel()
             return True
@@ -260,10 +265,12 @@ class Hunt:
                 was_urgent = self._is_urgent
                 self._is_urgent = True
                 result = verdicts.of(name)
+                result = result if result.origin is None else marked_run(result)
                 self._is_urgent = was_urgent
                 if result.verdict is Verdict.FAILS:
                     self.found += (result,)
-                    if self._grace is None and should_hold(self._check, name):
+                    fails_check = result.is_refuted and should_hold(self._check, name)
+                    if self._grace is None and fails_check:
                         self._grace = Deadline(self._hunting.grace)
 
 

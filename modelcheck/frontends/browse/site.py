@@ -29,7 +29,7 @@ from modelcheck.core.model.values import State, show
 from modelcheck.core.results.expectations import expected_failures
 from modelcheck.core.results.leading_run import FoundRun
 from modelcheck.core.results.matrix import Matrix
-from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.core.results.outcome import Outcome, Verdict, violated_in
 from modelcheck.core.results.recorded import Recorded
 from modelcheck.core.results.trace import Trace
 from modelcheck.engines.reference.semantics import Semantics
@@ -225,7 +225,7 @@ class Website:
 def _chosen_run(outcome: Outcome, wanted: str | None, live: Document) -> FoundRun | None:
     """Return the trace of `wanted`, or else the leading run. Add the menu of traces to `live`."""
     runs = {r.name: FoundRun(outcome, r) for r in outcome.results if r.trace is not None}
-    leading = words.leading_run(outcome) if outcome.verdict == "violated" else None
+    leading = words.leading_run(outcome) if violated_in(outcome) else None
     if leading is not None and leading.cause is not None:
         runs = {"": leading, **runs}  # its property's name stands for the shortest trace
         live["trace"] = wanted if wanted in runs else ""

@@ -122,7 +122,8 @@ class Browsing:
         assert isinstance(check, LoadedCheck) and check.settings is not None
         options = evolve(self.options, settings=check.settings)  # the page may have others
         runner = Runner(options, TerminalReporter(options, self.out))
-        return runner.with_leading_run(check.file, self._search(check, stop_at_failure=True))
+        outcome = runner.with_higher_limits(check.file, self._search(check, stop_at_failure=True))
+        return runner.with_leading_run(check.file, outcome)
 
     def _search(self, check: Check, *, stop_at_failure: bool = False) -> Outcome:
         interruption.leave()

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -233,6 +233,12 @@ class LoadedCheck(Check):
         from modelcheck.language.resolve.sizes import sizes_of
 
         return sizes_of(self, self.file.resolved.module, ranges=ranges)
+
+    def limit_parameters(self, limits: Collection[str]) -> dict[str, int]:
+        """Return the number parameters on which the `limit` lines with these texts depend."""
+        from modelcheck.language.resolve.sizes import limit_parameters
+
+        return limit_parameters(self, self.file.resolved.module, limits)
 
     def growth(self) -> Growth:
         """Return the sizes to raise for a larger instance."""

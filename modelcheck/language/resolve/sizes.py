@@ -8,7 +8,8 @@ the other upper bounds, such as that of `0..MAX`.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Callable, Container, Mapping, Sequence
+from functools import partial
 from typing import TypeAlias
 
 from attrs import evolve
@@ -96,6 +97,24 @@ def growth_of(
     return Growth(sizes, tuple(left_alone))
 
 
+def limit_parameters(check: Check, module: SymbolTable, limits: Container[str]) -> dict[str, int]:
+    """Return the number parameters, with their values, on which some `limit` lines depend.
+
+    limits  the texts of these lines, as in `Guard.limit`
+    """
+
+    def lines_in(whole: tree.Node) -> list[tree.Node]:
+        guards = (node for node in tree.nodes(whole) if isinstance(node, tree.When) and node.limit)
+        return [guard for guard in guards if guard.text in limits]
+
+    names = _dependencies(module, lines_in, ranges=False)
+    return {
+        name: value
+        for name, value in check.numbers.items()
+        if name in names and isinstance(module.upper[name], ParameterEntity)
+    }
+
+
 def _sizes(check: Check, module: SymbolTable, named: Container[str]) -> Settings:
     """Return the sizes of sorts, the number parameters among `named`, and the fault budgets."""
     values = {
@@ -113,9 +132,16 @@ def size_names(module: SymbolTable, ranges: bool, *, all_types: bool = False) ->
     ranges     also those on which the upper bounds of the file's range types depend
     all_types  also those on which any range type or capacity depends, in modules too
     """
+    return _dependencies(module, partial(_bounds, all_types=all_types), ranges=ranges)
+
+
+def _dependencies(
+    module: SymbolTable, bounds_in: Callable[[tree.Node], list[tree.Node]], *, ranges: bool
+) -> set[str]:
+    """Return the names on which the `bounds_in` the file and in its modules depend."""
     assert module.file is not None
     file = evolve(module.file, declarations=tuple(map(_renamed_apart, module.file.declarations)))
-    waiting = _bounds(file, all_types)
+    waiting = bounds_in(file)
     if ranges:
         waiting += (node.high for node in tree.nodes(file) if isinstance(node, tree.RangeType))
     # For each module, and None for the file: the arguments that it passes on as sizes to its own
@@ -131,7 +157,7 @@ def size_names(module: SymbolTable, ranges: bool, *, all_types: bool = False) ->
             if isinstance(member, tree.Let) and member.name.name in words
         )
         inner = names_in(
-            [*_bounds(module_use.template.declaration, all_types), *used_lets, *passed[module_use]]
+            [*bounds_in(module_use.template.declaration), *used_lets, *passed[module_use]]
         )
         inner = _with_aliases(inner, module_use.template.declaration)
         for default in reversed(module_use.defaults):  # a default can name the parameters before it

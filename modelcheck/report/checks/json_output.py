@@ -25,7 +25,7 @@ from modelcheck.core.results.check_result import (
 from modelcheck.core.results.expectations import matters
 from modelcheck.core.results.fairness import FairnessNeeded
 from modelcheck.core.results.itf import encode
-from modelcheck.core.results.outcome import Origin, Outcome, PropertyResult
+from modelcheck.core.results.outcome import AtLimit, Origin, Outcome, PropertyResult
 from modelcheck.core.results.trace import LoopFairness
 from modelcheck.report.checks import modules, summary
 from modelcheck.report.checks.finding_picture import picture_of_finding
@@ -184,6 +184,7 @@ def _property_result(check: Check, result: PropertyResult) -> dict[str, Any]:
         "triggered": result.triggered,
         "vacuous": _vacuous(model, result),
         "steps": result.steps,
+        "at_limit": at_limit_record(result.at_limit),
         "message": message_of(model, result),
         "reason": (reason_text(result.reason) or None) if failure is None else failure.reason,
         "place": None if failure is None or failure.span is None else place(failure.span),
@@ -194,6 +195,29 @@ def _property_result(check: Check, result: PropertyResult) -> dict[str, Any]:
         "loop_fairness": [_loop_fairness(fairness) for fairness in result.loop_fairness],
         "picture": None if trace is None else if_time_allows(lambda: _picture(check, result)),
         **({} if result.origin is None else {"found_in": _origin(result.origin)}),
+    }
+
+
+def at_limit_record(at_limit: AtLimit | None) -> dict[str, Any] | None:
+    """Convert the mark of a counterexample that relies on a `limit` to JSON data."""
+    if at_limit is None:
+        return None
+    higher = None
+    if at_limit.higher is not None:
+        parameter, value, result = at_limit.higher
+        higher = {
+            "parameter": parameter,
+            "value": value,
+            "name": result.name,
+            "verdict": result.verdict.value,
+            "used_up": result.at_limit is not None,
+            "pending": result.is_pending_at_limit,
+        }
+    return {
+        "limits": list(at_limit.limits),
+        "action": at_limit.action,
+        "only_kind": at_limit.is_only_kind,
+        "higher": higher,
     }
 
 

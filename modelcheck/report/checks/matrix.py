@@ -130,7 +130,8 @@ def _violation_text(result: PropertyResult) -> str:
     name = result.name.rpartition(".")[2]
     text = name if result.kind == result.name else f"{name} {result.verdict.value}"
     steps = _shown_steps(result)
-    return text if steps == inf else f"{text}, {steps}"
+    text = text if steps == inf else f"{text}, {steps}"
+    return text if result.at_limit is None else f"{text}, at a limit"
 
 
 def _shown_steps(result: PropertyResult) -> float:

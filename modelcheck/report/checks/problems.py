@@ -80,6 +80,8 @@ def violation_problem(
         values = (Label(explanation.at, "the violated line of the template"), *values)
     title = result.name if result.kind == result.name else f"{result.name} is violated"
     problem = Problem(f"violated/{result.name}", title, message, at, values)
+    if result.at_limit is not None:
+        problem = evolve(problem, rule="at-limit", title="not decided because of a limit")
     if result.trace is None or picture is None or at is None:
         return problem
     places = [_head(step.action) or at for step in result.trace.steps]

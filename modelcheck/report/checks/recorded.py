@@ -18,7 +18,7 @@ from typing import Any
 
 from modelcheck.core.model.model import Model
 from modelcheck.core.results.leading_run import FoundRun
-from modelcheck.core.results.outcome import Outcome, PropertyResult
+from modelcheck.core.results.outcome import AtLimit, Outcome, PropertyResult
 from modelcheck.core.results.recorded import Entry, Recorded, RecordedRun, shown
 from modelcheck.report.checks.words import expectation
 from modelcheck.report.json_output import run_of
@@ -100,8 +100,18 @@ def _finding(outcome: Outcome, result: PropertyResult) -> dict[str, Any]:
         "kind": result.kind,
         "verdict": result.verdict.value,
         "steps": result.steps,
+        **({} if result.at_limit is None else {"at_limit": _mark(result.at_limit)}),
         "loop": None if trace is None else trace.loop,
         "trace": entries,
+    }
+
+
+def _mark(at_limit: AtLimit) -> dict[str, Any]:
+    """Convert the mark of a run that relies on a `limit`, which no replay could work out again."""
+    return {
+        "limits": list(at_limit.limits),
+        "action": at_limit.action,
+        "only_kind": at_limit.is_only_kind,
     }
 
 
@@ -177,7 +187,15 @@ def _run(data: Any) -> RecordedRun:
             raise TypeError(f"the trace does not return to its state {loop!r}")
     if data["verdict"] not in ("holds", "fails", "blocks", "livelocks"):
         raise TypeError(f"{data['verdict']!r} is no verdict")
-    return RecordedRun(_text(data["name"]), data["verdict"], steps, tuple(entries), loop)
+    at_limit = _at_limit(data["at_limit"]) if "at_limit" in data else None
+    return RecordedRun(_text(data["name"]), data["verdict"], steps, tuple(entries), loop, at_limit)
+
+
+def _at_limit(data: Any) -> AtLimit:
+    if not data["limits"]:
+        raise TypeError("`at_limit` names no limit")
+    action = None if data["action"] is None else _text(data["action"])
+    return AtLimit(tuple(map(_text, data["limits"])), action, data["only_kind"] is True)
 
 
 def _text(data: Any) -> str:

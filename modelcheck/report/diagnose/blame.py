@@ -118,6 +118,11 @@ def blame_message(why: Blame, known: Iterable[str] = ()) -> str:
     known  names whose values were already shown, and are not repeated
     """
     text = "it" if why.span is None else quoted(why.span)
+    return f"{text} {why.outcome}{blame_values(why, known)}"
+
+
+def blame_values(why: Blame, known: Iterable[str] = ()) -> str:
+    """Format the values of a `blame_message` in parentheses, after a blank; "" if it has none."""
     values = [f"{name} = {shown}" for name, shown in why.witnesses]
     known = {*known, *(name for name, _ in why.witnesses)}
     values += [
@@ -125,8 +130,7 @@ def blame_message(why: Blame, known: Iterable[str] = ()) -> str:
         for part in why.parts
         if part.span != why.span and part.span.text not in known
     ]
-    message = f"{text} {why.outcome}"
-    return f"{message} ({', '.join(values)})" if values else message
+    return f" ({', '.join(dict.fromkeys(values))})" if values else ""
 
 
 def quoted(span: Span) -> str:

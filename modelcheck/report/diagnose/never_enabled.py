@@ -45,7 +45,8 @@ class NeverEnabled:
 
     Cost: all steps from each state of the loop, in the reference engine.
 
-    moving  the processes that can take a step somewhere on the loop
+    moving  the processes that can take a step somewhere on the loop; in a last state, a step that
+            changes something
     """
 
     def __init__(self, semantics: Semantics, trace: Trace) -> None:
@@ -66,7 +67,10 @@ class NeverEnabled:
         self._receivable = {
             m for instance in enabled for m in _received(instance.action, instance.arguments)
         }
-        self.moving: set[Process] = {i.process for i in enabled if i.action.control_guard}
+        moves = enabled if trace.loops else semantics.progress_steps(trace.states[last])
+        self.moving: set[Process] = {
+            i.process for i in moves if i.action.control_guard and not i.action.fault
+        }
         self._actions = [action for action in semantics.model.actions if not action.fault]
 
     def reaching(self, is_goal: Goal) -> list[Obstructed]:

@@ -123,6 +123,8 @@ def follow(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -
         raise Departure(
             0, f"`{run.name}` now {result.verdict.value}; the record says `{run.verdict}`"
         )
+    if result.at_limit is not None and run.at_limit is None:
+        raise Departure(0, f"`{run.name}` now {run.verdict} only at a limit")
     # The search may have found another loop, so the recorded one must still violate a line (`part`)
     # of the property.
     is_lasso = run.loop is not None and result.kind == "liveness"
@@ -242,6 +244,7 @@ def _result_at_end(
         raise Departure(0, f"the check no longer includes `{run.name}`")
     result = evolve(result, verdict=Verdict(run.verdict), steps=len(trace.steps), trace=trace)
     if result.kind in _SEARCHED and not run.is_witness:
+        result = evolve(result, at_limit=run.at_limit)
         if result.is_blocked and run.steps in range(len(trace.steps)):
             return evolve(result, steps=run.steps)  # the trace goes on after the blocking step
         return result

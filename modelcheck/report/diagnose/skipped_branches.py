@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from typing import NamedTuple
 
 from modelcheck.core.analysis.dependencies import variables_read
 from modelcheck.core.interpreter.choices import acceptance
@@ -23,13 +24,21 @@ from modelcheck.core.results.trace import Step
 from modelcheck.report.diagnose.blame import blame, blame_message
 
 
+class Condition(NamedTuple):
+    """A condition that a step has evaluated, with the names that were bound there."""
+
+    term: Term
+    frame: Frame
+    value: bool
+
+
 class SkippedBranches(Statements):
     """Executes steps of one model again, and notes each `if` whose other branch has an update."""
 
     def __init__(self, model: Model) -> None:
         super().__init__(Evaluators())
         self._shows_private = model.shows_private
-        self._conditions: list[tuple[Term, Frame]] = []
+        self._conditions: list[Condition] = []
 
     def of_step(self, state: State, step: Step, *, or_guards: bool) -> list[str]:
         """Return the conditions with their values, as in "`e == epoch` is false (`e` is 1)".
@@ -37,6 +46,25 @@ class SkippedBranches(Statements):
         or_guards  if the step has skipped nothing, return the guards that have selected it. A model
                    may discard a message in an action of its own, instead of in a branch
         """
+        frame = self._execute(state, step)
+        lets = _lets(step)
+        # A test of the arguments alone, such as the kind of a message, adds nothing to the row.
+        found = [
+            condition
+            for condition in self._conditions
+            if variables_read(condition.term) or not names_read(condition.term).isdisjoint(lets)
+        ]
+        if or_guards and not found:
+            found = [Condition(guard, frame, value=True) for guard in _selecting(step)]
+        return list(dict.fromkeys(filter(None, (self.text(step, c) for c in found))))
+
+    def conditions_of(self, state: State, step: Step) -> list[Condition]:
+        """Return the conditions because of which a step skips updates, or steps of its process."""
+        self._execute(state, step)
+        return self._conditions
+
+    def _execute(self, state: State, step: Step) -> Frame:
+        """Fill `_conditions`, and return the frame with the names that the step has bound."""
         action = step.action
         frame = Frame(state, {})
         self._conditions = []
@@ -48,17 +76,7 @@ class SkippedBranches(Statements):
             for guard in action.guards:
                 guard_evaluator(guard, self._evaluators)(frame)
             self.block(action.updates)(frame, Written())
-        lets = {line.name: line.value for line in action.body if isinstance(line, Bind)}
-        # A test of the arguments alone, such as the kind of a message, adds nothing to the row.
-        found = [
-            (condition, at)
-            for condition, at in self._conditions
-            if variables_read(condition) or not names_read(condition).isdisjoint(lets)
-        ]
-        if or_guards and not found:
-            found = [(condition, frame) for condition in _selecting(step)]
-        texts = (self._text(_defined(condition, lets), at) for condition, at in found)
-        return list(dict.fromkeys(filter(None, texts)))
+        return frame
 
     def _build(self, statement: Statement) -> Execution:
         execute = super()._build(statement)
@@ -68,8 +86,9 @@ class SkippedBranches(Statements):
             now = Frame(frame.state, dict(frame.names))
             match statement:
                 case Choice(condition, then, otherwise):
-                    if _has_update(otherwise if of(condition)(now) else then):
-                        self._conditions.append((condition, now))
+                    value = bool(of(condition)(now))
+                    if _has_update(otherwise if value else then):
+                        self._conditions.append(Condition(condition, now, value))
                 case Assign(place, target) if place.variable.is_process:
                     self._note_jump(target, now)
             execute(frame, written)
@@ -81,8 +100,9 @@ class SkippedBranches(Statements):
         of = self._evaluators.of
         match target:
             case If(condition, then, otherwise):
-                self._conditions.append((condition, frame))
-                self._note_jump(then if of(condition)(frame) else otherwise, frame)
+                is_true = bool(of(condition)(frame))
+                self._conditions.append(Condition(condition, frame, is_true))
+                self._note_jump(then if is_true else otherwise, frame)
             case Let(name, value, body):
                 self._note_jump(body, Frame(frame.state, frame.names | {name: of(value)(frame)}))
             case Call(function, arguments):
@@ -90,15 +110,20 @@ class SkippedBranches(Statements):
                 given = {name: of(argument)(frame) for (name, _), argument in pairs}
                 self._note_jump(function.body, Frame(frame.state, frame.names | given))
 
-    def _text(self, condition: Term, frame: Frame) -> str | None:
+    def text(self, step: Step, condition: Condition) -> str | None:
         """Explain a condition's value; None for one that the reader cannot see in the model."""
-        is_hidden = any(variable.private for variable in variables_read(condition))
+        term = _defined(condition.term, _lets(step))
+        is_hidden = any(variable.private for variable in variables_read(term))
         if is_hidden and not self._shows_private:
             return None
         with suppress(Failed):
-            why = blame(condition, frame, private=self._shows_private)
+            why = blame(term, condition.frame, private=self._shows_private)
             return None if why.span is None else blame_message(why)
         return None
+
+
+def _lets(step: Step) -> dict[str, Term]:
+    return {line.name: line.value for line in step.action.body if isinstance(line, Bind)}
 
 
 def _has_update(block: Sequence[Statement]) -> bool:

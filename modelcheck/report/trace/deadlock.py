@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import Any
 
 from modelcheck.core.interpreter.frame import Failed, Frame
 from modelcheck.core.model.model import Action, Model
 from modelcheck.core.model.terms import Binder, Values
+from modelcheck.core.model.types import END, Union
 from modelcheck.core.model.values import State
+from modelcheck.core.results.trace import Trace
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.report.diagnose.blame import blame, blame_message
 from modelcheck.report.diagnose.disabled import (
@@ -19,15 +22,18 @@ from modelcheck.report.diagnose.disabled import (
     furthest_by_process,
 )
 from modelcheck.report.diagnose.never_enabled import is_channel
-from modelcheck.report.trace.disabled import described, waiting_processes
+from modelcheck.report.diagnose.pending_goals import PendingGoal, pending_goals
+from modelcheck.report.trace.disabled import branch_notes, described, waiting_processes
 from modelcheck.support.text import plural
 
 _MOST_DISABLED = 6
 
 
-def deadlock_notes(model: Model, state: State) -> tuple[str, ...]:
-    """Explain why no action can be taken in a state, beginning with the processes that wait."""
+def deadlock_notes(model: Model, trace: Trace) -> tuple[str, ...]:
+    """Explain why no action can be taken after a trace, beginning with the processes that wait."""
     semantics = Semantics(model)
+    state = trace.states[-1]
+    pending = next(pending_goals(model, trace), None)
     waiting = waiting_processes(semantics, state)
     # Faults do not count: the environment need not help.
     actions = [
@@ -40,7 +46,8 @@ def deadlock_notes(model: Model, state: State) -> tuple[str, ...]:
     return (
         *(waiting or (["every process has ended"] if has_processes else [])),
         *_disabled_actions(semantics, actions, state),
-        *_stop_condition(model, state),
+        *_skipped_branch(semantics, trace, pending),
+        *_stop_condition(model, state, pending),
     )
 
 
@@ -89,10 +96,39 @@ def _has_begun(attempt: ChoiceAttempt) -> bool:
     return attempt.passed > len(attempt.arguments)
 
 
-def _stop_condition(model: Model, state: State) -> Iterator[str]:
-    """Yield the false part of `stops when`, or the advice to write that line."""
+def _skipped_branch(
+    semantics: Semantics, trace: Trace, pending: PendingGoal | None
+) -> Iterator[str]:
+    """Yield a note on an `if` that has kept the run from a pending goal."""
+    if pending is not None:
+        yield from branch_notes(
+            semantics, trace, pending.is_goal, pending.since, or_leading_on=False
+        )
+
+
+def _is_unfinished(model: Model, state: State) -> bool:
+    """Return true if a process that has an end has not reached it.
+
+    A process without an end, such as a server, may well wait for ever for its next request.
+    """
+    for variable in model.variables:
+        if isinstance(variable.type, Union) and variable.is_process:
+            variants = enumerate(variable.type.variants)
+            ends = {number for number, variant in variants if END in variant.next_actions}
+            value: Any = state[variable.position]
+            members = [value] if variable.owner.key is None else value
+            if ends and any(point not in ends for point, *_ in members):
+                return True
+    return False
+
+
+def _stop_condition(model: Model, state: State, pending: PendingGoal | None) -> Iterator[str]:
+    """Yield the false part of `stops when`, or the advice to write that line unless it hangs."""
     if model.declared_stops is None:
-        yield "if the protocol may stop here, add `stops when ...` or `expect holds, deadlock`"
+        if pending is not None:
+            yield f"the goal of `{pending.name}` is still pending, so the protocol hangs here"
+        elif not _is_unfinished(model, state):
+            yield "if the protocol may stop here, add `stops when ...` or `expect holds, deadlock`"
         return
     try:
         why = blame(model.declared_stops, Frame(state, {}), private=model.shows_private)

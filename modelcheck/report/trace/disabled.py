@@ -15,10 +15,10 @@ from modelcheck.core.model.model import Action, Model
 from modelcheck.core.model.values import State, Value, key_positions, show
 from modelcheck.core.model.variables import Variable
 from modelcheck.core.results.outcome import PropertyResult
-from modelcheck.core.results.trace import Process
+from modelcheck.core.results.trace import Process, Trace
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.report.diagnose.blame import blame_message, quoted
-from modelcheck.report.diagnose.blocked import is_stuck, missed_goal
+from modelcheck.report.diagnose.blocked import Goal, is_stuck, missed_goal, missed_since
 from modelcheck.report.diagnose.disabled import (
     BudgetSpent,
     Changes,
@@ -31,6 +31,7 @@ from modelcheck.report.diagnose.disabled import (
     furthest_by_process,
 )
 from modelcheck.report.diagnose.never_enabled import NeverEnabled
+from modelcheck.report.diagnose.untaken_branches import UntakenBranches
 from modelcheck.report.trace.cells import Slot, call, owner_name, step_name
 from modelcheck.support.stopping import if_time_allows
 from modelcheck.support.text import plural
@@ -79,6 +80,13 @@ def waiting_processes(
     return lines
 
 
+def has_waiting_process(model: Model, trace: Trace) -> bool:
+    """Return true if a `process` that has not ended can take no step at the end of a trace."""
+    semantics = Semantics(model)
+    moving = NeverEnabled(semantics, trace).moving
+    return bool(waiting_processes(semantics, trace.states[-1], moving))
+
+
 def _waits(semantics: Semantics, state: State) -> Iterator[tuple[Variable, Value | None, str]]:
     """Yield a process, its member, and the end of a sentence, for each step at which it stands.
 
@@ -111,19 +119,49 @@ def never_enabled_notes(model: Model, result: PropertyResult) -> tuple[str, ...]
     """Return notes on the steps that would help, but stay disabled at the end of a trace.
 
     The end is the trace's loop, or else its last state. The notes are about waiting processes,
-    steps that would reach the goal, and messages that nobody receives.
+    steps and branches that would reach the goal, and messages that nobody receives.
     """
-    return if_time_allows(lambda: tuple(_never_enabled_notes(model, result))) or ()
+    return if_time_allows(lambda: _never_enabled_notes(model, result)) or ()
 
 
-def _never_enabled_notes(model: Model, result: PropertyResult) -> Iterator[str]:
+def _never_enabled_notes(model: Model, result: PropertyResult) -> tuple[str, ...]:
     trace = result.trace
     assert trace is not None
     semantics = Semantics(model)
-    never = NeverEnabled(semantics, trace)
-    moving = never.moving if trace.loops else ()
-    yield from waiting_processes(semantics, trace.states[-1], moving)
     is_goal = missed_goal(model, result)
+    notes = tuple(_disabled_notes(semantics, trace, is_goal))
+    if is_goal is None:
+        return notes
+    since = missed_since(model, result)
+    # A branch that only leads towards the goal is the weaker reason, and the dearer one to find.
+    or_leading_on = result.is_blocked and not notes
+    return (*notes, *branch_notes(semantics, trace, is_goal, since, or_leading_on=or_leading_on))
+
+
+def branch_notes(
+    semantics: Semantics, trace: Trace, is_goal: Goal, since: int, *, or_leading_on: bool
+) -> Iterator[str]:
+    """Yield a note on an `if` that has skipped the way to a goal which is pending `since` a state.
+
+    Example: `finish` would reach the goal in step 2, but `row.owned` is false (since step 1)
+
+    or_leading_on  if no branch reaches the goal at once, look for one that keeps it within reach
+    """
+    branches = UntakenBranches(semantics, trace, is_goal, since)
+    verb = "would reach"
+    if (branch := branches.reaching()) is None and or_leading_on:
+        verb = "would lead to"
+        branch = branches.leading_on()
+    if branch is not None:
+        in_step = "" if branch.number is None else f" in step {branch.number}"
+        changed = f" (since step {branch.since})" if branch.since else ""
+        step = step_name(branch.step)
+        yield f"`{step}` {verb} the goal{in_step}, but {branch.condition}{changed}"
+
+
+def _disabled_notes(semantics: Semantics, trace: Trace, is_goal: Goal | None) -> Iterator[str]:
+    never = NeverEnabled(semantics, trace)
+    yield from waiting_processes(semantics, trace.states[-1], never.moving)
     reaching = [] if is_goal is None else never.reaching(is_goal)
     named, reasons = set[str](), set[str]()
     for steps, what in ((reaching, "would reach the goal"), (never.receiving(), "has a message")):
@@ -132,6 +170,9 @@ def _never_enabled_notes(model: Model, result: PropertyResult) -> Iterator[str]:
         for action, attempt, number in islice(others, _MOST_DISABLED):
             name = call(action.name, action.binders, attempt.arguments)
             why = obstacle(attempt, trace.states[number])
+            is_at_limit = isinstance(attempt.answer, GuardFalse) and attempt.answer.guard.limit
+            if is_at_limit and action.fairness is None:
+                why = "it is at its limit, and without the limit it is still not `fair`"
             if name not in named and why not in reasons:
                 named.add(name)
                 reasons.add(why)

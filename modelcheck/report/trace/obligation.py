@@ -17,7 +17,8 @@ from modelcheck.report.diagnose.blocked import pending_since, predicate
 from modelcheck.report.diagnose.fair_loop import left_out
 from modelcheck.report.diagnose.message import bound_names, violated_obligation
 from modelcheck.report.snippet import Mark
-from modelcheck.report.trace.disabled import blocked_notes, never_enabled_notes
+from modelcheck.report.trace.at_limit import limit_notes
+from modelcheck.report.trace.disabled import blocked_notes, has_waiting_process, never_enabled_notes
 from modelcheck.report.trace.fair_loop import weak_fairness_notes
 from modelcheck.support.diagnostics import listing
 from modelcheck.support.text import visible
@@ -53,12 +54,14 @@ def explain_liveness(
 def missed_goal_notes(
     model: Model, obligation: Obligation | None, result: PropertyResult
 ) -> tuple[str, ...]:
-    """Return notes that explain how a liveness property blocks or livelocks.
+    """Return notes that explain how a goal is missed: it blocks, livelocks or meets a `limit`.
 
     obligation  the violated obligation, if it is known
     """
     trace = result.trace
-    if result.verdict is Verdict.BLOCKS:
+    if result.at_limit is not None:
+        return limit_notes(model, result)
+    if result.is_blocked:
         return blocked_notes(model, result)
     if trace is None or trace.loop is None:
         return ()
@@ -67,9 +70,12 @@ def missed_goal_notes(
     unforced = "would change only ghost variables there, and fairness does not force such a step"
     ghosts = (f"{listing(stuttering)} {unforced}",) if stuttering else ()
     if not trace.loops:
-        since = f", since {listing(idle)} {are}" if idle else ""
-        stays = f"the run may stay in the last state forever{since}"
-        return (stays, *ghosts, *(() if idle else never_enabled_notes(model, result)))
+        stays = "the run may stay in the last state forever"
+        disabled = never_enabled_notes(model, result)
+        if idle and has_waiting_process(model, trace):
+            # An action that could end the wait is seldom what the process was meant to wait for.
+            return (*disabled, f"{stays}; {listing(idle)} could still be taken, but {are}", *ghosts)
+        return (f"{stays}, since {listing(idle)} {are}" if idle else stays, *ghosts, *disabled)
     weak = weak_fairness_notes(result)
     if obligation is not None and (undone := _undone(obligation, result, trace)) is not None:
         return (f"the goal is reached again and again, and step {undone} undoes it", *weak)

@@ -62,9 +62,8 @@ def test_the_states_at_each_limit_are_counted() -> None:
     assert crashing.stats.at_limits == (2, 1, 2)
     assert tuple(each.headline for each in calm.warnings) == (
         "checked only within the limit `next <= MAX`; 211 states reached it",
-        "the failure of `Far` may be a false alarm caused by the limit `next <= MAX`; "
-        "see `modelcheck explain at-limit`",
     )
+    assert calm["Far"].at_limit is not None and calm["Far"].at_limit.limits == ("next <= MAX",)
 
 
 def test_a_failure_away_from_the_edge_is_not_blamed_on_it() -> None:

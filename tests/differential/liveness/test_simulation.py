@@ -181,10 +181,11 @@ def test_a_step_that_outgrows_an_inferred_bound_is_still_enabled() -> None:
     assert outcome["Long"].verdict is Verdict.UNDECIDED
 
 
-def test_a_violation_at_a_limit_is_marked_as_a_possible_false_alarm() -> None:
+def test_a_violation_at_a_limit_is_marked() -> None:
     outcome = outcome_of(GROWS.format(limit="limit len(store.log) < 3"))
     assert outcome["Long"].steps == 3
-    assert [each.id for each in outcome.warnings] == ["at-limit"]
+    at_limit = outcome["Long"].at_limit
+    assert at_limit is not None and at_limit.limits == ("len(store.log) < 3",)
 
 
 def test_an_action_with_weight_zero_is_still_fair() -> None:

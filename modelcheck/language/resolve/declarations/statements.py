@@ -200,7 +200,7 @@ class Statements:
             for name, _ in condition.lets:
                 inner = inner.bind(name, evolve(inner.names[name], ghost=True))
         binds = [stmt.Bind(name, value, span=span) for name, value in condition.lets]
-        limit = " ".join(tested.span.text.split()) if guard.limit else None
+        limit = guard.text if guard.limit else None
         return [stmt.Guard(condition.term, limit, span=span), *binds], inner
 
     def _reject_marker(self, statement: tree.Statement) -> None:

@@ -17,7 +17,6 @@ from modelcheck.engines.reference.replay import replay
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.report.caveats import file_notes
 from modelcheck.report.checks.finding_picture import picture_of_finding
-from modelcheck.report.checks.summary import remarks
 from modelcheck.report.trace.picture.svg import svg
 from modelcheck.report.trace.violation import report
 from tests.cases.language.small import names, small_protocol
@@ -229,32 +228,30 @@ def test_weak_fairness_is_named_and_its_remedy_works() -> None:
     assert searched(LOCK.replace("fair action acquire", "strongly fair action acquire"))
 
 
-def test_retries_up_to_a_limit_are_not_called_a_false_alarm() -> None:
+def test_retries_up_to_a_limit_show_why_they_are_futile() -> None:
     reset = "      break\n    action reset\n      store.epoch := min(store.epoch + 1, 7)\n"
     text = DUEL.replace("      break\n", reset)
-    (note,) = remarks(searched(text), is_brief=True)
-    assert "`fence` was taken 3 times with no fault" in note and "may retry forever" in note
+    assert re.search(r"`fence\(w\d\)` is stopped only by the limit", told(text))
     assert "prepare(w1) `store.epoch == mine` is false (`store.epoch` is 2," in told(text)
 
 
-def test_retries_after_the_blocking_step_count() -> None:
+def test_a_limit_after_the_blocking_step_is_named() -> None:
     text = RETRY.replace("    epoch: 1..2 = 1", "    epoch: 1..2 = 1\n    tries: 0..3 = 0", 1)
     send = "when not server.done\n  limit client.tries < 3\n  client.tries += 1"
     text = text.replace("when not server.done", send)
-    (note,) = remarks(searched(text), is_brief=True)
-    assert "`send` was taken 3 times with no fault" in note
+    assert "`send` is stopped only by the limit `client.tries < 3`" in told(text)
 
 
-def test_work_that_was_done_before_a_futile_loop_is_not_called_a_retry() -> None:
+def test_a_limit_on_other_work_does_not_excuse_a_futile_loop() -> None:
     work = "action write\n  limit client.writes < 2\n  client.writes += 1\n"
     text = RETRY.replace("    epoch: 1..2 = 1", "    epoch: 1..2 = 1\n    writes: 0..2 = 0", 1)
     text = text.replace(
         "fault restart at most 1", f"{work}action restart\n  when client.writes == 2"
     )
-    assert "retry" not in str(remarks(searched(text)))
+    assert searched(text).verdict == "violated" and "limit" not in told(text)
 
 
-def test_one_step_of_each_member_is_not_a_retry() -> None:
+def test_a_limit_on_the_number_of_members_is_named() -> None:
     text = """
 sort Node
 state
@@ -270,11 +267,10 @@ check three
   Node = 3
   expect holds
 """
-    (note,) = remarks(searched(text), is_brief=True)
-    assert "may be a false alarm" in note
+    assert ")` is stopped only by the limit `size(registry.members) < 2`" in told(text)
 
 
-def test_a_limit_that_faults_have_used_up_may_be_a_false_alarm() -> None:
+def test_a_limit_that_faults_have_used_up_decides_nothing() -> None:
     text = """
 state
   cluster
@@ -291,8 +287,7 @@ stops when true
 liveness P
   always eventually cluster.has_leader
 """
-    (note,) = remarks(searched(text), is_brief=True)
-    assert "may be a false alarm" in note
+    assert searched(text).verdict == "undecided" and "may be no bug of the design" in told(text)
 
 
 @pytest.mark.parametrize("engine", ENGINES)

@@ -204,7 +204,9 @@ def test_members_that_wait_for_the_same_share_a_line() -> None:
 
 
 def test_a_deadlock_at_the_end_of_all_processes_says_so() -> None:
-    ended, advice = notes_of(GATE.replace("when gate", "when not gate"), "deadlock")
+    text = GATE.replace("when gate", "when not gate")
+    text = text.replace("eventually gate", "eventually not gate")  # a pending goal would be a hang
+    ended, advice = notes_of(text, "deadlock")
     assert ended == "every process has ended"
     assert "add `stops when ...`" in advice
 

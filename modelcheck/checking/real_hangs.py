@@ -1,0 +1,132 @@
+"""Replaces a counterexample that relies on a `limit` by one that does not, if there is any.
+
+The shortest way to miss a goal is often to use up a limit, and that run hides every longer one. The
+model `with_exits` has no such runs, so one search of it finds the real hangs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from functools import partial
+
+from attrs import evolve
+
+from modelcheck.core.analysis.exits import with_exits, without_exit_flag
+from modelcheck.core.model.model import AlwaysPossible, ExpectHolds, Liveness, Model, Refinement
+from modelcheck.core.results.expectations import foresees, matters, with_results
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
+from modelcheck.core.results.progress import Progress
+from modelcheck.core.results.trace import Trace
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.search import dispatch
+from modelcheck.report.diagnose.blocked import point_of_no_return
+from modelcheck.report.diagnose.fair_loop import with_loop_fairness
+from modelcheck.support.deadline import Deadline
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.stopping import if_time_allows
+
+
+def with_real_hangs(
+    outcome: Outcome, options: SearchOptions, progress: Progress | None, deadline: Deadline
+) -> Outcome:
+    """Settle the marked `liveness` and `always possible` results of a complete search.
+
+    Cost: nothing without such a result, and otherwise one search of at most twice as many states.
+    If that does not finish, the marks stay.
+    """
+    names = [
+        result.name
+        for result in outcome.results
+        if result.at_limit is not None
+        and result.kind != "refines"
+        and (matters(outcome.check, result.name) or result.name in options.until)
+    ]
+    if not (names and outcome.complete):
+        return outcome
+    try:
+        second = _search_with_exits(outcome, names, options, progress, deadline)
+    except SpecError:  # the exits have made the model too large to compile
+        return outcome
+    results = (_settled(outcome, r, second) if r.name in names else r for r in outcome.results)
+    settled = with_results(outcome, tuple(results))
+    if outcome.stats.effort is not None and second.stats.effort is not None:
+        effort = outcome.stats.effort.plus(second.stats.effort)
+        settled = evolve(settled, stats=evolve(outcome.stats, effort=effort))
+    explained = if_time_allows(partial(with_loop_fairness, settled))
+    return settled if explained is None else explained
+
+
+def _search_with_exits(
+    outcome: Outcome,
+    names: Collection[str],
+    options: SearchOptions,
+    progress: Progress | None,
+    deadline: Deadline,
+) -> Outcome:
+    model = outcome.check.model
+    # The safety properties cost little. They stay, so that a loop also closes in their ghosts.
+    kept = (
+        prop
+        for prop in model.properties
+        if prop.name in names or not isinstance(prop, Liveness | AlwaysPossible | Refinement)
+    )
+    # An exit writes no variable of the model, so the inferred bounds of the first search suffice.
+    model = with_exits(evolve(model, properties=tuple(kept), scenarios=(), inferred=()))
+    check = evolve(outcome.check, model=model, expectations=(ExpectHolds(),), resized=None)
+    options = evolve(
+        options, keep_going=True, until=(), traced=tuple(names), shared=None, checkpoint=None
+    )
+    counts = None if progress is None else lambda so_far: progress(evolve(so_far, violated=()))
+    return dispatch.search(check, options, counts, deadline=deadline)
+
+
+def _settled(outcome: Outcome, marked: PropertyResult, second: Outcome) -> PropertyResult:
+    """Return the result to report, given the `second` search, that of the model with exits."""
+    assert marked.at_limit is not None
+    verdict = second[marked.name].verdict
+    if verdict not in VIOLATED:
+        is_only_kind = verdict is Verdict.HOLDS
+        return evolve(marked, at_limit=evolve(marked.at_limit, is_only_kind=is_only_kind))
+    model = outcome.check.model
+    real = _in_model(model, second[marked.name], second.check.model)
+    if marked.is_blocked and real.has_fair_loop:
+        real = if_time_allows(partial(_as_blocked, model, real)) or real
+    # Either kind of counterexample meets an expectation such as `P blocks in 4 steps`.
+    is_real_expected, is_marked_expected = (
+        foresees(outcome.check, result.name, result.steps, result.verdict)
+        for result in (real, marked)
+    )
+    if is_real_expected or not is_marked_expected:
+        return real
+    # If only the lengths differ, the verdict does not rely on the limit.
+    return evolve(marked, at_limit=None) if real.verdict is marked.verdict else marked
+
+
+def _in_model(model: Model, violation: PropertyResult, with_its_exits: Model) -> PropertyResult:
+    """Turn a violation in the model with exits, whose trace takes none, into one in `model`."""
+    own = model.property(violation.name)
+    changed = with_its_exits.property(violation.name)
+    if violation.part is not None and isinstance(own, Liveness) and isinstance(changed, Liveness):
+        lines = zip(own.obligations, changed.obligations, strict=True)
+        part = next(line for line, changed_line in lines if changed_line is violation.part)
+        violation = evolve(violation, part=part)
+    if (trace := violation.trace) is None:
+        return violation
+    actions = {action.name: action for action in model.actions}
+    states = tuple(without_exit_flag(model, state) for state in trace.states)
+    steps = tuple(evolve(step, action=actions[step.action.name]) for step in trace.steps)
+    return evolve(violation, trace=evolve(trace, states=states, steps=steps))
+
+
+def _as_blocked(model: Model, livelock: PropertyResult) -> PropertyResult:
+    """Call a livelock `blocks` if its goal is out of reach within the limits.
+
+    Only an exit has kept that goal within reach, such as that of a client which may send requests
+    for ever. The notes on a livelock would blame that action for not being fair.
+    """
+    trace = livelock.trace
+    if trace is None or (steps := point_of_no_return(model, livelock)) is None:
+        return livelock
+    stem = trace.loop or 0
+    blocked = Trace(trace.states[: stem + 1], trace.steps[:stem], stem)
+    return evolve(livelock, verdict=Verdict.BLOCKS, steps=steps, trace=blocked)

@@ -1,0 +1,121 @@
+"""Marks the counterexamples that may rely on a `limit`: see `PropertyResult.at_limit`.
+
+A counterexample without a mark is one of the design without limits too. So in doubt there is a
+mark, and `checking/real_hangs.py` then looks for a counterexample that needs none.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from functools import partial
+
+from attrs import evolve
+
+from modelcheck.core.model.model import Model
+from modelcheck.core.model.values import State
+from modelcheck.core.results.expectations import matters, with_results
+from modelcheck.core.results.outcome import AtLimit, Outcome, PropertyResult
+from modelcheck.core.results.trace import Trace
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.support.stopping import if_time_allows, poll
+
+_MOST_STATES = 300
+"""The maximum number of states that are explored beyond the end of a trace."""
+
+
+def with_limit_marks(outcome: Outcome) -> Outcome:
+    """Mark the results of a search or simulation, and compare them with the expectations again."""
+
+    def of_result(result: PropertyResult) -> PropertyResult:
+        if result.origin is not None:
+            return marked_run(result)
+        if result.trace is None and not matters(outcome.check, result.name):
+            return result  # a mark would be a guess, and no verdict depends on it
+        return _marked(result, outcome.check.model, outcome.reached_limits)
+
+    results = tuple(map(of_result, outcome.results))
+    return with_results(outcome, results) if any(r.at_limit for r in results) else outcome
+
+
+def marked_run(result: PropertyResult) -> PropertyResult:
+    """Mark a violation that a random run has found, if a limit stops an action at its end."""
+    assert result.origin is not None
+    model = result.origin.model
+    return _marked(result, model, model.limits)
+
+
+def with_stopped_actions(outcome: Outcome) -> Outcome:
+    """Make each mark name the action that is stopped where its trace ends, once it is continued."""
+
+    def of_result(result: PropertyResult) -> PropertyResult:
+        if result.at_limit is None or result.trace is None or not result.is_blocked:
+            return result
+        semantics = Semantics(_without_faults(outcome.check.model))
+        stopped = if_time_allows(partial(_stopped_on_loop, semantics, result.trace))
+        if stopped is None:
+            return result
+        at_limit = evolve(result.at_limit, limits=stopped.limits, action=stopped.action)
+        return evolve(result, at_limit=at_limit)
+
+    return evolve(outcome, results=tuple(map(of_result, outcome.results)))
+
+
+def _marked(result: PropertyResult, model: Model, reached: Collection[str]) -> PropertyResult:
+    """reached  the limits that may have stopped a step; the mark names them all if in doubt"""
+    if not (reached and result.misses_a_goal) or result.kind == "reachable":
+        return result
+    semantics = Semantics(_without_faults(model))
+    suspects = tuple(limit for limit in semantics.model.limits if limit in reached)
+    if not suspects:
+        return result
+    in_doubt = evolve(result, at_limit=AtLimit(suspects))
+    if (trace := result.trace) is None:
+        return in_doubt
+
+    def examined() -> PropertyResult:
+        if result.has_fair_loop:
+            return evolve(result, at_limit=_stopped_on_loop(semantics, trace))
+        return evolve(result, at_limit=_stopped_after(semantics, trace.states[-1], suspects))
+
+    return if_time_allows(examined) or in_doubt
+
+
+def _without_faults(model: Model) -> Model:
+    """A fault need not happen and never counts as a way to a goal, so its limits cause no hang."""
+    return evolve(model, actions=tuple(action for action in model.actions if not action.fault))
+
+
+def _stopped_on_loop(semantics: Semantics, trace: Trace) -> AtLimit | None:
+    """Find an action that a limit stops on the loop of a trace, or else in its last state."""
+    loop = len(trace.steps) if trace.loop is None else trace.loop
+    taken = {step.action.name for step in trace.steps[loop:]}
+    return _stopped_in(semantics, trace.states[loop:], taken)
+
+
+def _stopped_after(semantics: Semantics, start: State, suspects: tuple[str, ...]) -> AtLimit | None:
+    """Find the nearest state after `start` in which a limit stops an action."""
+    states = [start]
+    seen = {start}
+    for state in states:  # breadth first: the list grows during the loop
+        if stopped := _stopped_in(semantics, [state]):
+            return stopped
+        for step in semantics.successors(state):
+            if step.after is not None and step.after not in seen:
+                seen.add(step.after)
+                states.append(step.after)
+        if len(states) > _MOST_STATES:
+            return AtLimit(suspects)
+    return None
+
+
+def _stopped_in(
+    semantics: Semantics, states: Sequence[State], taken: Collection[str] = ()
+) -> AtLimit | None:
+    """Of several stopped actions, the likeliest cause is a fair one that is not `taken` anyway."""
+    actions = sorted(semantics.model.actions, key=lambda a: (a.fairness is None, a.name in taken))
+    for action in actions:
+        for state in states:
+            poll()
+            if limits := semantics.limits_of(action.name, state):
+                return AtLimit(tuple(sorted(limits)), action.name)
+    return None

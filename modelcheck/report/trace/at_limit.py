@@ -1,0 +1,79 @@
+"""Formats the notes under a counterexample that relies on a `limit`.
+
+They replace all other notes: whatever else is disabled at the end of such a run follows from the
+limit, and naming it would blame the wrong action.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+
+from modelcheck.core.model.model import ERROR_KINDS, Model
+from modelcheck.core.results.outcome import AtLimit, PropertyResult, Verdict
+from modelcheck.core.results.trace import Trace
+from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.report.diagnose.blame import blame_values
+from modelcheck.report.diagnose.disabled import GuardFalse, attempts
+from modelcheck.report.trace.cells import call
+from modelcheck.support.diagnostics import listing
+from modelcheck.support.stopping import if_time_allows
+
+
+def limit_notes(model: Model, result: PropertyResult) -> tuple[str, ...]:
+    """Name the limit and the action that it stops, and say what is known beyond this run."""
+    at_limit = result.at_limit
+    assert at_limit is not None
+    limits = listing(at_limit.limits, "or")
+    if at_limit.action is None:
+        stopped = f"the limit {limits} may stop a later step"
+    else:
+        at_end = result.trace and if_time_allows(partial(_stopped, model, result.trace, at_limit))
+        stopped = at_end or f"later, `{at_limit.action}` is stopped only by the limit {limits}"
+    others = (
+        "every counterexample relies on a limit"
+        if at_limit.is_only_kind
+        else "there may also be a counterexample that relies on no limit"
+    )
+    return (f"{stopped}, so this may be no bug of the design", others, _higher(at_limit))
+
+
+def _stopped(model: Model, trace: Trace, at_limit: AtLimit) -> str | None:
+    """Describe the stopped step with its values; None if the trace ends before it is stopped."""
+    semantics = Semantics(model)
+    action = next((action for action in model.actions if action.name == at_limit.action), None)
+    if action is None:  # the model has been edited since the run was recorded
+        return None
+    for state in trace.states[-1 if trace.loop is None else trace.loop :]:
+        for attempt in attempts(semantics, action, state):
+            answer = attempt.answer
+            if isinstance(answer, GuardFalse) and answer.guard.limit:
+                step = call(action.name, action.binders, attempt.arguments)
+                values = blame_values(answer.blame(state))
+                return f"`{step}` is stopped only by the limit `{answer.guard.limit}`{values}"
+    return None
+
+
+def _higher(at_limit: AtLimit) -> str:
+    """Say what a higher limit gives."""
+    explain = "see `modelcheck explain at-limit`"
+    if at_limit.higher is None:
+        return f"try a higher limit; if it is used up too, the design may retry forever; {explain}"
+    parameter, value, result = at_limit.higher
+    setting = f"{parameter} = {value}"
+    option = f"`-D {parameter}={value}`"
+    if result.kind in ERROR_KINDS:
+        return f"with {setting} there is a runtime error ({result.kind}); {option} shows it"
+    if result.is_refuted:
+        return f"with {setting} it fails, and no limit is the cause; {option} shows that run"
+    if result.verdict is Verdict.HOLDS and result.is_pending_at_limit:
+        return f"with {setting} it holds, but endless retries are not excluded"
+    if result.verdict is Verdict.HOLDS:
+        return f"with {setting} it holds, so the limit is too low"
+    assert result.at_limit is not None
+    if set(result.at_limit.limits).isdisjoint(at_limit.limits):
+        other = listing(result.at_limit.limits, "or")
+        return f"with {setting} the limit {other} is used up instead; {explain}"
+    return (
+        f"{setting} is used up too: the design may retry forever, or needless steps may use up "
+        f"any limit; {explain}"
+    )

@@ -1,0 +1,352 @@
+"""A `limit` never decides a hang. The lengths and values are worked out by hand from the models."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+import modelcheck
+from modelcheck.core.results.outcome import Verdict
+from modelcheck.engines.native.options import Hunting, SearchOptions
+from modelcheck.engines.search.hunt import Hunt
+from modelcheck.support.effort import effort_so_far
+from modelcheck.support.limits import Limits
+from tests.command import run
+from tests.loading import load
+from tests.searching import plain_search
+
+from .commands import model, said
+
+pytestmark = pytest.mark.usefixtures("here")
+both_engines = pytest.mark.parametrize("engine", ["reference", "native"])
+
+THREE_CRASHES = ("crash at most 1", "crash at most 3")
+AT_THE_LIMIT = "Finishes blocks after 6 steps at the limit `group.epoch < MAX`"
+
+
+# --- the verdict -----------------------------------------------------------------------
+
+
+@both_engines
+def test_a_correct_design_that_uses_up_its_limit_is_undecided(engine: str) -> None:
+    code, output = said(model("failover", THREE_CRASHES), engine=engine)
+    assert code == 3 and output.startswith(f"UNDECIDED correct {AT_THE_LIMIT} step ")
+    assert "`elect` is stopped only by the limit `group.epoch < MAX` (`group.epoch` is 3)" in output
+    assert "every counterexample relies on a limit" in output
+    assert "with MAX = 4 it holds, so the limit is too low" in output
+    assert "`work`" not in output
+
+
+@both_engines
+def test_a_used_up_limit_hides_no_longer_hang(engine: str) -> None:
+    code, output = said(model("hidden_hang"), engine=engine)
+    assert code == 1 and "limit" not in output
+    assert "Finishes blocks after 6 steps, CanFinish fails after 6 steps" in output
+    repaired = model("hidden_hang", ("node.job := Orphaned", "node.job := Locked"))
+    assert said(repaired, engine=engine)[0] == 3
+
+
+@both_engines
+def test_a_used_up_limit_hides_no_livelock(engine: str) -> None:
+    code, output = said(model("hidden_livelock"), engine=engine)
+    assert code == 1 and "Finishes livelocks" in output and "limit" not in output
+    assert "`finish` is enabled again and again but never taken" in output
+
+
+@both_engines
+def test_a_loop_through_a_full_queue_is_real(engine: str) -> None:
+    code, output = said(model("full_queue"), engine=engine)
+    assert code == 1 and "Finishes livelocks" in output and "limit" not in output
+
+
+@both_engines
+def test_an_endless_retry_never_passes_and_stays_testable(engine: str) -> None:
+    code, output = said(model("endless_retry"), engine=engine)
+    finding = "Stored blocks after 1 step at the limit `client.attempts < TRIES`"
+    assert code == 3 and f"UNDECIDED bug {finding}" in output
+    assert "TRIES = 7 is used up too" in output
+    assert f"XFAIL kept_bug {finding}" in output
+
+
+@pytest.mark.parametrize(
+    ("expected", "code"),
+    [("holds", 3), ("livelocks", 3), ("fails", 0), ("blocks in 6 steps", 0),
+     ("blocks in 5 steps", 1)],
+)  # fmt: skip
+def test_a_run_at_a_limit_refutes_no_expected_verdict(expected: str, code: int) -> None:
+    text = model("failover", THREE_CRASHES, ("expect holds", f"expect Finishes {expected}"))
+    actual, output = said(text)
+    assert actual == code and ("is stopped only by the limit" in output) == (code != 0)
+
+
+@pytest.mark.parametrize(
+    ("name", "expected", "is_at_limit"),
+    [
+        ("hidden_hang", "blocks in 4 steps", False),  # a real hang blocks too
+        ("hidden_hang", "blocks in 6 steps", False),
+        ("hidden_livelock", "blocks", True),
+        ("hidden_livelock", "livelocks", False),
+    ],
+)
+def test_either_kind_of_counterexample_meets_an_expectation(
+    name: str, expected: str, is_at_limit: bool
+) -> None:
+    code, output = said(model(name, ("expect holds", f"expect Finishes {expected}")))
+    assert code == 0 and ("at the limit" in output) == is_at_limit
+
+
+REQUESTS = """\
+protocol Requests
+state
+  server
+    up: bool = true
+    notices: 0..2 = 0
+    done: bool = false
+  client
+    sent: 0..1 = 0
+action send
+  limit client.sent < 1
+  client.sent += 1
+fault crash at most 1
+  server.up := false
+fair action notice
+  when not server.up and server.notices < 2
+  server.notices += 1
+fair action finish
+  when server.up
+  server.done := true
+stops when true
+liveness Finishes
+  eventually server.done
+check small
+  expect holds
+"""
+
+
+@both_engines
+def test_a_real_hang_beside_a_limited_client_blocks_at_its_point_of_no_return(engine: str) -> None:
+    """With its exit, `send` keeps the goal within reach. The fair run idles only after step 3."""
+    code, output = said(REQUESTS, engine=engine)
+    assert code == 1 and "Finishes blocks after 1 step " in output
+    assert "`server.up` is false" in output and "fair" not in output and "limit" not in output
+
+
+def test_a_second_search_that_does_not_finish_decides_nothing() -> None:
+    check = load(model("failover", THREE_CRASHES))["correct"]
+    states = plain_search(check, engine="reference").stats.distinct
+    outcome = plain_search(check, Limits(states=states + 1), engine="reference")
+    at_limit = outcome["Finishes"].at_limit
+    assert outcome.complete and outcome.as_expected is None
+    assert at_limit is not None and not at_limit.is_only_kind
+
+
+def test_a_mark_stays_if_no_time_is_left_to_examine_the_run(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr("modelcheck.engines.search.limit_marks.if_time_allows", lambda _: None)
+    check = load(model("failover", THREE_CRASHES))["correct"]
+    assert plain_search(check, engine="reference").as_expected is None
+
+
+def test_the_liveness_of_a_refinement_is_undecided_at_a_limit() -> None:
+    Path("abstract.model").write_text(
+        "protocol Abstract\nstate\n  job\n    done: bool = false\n"
+        "fair action finish\n  job.done := true\nstops when job.done\n"
+        "liveness Done\n  eventually job.done\n",
+        "utf-8",
+    )
+    text = model(
+        "failover",
+        THREE_CRASHES,
+        ("param MAX", 'import "./abstract.model" (Abstract)\nparam MAX'),
+        (
+            "liveness Finishes\n  eventually group.done",
+            "refines Abstract with (job.done = group.done) and its liveness",
+        ),
+    )
+    code, output = said(text)
+    assert code == 3 and "`elect` is stopped only by the limit" in output
+
+
+# --- the cost --------------------------------------------------------------------------
+
+AWAY_FROM_THE_LIMIT = model(
+    "failover",
+    ("MAX: int = 3", "MAX: int = 1"),
+    ("fault crash at most 1\n  when group.has_leader", "action resign\n  when group.done"),
+)
+"""It holds, and `elect` meets its limit once the work is done."""
+
+
+@both_engines
+@pytest.mark.parametrize("verdict", ["holds", "violated"])
+def test_a_verdict_away_from_every_limit_takes_one_search(verdict: str, engine: str) -> None:
+    text = AWAY_FROM_THE_LIMIT
+    if verdict == "violated":
+        text = text.replace("fair action work", "action work")
+    before = effort_so_far()
+    outcome = plain_search(load(text)["correct"], engine=engine)
+    assert outcome.verdict == verdict and outcome.reached_limits
+    assert effort_so_far().since(before).searches == 1
+
+
+# --- higher limits ---------------------------------------------------------------------
+
+IN_A_MODULE = """\
+protocol Tickets
+param FAILURES: int = 2
+param TICKETS: int = 2
+template Counter(MOST: int)
+  state
+    store
+      value: int = 0
+  operation advance()
+    limit store.value < MOST
+    store.value += 1
+use Counter(MOST = TICKETS) as counter
+state
+  node
+    leads: bool = false
+fair action elect
+  when not node.leads
+  counter.advance()
+  node.leads := true
+fault crash at most FAILURES
+  when node.leads
+  node.leads := false
+stops when node.leads
+liveness Elects
+  always eventually node.leads
+check small
+  expect holds
+"""
+
+
+@pytest.mark.parametrize(
+    ("text", "note"),
+    [
+        (model("failover", ("at most 1", "at most 4")), "with MAX = 5 it holds, so"),
+        (model("failover", ("at most 1", "at most 7")), "MAX = 7 is used up too"),
+        (model("used_up_terms"), "try a higher limit"),
+        (IN_A_MODULE, "with TICKETS = 3 it holds"),
+        (
+            model("failover", THREE_CRASHES, ("not group.done\n", "group.epoch < 4\n")),
+            "with MAX = 4 it fails, and no limit is the cause; `-D MAX=4` shows that run",
+        ),
+        (
+            model("failover", THREE_CRASHES, ("epoch: int", "epoch: 0..3")),
+            "with MAX = 4 there is a runtime error (range)",
+        ),
+        (
+            model("failover", THREE_CRASHES, ("< MAX\n", "< MAX\n  limit group.epoch < 3\n")),
+            "with MAX = 7 the limit `group.epoch < 3` is used up instead",
+        ),
+    ],
+    ids=["by two", "used up", "no parameter", "module", "fails", "error", "another limit"],
+)
+def test_a_note_says_what_a_higher_limit_gives_and_the_verdict_stays(text: str, note: str) -> None:
+    code, output = said(text)
+    assert code == 3 and note in output
+
+
+# --- other commands and formats --------------------------------------------------------
+
+
+def test_grow_has_no_verdict_where_the_limit_is_used_up() -> None:
+    text = model("failover", ("MAX: int = 3", "MAX: int = 2"))
+    text += "\naxiom Small\n  MAX <= 2\n"  # so that the instances run out before the time does
+    code, output = said(text, "check --grow 600")
+    assert code == 0 and "FAILS" not in output
+    assert "MAX = 2, crash = 2 or larger: Finishes blocks after 4 steps at the limit" in output
+
+
+@pytest.mark.nightly
+def test_the_fault_tolerance_of_an_audit_names_the_limit() -> None:
+    output = said(model("failover"), "audit", engine=None)[1]
+    assert "with crash = 3, it blocks after 6 steps at the limit `group.epoch < MAX`" in output
+    document = json.loads(run("audit", "m.model", "--format", "json").out)
+    assert '"at_limit": {"limits": ["group.epoch < MAX"]' in json.dumps(document)
+
+
+def test_a_simulation_is_undecided_at_a_limit() -> None:
+    code, output = said(model("failover", THREE_CRASHES), "simulate", engine=None)
+    assert code == 3 and "at the limit `group.epoch < MAX`" in output
+    assert "`elect` is stopped only by the limit" in output
+
+
+def test_a_random_run_at_a_limit_does_not_end_a_search() -> None:
+    check = load(model("failover", THREE_CRASHES, ("expect holds", "expect Finishes fails")))
+    hunt = Hunt(check["correct"], SearchOptions(), Hunting(after=0, runs=500), None)
+    hunt.beside(lambda progress: plain_search(check["correct"], progress=progress))
+    assert [result.name for result in hunt.found] == ["Finishes"] and hunt.met() == []
+
+
+def test_a_run_at_a_limit_is_no_cause_of_a_failure() -> None:
+    """Crashes alone orphan the job. Resignations alone only use up the terms."""
+    resign = "fault resign at most 2\n  when node.leads\n  node.leads := false\n\nstops when"
+    Path("m.model").write_text(model("hidden_hang", ("stops when", resign)), "utf-8")
+    result = modelcheck.check("m.model", "small", engine="reference")
+    assert result.causes and all(causes.is_complete for causes in result.causes)
+    assert {cause.faults for causes in result.causes for cause in causes.found} == {("crash",)}
+
+
+def test_a_real_hang_leads_the_report_before_a_shorter_run_at_a_limit() -> None:
+    elects = "liveness Elects\n  always eventually node.leads\n\ncheck small"
+    code, output = said(model("hidden_hang", ("check small", elects)))
+    assert code == 1 and "violated[liveness]: Finishes blocks after step 6 " in output
+
+
+def test_every_format_names_the_limit_and_the_stopped_action() -> None:
+    text = model("failover", THREE_CRASHES)
+    said(text, "check --sarif out.sarif --junit out.xml")
+    said(text, "trace correct --html out.html --svg out.svg")
+    for name in ("out.sarif", "out.xml", "out.html"):
+        assert "is stopped only by the limit" in Path(name).read_text("utf-8"), name
+        assert "with MAX = 4 it holds" in Path(name).read_text("utf-8"), name
+    assert "at the limit" in Path("out.svg").read_text("utf-8")
+    results = json.loads(Path("out.sarif").read_text("utf-8"))["runs"][0]["results"]
+    assert [result["ruleId"] for result in results] == ["not-decided", "at-limit"]
+
+    document = json.loads(run("check", "m.model", "--format", "json", "--engine", "reference").out)
+    (check,) = document["files"][0]["checks"]
+    assert (check["verdict"], check["as_expected"]) == ("undecided", None)
+    higher = {"parameter": "MAX", "value": 4, "name": "Finishes", "verdict": "holds"}
+    assert check["properties"][0]["at_limit"] == {
+        "limits": ["group.epoch < MAX"],
+        "action": "elect",
+        "only_kind": True,
+        "higher": higher | {"used_up": False, "pending": False},
+    }
+
+
+def test_a_cell_of_a_matrix_says_that_it_is_at_a_limit() -> None:
+    text = model("endless_retry", ("check repaired", "axis refreshes\n\ncheck repaired"))
+    code, output = said(text.partition("check bug")[0], "matrix", engine=None)
+    assert code == 3 and "Stored blocks, 1, at a limit" in output
+
+
+@pytest.mark.parametrize(
+    ("name", "expected", "verdict"),
+    [("failover", "blocks", Verdict.BLOCKS), ("hidden_livelock", "livelocks", Verdict.LIVELOCKS)],
+)
+def test_either_kind_of_run_is_recorded_and_replayed(
+    name: str, expected: str, verdict: Verdict
+) -> None:
+    text = model(name, ("expect holds", f"expect Finishes {expected}"))
+    assert said(text.replace(*THREE_CRASHES), "record", engine=None)[0] == 0
+    (record,) = Path("counterexamples").rglob("*.json")
+    assert json.loads(record.read_text("utf-8"))["findings"][0]["verdict"] == verdict.value
+    assert run("replay", "counterexamples").code == 0
+    (page,) = Path("counterexamples").glob("m/*.md")
+    assert ("at the limit" in page.read_text("utf-8")) == (name == "failover")
+
+
+def test_a_recorded_hang_is_gone_if_only_a_limit_still_causes_it() -> None:
+    text = model("failover", THREE_CRASHES, ("expect holds", "expect Finishes blocks"))
+    text = text.replace("stops when group.done", "stops when true")
+    assert said(text.replace("limit group", "when group"), "record", engine=None)[0] == 0
+    Path("m.model").write_text(text, "utf-8")
+    replayed = run("replay", "counterexamples")
+    assert replayed.code == 1 and "now blocks only at a limit" in replayed.out

@@ -1,0 +1,123 @@
+"""The notes under a hang name its reason, and give no advice that would hide it."""
+
+from __future__ import annotations
+
+import pytest
+
+from .commands import model, said
+
+pytestmark = pytest.mark.usefixtures("here")
+
+SKIPPED = "`finish` would reach the goal in step 2, but `row.owned` is false (since step 1)"
+ADVICE = "add `stops when ...`"
+
+
+@pytest.mark.parametrize("engine", ["reference", "native"])
+@pytest.mark.parametrize("command", ["trace small Finishes", "trace small deadlock"])
+def test_an_if_that_skips_the_write_to_the_goal_is_named(command: str, engine: str) -> None:
+    assert SKIPPED in said(model("skipped_write"), command, engine)[1]
+
+
+def test_an_if_that_skips_all_updates_is_named_although_its_step_is_in_no_trace() -> None:
+    text = model("skipped_write", ("  worker.running := false\n", ""))
+    note = "`finish` would reach the goal, but `row.owned` is false (since step 1)"
+    assert note in said(text, "trace small Finishes")[1]
+
+
+def test_an_if_that_skips_a_write_on_the_way_to_the_goal_is_named() -> None:
+    text = model(
+        "skipped_write",
+        ("    running: bool = true\n", "    running: bool = true\n    queued: 0..1 = 0\n"),
+        (
+            "    row.done := true\n",
+            "    worker.queued := 1\n\nfair action flush\n  row.done := worker.queued == 1\n",
+        ),
+    )
+    assert SKIPPED.replace("reach", "lead to") in said(text, "trace small Finishes")[1]
+
+
+def test_an_if_that_has_nothing_to_do_with_the_goal_is_not_named() -> None:
+    text = model(
+        "skipped_write",
+        ("    running: bool = true\n", "    running: bool = true\n    logged: bool = false\n"),
+        ("    row.done := true\n", "    worker.logged := true\n"),
+    )
+    assert "row.owned" not in said(text, "trace small Finishes")[1].partition("violated[")[2]
+
+
+LOST_WAKEUP = """\
+protocol Wakeup
+state
+  cell
+    ready: bool = false
+    waiting: bool = false
+    signalled: bool = false
+fair process consumer
+  action look
+    let was_ready = cell.ready
+  if not was_ready
+    action enqueue
+      cell.waiting := true
+    action wake
+      when cell.signalled
+fair process producer
+  action publish
+    cell.ready := true
+    cell.signalled := cell.waiting
+check small
+  expect holds
+"""
+ENDS = "liveness Ends\n  eventually consumer at end\n"
+SHUTDOWN = "action shut_down\n  cell.signalled := true\n"
+
+
+def test_a_process_that_waits_for_ever_is_named_before_an_action_that_is_not_fair() -> None:
+    output = said(f"{LOST_WAKEUP}{SHUTDOWN}{ENDS}stops when true\n")[1]
+    notes = output.partition("= note: ")[2]
+    assert notes.startswith("consumer waits at `wake`, because `cell.signalled` is false")
+    assert "since `shut_down`" not in notes and "`shut_down` could still be taken" in notes
+
+
+def test_a_process_that_only_lacks_fairness_is_not_said_to_wait() -> None:
+    text = LOST_WAKEUP.replace("fair process consumer", "process consumer")
+    text = text.replace("when cell.signalled", "when cell.ready")
+    output = said(f"{text}{ENDS}stops when true\n")[1]
+    assert "since `look` is not `fair`" in output and "waits at" not in output
+
+
+def test_a_process_that_hangs_does_not_get_the_advice_to_stop_there() -> None:
+    text = f"{LOST_WAKEUP}action idle\n  when consumer at end\n  cell.ready := not cell.ready\n"
+    output = said(text)[1]
+    assert "consumer waits at `wake`" in output and ADVICE not in output
+
+
+def test_a_pending_goal_does_not_get_the_advice_to_stop_there() -> None:
+    text = model(
+        "skipped_write",
+        ("stops when row.done", "action idle\n  when row.done\n  row.owned := not row.owned"),
+    )
+    output = said(text)[1]
+    assert "the goal of `Finishes` is still pending" in output and ADVICE not in output
+
+
+@pytest.mark.parametrize("goal", ["eventually row.done", "eventually worker.running"])
+def test_an_end_with_no_pending_goal_gets_the_advice(goal: str) -> None:
+    text = model("skipped_write", ("stops when row.done\n", ""), ("eventually row.done", goal))
+    assert ADVICE in said(text, "check --faults none")[1]
+
+
+def test_a_server_that_waits_for_its_next_request_gets_the_advice() -> None:
+    text = """\
+protocol Idle
+state
+  queue
+    jobs: 0..1 = 1
+process server
+  loop
+    action serve
+      when queue.jobs > 0
+      queue.jobs -= 1
+check small
+  expect holds
+"""
+    assert ADVICE in said(text)[1]
