@@ -54,7 +54,7 @@ TOPICS: Final = (
     ),
     Topic("fairness", "Which actions should be fair?", "fair, starvation"),
     Topic("bounds", "How do I choose bounds?", "limit, size, instance, infinite, unbounded"),
-    Topic("false-alarm", "Why does a limit make my liveness property fail?", "rebalance"),
+    Topic("election", "How do I model an election that is live?", "split vote, rebalance"),
     Topic(
         "rounds",
         "May I let round numbers wrap around?",

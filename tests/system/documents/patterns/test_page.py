@@ -61,8 +61,8 @@ def test_the_checks_of_a_pattern_come_out_as_expected(topic: str, tmp_path: Path
         ),
         ("retry", "strongly fair", "fair", "correct", "AtLeastOnce livelocks"),
         ("fairness", "strongly fair", "fair", "correct", "EveryoneGetsIt livelocks"),
-        ("false-alarm", "MAX = 4 ", "MAX = 2 ", "correct", "Finishes blocks"),
-        ("false-alarm", "timeout at most 1", "timeout at most 3", "correct", "Finishes blocks"),
+        ("election", "MAX = 4 ", "MAX = 2 ", "correct", "Elects blocks"),
+        ("election", "timeout at most 1", "timeout at most 3", "correct", "Elects blocks"),
         ("bounds", "limit service", "when service", "large_enough", "deadlock"),
         (
             "bounds",
