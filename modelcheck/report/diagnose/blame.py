@@ -130,7 +130,7 @@ def blame_values(why: Blame, known: Iterable[str] = ()) -> str:
         for part in why.parts
         if part.span != why.span and part.span.text not in known
     ]
-    return f" ({', '.join(dict.fromkeys(values))})" if values else ""
+    return f" ({', '.join(values)})" if values else ""
 
 
 def quoted(span: Span) -> str:

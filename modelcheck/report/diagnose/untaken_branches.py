@@ -38,6 +38,7 @@ class UntakenBranch(NamedTuple):
     condition  its value in words: "`row.owned` is false"
     since      the step that gave it that value; 0 if it has had it from the start
     after      the state to which the other branch leads
+    is_else    true if the condition was true
     is_fixed   true if the condition is the same in every step, like a parameter or `rule name`
     """
 
@@ -46,6 +47,7 @@ class UntakenBranch(NamedTuple):
     condition: str
     since: int
     after: State
+    is_else: bool
     is_fixed: bool
 
 
@@ -58,9 +60,13 @@ class UntakenBranches:
         self._is_goal = is_goal
         self._branches = list(islice(self._all_since(since), _MOST_BRANCHES))
 
-    def reaching(self) -> UntakenBranch | None:
-        """Return a branch that would have made the goal true."""
-        return next((branch for branch in self._branches if self._is_goal(branch.after)), None)
+    def reaching(self, *, or_else: bool) -> UntakenBranch | None:
+        """Return a branch of a false `if` that would have made the goal true.
+
+        or_else  also consider the `else` of a true `if`, which is often only the error path
+        """
+        branches = (branch for branch in self._branches if or_else or not branch.is_else)
+        return next((branch for branch in branches if self._is_goal(branch.after)), None)
 
     def leading_on(self) -> UntakenBranch | None:
         """Return a branch after which actions lead to the goal. Ask only if it is out of reach."""
@@ -81,7 +87,9 @@ class UntakenBranches:
                 if after is not None and (text := skipped.text(step, condition)):
                     changed = self._since(condition, before)
                     is_fixed = not (variables_read(condition.term) or names_read(condition.term))
-                    yield UntakenBranch(step, number, text, changed, after, is_fixed)
+                    yield UntakenBranch(
+                        step, number, text, changed, after, condition.value, is_fixed
+                    )
 
     def _steps(self, since: int) -> Iterator[tuple[Step, int | None]]:
         """A step whose `if` skips all its updates changes nothing, and so is in no trace."""

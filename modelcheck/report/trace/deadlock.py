@@ -102,7 +102,7 @@ def _skipped_branch(
     """Yield a note on an `if` that has kept the run from a pending goal."""
     if pending is not None:
         yield from branch_notes(
-            semantics, trace, pending.is_goal, pending.since, or_leading_on=False
+            semantics, trace, pending.is_goal, pending.since, is_last_resort=False
         )
 
 

@@ -133,23 +133,23 @@ def _never_enabled_notes(model: Model, result: PropertyResult) -> tuple[str, ...
     if is_goal is None:
         return notes
     since = missed_since(model, result)
-    # A branch that only leads towards the goal is the weaker reason, and the dearer one to find.
-    or_leading_on = result.is_blocked and not notes
-    return (*notes, *branch_notes(semantics, trace, is_goal, since, or_leading_on=or_leading_on))
+    is_last_resort = result.is_blocked and not notes
+    return (*notes, *branch_notes(semantics, trace, is_goal, since, is_last_resort=is_last_resort))
 
 
 def branch_notes(
-    semantics: Semantics, trace: Trace, is_goal: Goal, since: int, *, or_leading_on: bool
+    semantics: Semantics, trace: Trace, is_goal: Goal, since: int, *, is_last_resort: bool
 ) -> Iterator[str]:
     """Yield a note on an `if` that has skipped the way to a goal which is pending `since` a state.
 
     Example: `finish` would reach the goal in step 2, but `row.owned` is false (since step 1)
 
-    or_leading_on  if no branch reaches the goal at once, look for one that keeps it within reach
+    is_last_resort  true if a blocked goal has no other reason. Then weaker ones count too: an
+                    untaken `else`, and a branch that only keeps the goal within reach
     """
     branches = UntakenBranches(semantics, trace, is_goal, since)
     verb = "would reach"
-    if (branch := branches.reaching()) is None and or_leading_on:
+    if (branch := branches.reaching(or_else=is_last_resort)) is None and is_last_resort:
         verb = "would lead to"
         branch = branches.leading_on()
     if branch is not None:

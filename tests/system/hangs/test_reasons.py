@@ -45,6 +45,15 @@ def test_an_if_that_has_nothing_to_do_with_the_goal_is_not_named() -> None:
     assert "row.owned" not in said(text, "trace small Finishes")[1].partition("violated[")[2]
 
 
+def test_an_untaken_else_is_named_only_if_there_is_no_other_reason() -> None:
+    branches = "  if not row.owned\n    row.owned := false\n  else\n"
+    text = model("skipped_write", ("  if row.owned\n", branches))
+    assert "`finish` would reach the goal in step 2" in said(text, "trace small Finishes")[1]
+    text += "fair action sweep\n  when row.owned\n  row.done := true\n"
+    output = said(text, "trace small Finishes")[1]
+    assert "`sweep` would reach the goal" in output and "`finish` would" not in output
+
+
 LOST_WAKEUP = """\
 protocol Wakeup
 state
