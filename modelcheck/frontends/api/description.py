@@ -28,6 +28,7 @@ from modelcheck.language.loading.file import File, LoadedCheck
 from modelcheck.report import snippet
 from modelcheck.report.caveats import file_notes
 from modelcheck.report.checks.finding_picture import picture_of_finding
+from modelcheck.report.checks.search_notes import search_notes
 from modelcheck.report.checks.report import check_report, simulation_report
 from modelcheck.report.checks.words import leading_run, unexpected_violations
 from modelcheck.report.reports import Report, ReportOptions, ShownRuns
@@ -128,7 +129,8 @@ def _outcome_picture(outcome: Outcome) -> str | None:
     if not (fails_as_expected(outcome) or unexpected_violations(outcome)):
         return None
     subtitle = f"{XFAIL if outcome else outcome.status.name}  {outcome.check.name}"
-    return svg(picture_of_finding(run.outcome.check, run.result), subtitle)
+    drawn = picture_of_finding(run.outcome.check, run.result)
+    return svg(drawn, subtitle, notes=search_notes(outcome, run))
 
 
 def _file_text(result: FileResult, width: int) -> str:

@@ -28,6 +28,7 @@ from modelcheck.report.caveats import caveat_phrases
 from modelcheck.report.checks import matrix as tables
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.replay import NOT_SEARCHED, picture_of_departure
+from modelcheck.report.checks.search_notes import search_notes
 from modelcheck.report.diagnose.proof_variables import with_proof_variables
 from modelcheck.report.diagnose.replay import Departure, Opened
 from modelcheck.report.trace.cells import Lane, Slot, merged_lanes, shown_lanes, step_name
@@ -78,18 +79,22 @@ def finding_document(
 
 def found_document(
     file: File,
+    outcome: Outcome,
     run: FoundRun,
-    status: Status,
     *,
     only: Collection[str] = (),
     next_steps: bool = False,
 ) -> Document:
-    """Do as `finding_document` does. The title says if the run was found by disabling faults."""
+    """Do as `finding_document` does, for a run of a check's `outcome`, with the search's notes.
+
+    The title says if the run was found by disabling faults.
+    """
     check = run.outcome.check
+    status = outcome.status
     document = finding_document(file, check, run.result, status, only=only, next_steps=next_steps)
     if run.cause is not None:
         document["title"] += " with no fault"
-    return document
+    return document | {"warnings": search_notes(outcome, run)}
 
 
 def record_document(
@@ -317,6 +322,7 @@ def _cell(matrix: Matrix, cell: Cell, outcome: Outcome) -> Document:
     own = here.phrases().values()
     changes = ([new for new in place.phrases().values() if new not in own] for place in holding)
     picture = result.trace and picture_of_finding(cell.check, result)
+    notes = search_notes(outcome, FoundRun(outcome, result))
     return entry | {
         "check": cell.check.name,
         "property": result.name,
@@ -324,5 +330,5 @@ def _cell(matrix: Matrix, cell: Cell, outcome: Outcome) -> Document:
         "about": prose(cell.check.doc if cell.named else None),
         "repairs": [change[0] for change in changes if len(change) == 1],
         "has_undecided_neighbour": _has_undecided_neighbour(matrix, cell),
-        "svgs": [svg(picture, str(here), None)] if picture else [],
+        "svgs": [svg(picture, str(here), None, notes=notes)] if picture else [],
     }

@@ -201,6 +201,8 @@ class Website:
             trace = None if found is None else found.result.trace
             if trace is None or not outcome:  # otherwise it would repeat the title
                 notes = summary.standalone_notes(outcome, in_full=True)
+                if trace is not None:  # the page of a trace has the `search_notes` already
+                    notes = [note for note in notes if note not in summary.remarks(outcome)]
                 live["verdict"] = "\n".join([summary.result_text(outcome), *notes])
             # The trace belongs to the model that was searched.
             searched = outcome.check if found is None else found.outcome.check
@@ -208,7 +210,7 @@ class Website:
             if found is not None and trace is not None:
                 live["start"] = _initial_choices(check.model, trace)
                 found = evolve(found, outcome=evolve(found.outcome, check=check))
-                return found_document(file, found, outcome.status, next_steps=True)
+                return found_document(file, outcome, found, next_steps=True)
             heading = {
                 "title": words.run_title(found) if found else f"{check.name}: {outcome.verdict}",
                 "status": status_word(outcome.status, check, found.result if found else None),

@@ -125,7 +125,7 @@ def with_pages(
     pages = []
     for run in runs:
         again = command(run.result.name) + ("" if run.cause is None else " --faults none")
-        pages.append(found_document(file, run, outcome.status) | {"command": again})
+        pages.append(found_document(file, outcome, run) | {"command": again})
     return evolve(report, about=check.doc or "", pages=tuple(pages))
 
 

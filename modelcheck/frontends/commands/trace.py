@@ -21,6 +21,7 @@ from modelcheck.report.caveats import caveat_data
 from modelcheck.report.checks import json_output, summary, words
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.report import leading_paragraphs, traces
+from modelcheck.report.checks.search_notes import search_notes
 from modelcheck.report.diagnose.why_not import unknown_property
 from modelcheck.report.status import INDENT
 from modelcheck.report.trace.picture.data import Picture
@@ -114,13 +115,14 @@ class Tracing:
         if self.svg:
             picture = self._picture(traced[0], summarised=True)
             subtitle = f"{called} {check.name}  {self.options.settings.excluding_faults()}".rstrip()
-            write_file(self.svg, svg(picture, subtitle, self.theme, fold=not self.full))
+            notes = search_notes(outcome, traced[0])
+            write_file(
+                self.svg, svg(picture, subtitle, self.theme, fold=not self.full, notes=notes)
+            )
         if self.html:
             name = traced[0].result.name if traced[0].cause is None else ""
             command = self.options.command(called, check.name, name, "browse")
-            document = found_document(
-                file, traced[0], outcome.status, only=self.only, next_steps=True
-            )
+            document = found_document(file, outcome, traced[0], only=self.only, next_steps=True)
             write_file(self.html, page({**document, "command": command}))
         paths = " and ".join(path.as_posix() for path in (self.svg, self.html) if path)
         self.out.say(f"wrote {visible(paths)}: {words.run_title(traced[0])}")

@@ -125,7 +125,10 @@ class TracingRecords(Tracing):
                 self.out.say_apart(mermaid(picture))
             if self.svg:
                 subtitle = f"{shipped.called(file.path)} {check.name}"
-                write_file(self.svg, svg(picture, subtitle, self.theme, fold=not self.full))
+                is_unconfirmed = not isinstance(result, Departure) and result.misses_a_goal
+                notes = [NOT_SEARCHED] if is_unconfirmed else []
+                drawn = svg(picture, subtitle, self.theme, fold=not self.full, notes=notes)
+                write_file(self.svg, drawn)
         if self.html:
             document = record_document(file, opened, only=self.only, next_steps=True)
             command = command_line(["modelcheck", "browse", *arguments])

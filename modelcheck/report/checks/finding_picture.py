@@ -22,7 +22,6 @@ from modelcheck.core.results.outcome import VIOLATED, PropertyResult
 from modelcheck.report.checks import words
 from modelcheck.report.diagnose.blame import quoted
 from modelcheck.report.diagnose.timeline import Timeline
-from modelcheck.report.reasons import reason_text
 from modelcheck.report.snippet import Mark
 from modelcheck.report.trace import timeline
 from modelcheck.report.trace.deciding import deciding_of
@@ -34,7 +33,7 @@ from modelcheck.report.trace.picture.data import (
     Picture,
     SourceLine,
 )
-from modelcheck.report.trace.violation import abstract_of, explained, timeline_of
+from modelcheck.report.trace.violation import abstract_of, explained, footers_of, timeline_of
 from modelcheck.support.source import Source
 from modelcheck.support.text import prose, visible
 
@@ -116,8 +115,8 @@ def _finding(model: Model, result: PropertyResult) -> Finding:
     if explanation.message and not explanation.marks and explanation.use:
         doc = ""  # without the property's source below it, it would read as a claim about this run
     lines, inner = _lines(explanation.marks)
-    reasons = result.failure.reason if result.failure else None, reason_text(result.reason)
-    notes = [*filter(None, reasons), *inner, *explanation.notes]
+    error = [result.failure.reason] if result.failure else []
+    notes = [*error, *inner, *(text for _, text in footers_of(explanation, result))]
     kept = tuple(visible(note) for note in notes)
     return Finding(
         words.finding(result),

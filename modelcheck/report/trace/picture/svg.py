@@ -60,18 +60,26 @@ def style(theme: Theme = "auto") -> str:
     return f"{colours}\n{rules}"
 
 
-def svg(picture: Picture, subtitle: str, theme: Theme | None = "auto", *, fold: bool = True) -> str:
+def svg(
+    picture: Picture,
+    subtitle: str,
+    theme: Theme | None = "auto",
+    *,
+    fold: bool = True,
+    notes: Sequence[str] = (),
+) -> str:
     """Render a trace's picture, with its verdict and legend, as an SVG document.
 
     theme  if None, no style sheet is included: the surrounding page must provide it
     fold   whether quiet stretches of a long trace are folded, and long rows are cut
+    notes  about the search that found the trace; they follow the notes of the violation
     """
     finding = picture.finding
     assert finding is not None
     document = _Document(Layout(picture, fold=fold), cuts_rows=fold)
     document.add_heading(finding, subtitle)
     document.add_diagram()
-    document.add_finding(finding)
+    document.add_finding(finding, notes)
     document.add_legend()
     steps = "; ".join(f"{row.number} {truncated(row.text, 80)}" for row in picture.rows[1:])
     about = f"<title>{escape(finding.title)}</title><desc>{escape(steps)}</desc>"
@@ -211,14 +219,14 @@ class _Document:
             )
         return markup
 
-    def add_finding(self, finding: Finding) -> None:
+    def add_finding(self, finding: Finding, further_notes: Sequence[str]) -> None:
         """Add the violated source lines with their values, and the notes."""
         self._paragraph(finding.doc, "soft")
         for line in finding.lines:
             self._source(line)
         if any("'" in text for line in finding.lines for text, _ in line.pieces):
             self._paragraph("The mark ' means: the value after the last step.", "soft")
-        for note in finding.notes:
+        for note in (*finding.notes, *further_notes):
             self._paragraph(note)
         for _, remark in self._picture.remarks()[:6]:
             self._paragraph(remark, "soft")
