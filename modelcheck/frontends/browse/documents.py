@@ -22,6 +22,7 @@ from modelcheck.core.results.trace import Trace
 from modelcheck.frontends.browse.diagram import diagram_document, shown_document
 from modelcheck.frontends.browse.page import Document
 from modelcheck.frontends.browse.stepping import ManualStepper
+from modelcheck.frontends.browse.values import collection_kind, value_data
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File
 from modelcheck.report.caveats import caveat_phrases
@@ -196,13 +197,19 @@ def _variable(lane: Lane, slot: Slot, is_selected: bool) -> Document:
         hidden = "proof variables"
     elif not is_selected:
         hidden = "private variables" if variable.private else "other variables"
-    return {"lane": lane.head, "name": variable.name, "id": variable.full_name, "hidden": hidden}
+    return {
+        "lane": lane.head,
+        "name": variable.name,
+        "id": variable.full_name,
+        "hidden": hidden,
+        "collection": collection_kind(slot),
+    }
 
 
 def _steps(
     trace: Trace, picture: Picture, slots: Sequence[Slot], states: Sequence[State]
 ) -> Iterator[Document]:
-    """Yield each row's page data. `values` has (index in `slots`, new value, the change).
+    """Yield each row's page data. `values` has (index in `slots`, `value_data`, the change).
 
     states  those of the trace, with the values of `proof` variables
     """
@@ -226,7 +233,8 @@ def _steps(
             after = states[number]
             for index, slot in enumerate(slots):
                 if before is None or slot.value(after) != slot.value(before):
-                    entry["values"].append((index, slot.text(after), slot.named(after, before)))
+                    change = slot.named(after, before)
+                    entry["values"].append((index, value_data(slot, after), change))
             before = after
         yield entry
 

@@ -1,6 +1,7 @@
 "use strict";
 // The page shows a document (see documents.py and static_report.py).
 // Text becomes text nodes. Only `drawing` and `showMatrix` parse markup, and only what Python has escaped.
+// page.py joins this file with the other scripts of this folder. It comes last, because it starts the page.
 
 let data; // the document that is shown
 let live; // its additions by the server; undefined in a saved page
@@ -40,6 +41,7 @@ function header(...tools) {
     data.index && h("a", { href: data.index, id: "back" }, "← Index"),
     h("span", { id: "where" }, data.file && h("span.soft", breakable(data.file)), " ", data.check && h("b", data.check)),
     data.status && badge(data.status),
+    data.kind === "run" && instance(),
     h("span", { id: "progress", role: "status" }),
     h("nav", tools));
 }
@@ -63,8 +65,6 @@ const indexOf = (number) => data.steps.findIndex((step) => step.number === numbe
 const followsPrevious = (index) => data.steps[index - 1]?.number === data.steps[index].number - 1;
 const isShown = (variable) => ![variable.hidden, variable.lane, variable.id].some((name) => hidden.has(name));
 const isDeciding = (step) => data.deciding?.steps.includes(step.number);
-const isViolation = (step) => data.finding?.violated && step.number === data.violated_at && (data.finding.blocked_at !== null || !loops());
-const loops = () => data.loop !== null && data.loop !== data.steps[last()].number;
 
 /** After the last step of a loop comes its first. */
 function next() {
@@ -92,16 +92,24 @@ function stepLink(number) {
   return index >= 0 && h("button.plain.accent", { onclick: () => move(index) }, number ? `step ${number}` : "initial state");
 }
 
-/** With a message, the property's source is left to the panel of the last step. */
+/** A property's comment says what should be true. Without the first words, it would deny the verdict above it. */
+const requirement = ({ doc, violated }) => doc && h("p", { dir: "auto" }, violated && h("span.soft", "Must hold: "), prose(doc));
+
+/** The property's comment, its violated source lines, and the notes on them. */
+const explanation = (finding) =>
+  h("div.finding", requirement(finding), violatedLines(finding), finding.notes.map((note) => h("p", prose(note))));
+
+/** A message says enough, so the explanation is left to the panel. But only the notes say why a goal is missed. */
+const isExplainedInPanel = () => Boolean(data.finding?.message) && data.finding.blocked_at === null && data.loop === null;
+
 function whatFailed() {
-  const { violated, message, doc, notes = [] } = data.finding ?? {};
+  const { violated, message } = data.finding ?? {};
   const remarks = [...(live?.warnings ?? []), ...(data.warnings ?? [])];
   return h(violated ? "section.card.violated" : "section.card", { id: "failure" },
     violated && h("h2", "What failed ", stepLink(data.violated_at)),
     h("h1", { dir: "auto" }, prose(message || data.title)),
     message && h("p.soft", data.title),
-    doc && !message && h("p", { dir: "auto" }, prose(doc)),
-    data.finding && !message && h("div.finding", violatedLines(data.finding), notes.map((note) => h("p", prose(note)))),
+    data.finding && !isExplainedInPanel() && explanation(data.finding),
     violated && !data.deciding && data.remarks.slice(0, 2).map(([, text]) => h("p.stale", prose(text))),
     violated && !data.deciding && faults(),
     live?.verdict && h("p", { id: "status" }, live.verdict),
@@ -125,90 +133,6 @@ function decidingCard({ step, steps, missing_after, headline, detail, file, line
     h("p.lead", prose(headline.replace(` (${place})`, ""))),
     h("p", prose(detail)),
     faults());
-}
-
-// --- the picture: a line of text for each step, below the lanes that layout.py has placed ---
-
-/** An `svg` element around markup from the document's `svgs`. */
-function drawing(markup, viewBox) {
-  const svg = document.createElementNS("http://www.w3.org/2000/svg", "svg");
-  if (viewBox) svg.setAttribute("viewBox", viewBox);
-  svg.innerHTML = markup;
-  return svg;
-}
-
-/** What a step did, without the variables that the reader has hidden, and with those asked for. */
-function facts(index) {
-  const sets = new Map(data.variables.map((variable) => [variable.id, variable.hidden]));
-  const usual = data.diagram.rows[index].phrases
-    .filter(([, , , lane, id]) => !hidden.has(lane) && !hidden.has(id) && sets.get(id) !== "proof variables");
-  const requested = data.steps[index].values
-    .map(([position, , change]) => [data.variables[position], change])
-    .filter(([variable]) => variable.hidden && isShown(variable))
-    .map(([{ lane }, change]) => [`${lane}.`, change, "soft"]);
-  return [...usual, ...requested].map(([prefix, text, style]) => h("span.fact", prefix && h("span.soft", prefix), h(`span.${style}`, text)));
-}
-
-/** What a step read from other lanes, except for the reads that its row names already. */
-function otherReads(index) {
-  const named = new Set(data.diagram.rows[index].phrases.map(([, text]) => text));
-  return data.steps[index].reads
-    .filter(([lane]) => !hidden.has(lane))
-    .map(([lane, values]) => `reads ${lane}.${values}`)
-    .filter((text) => !named.has(text))
-    .map((text) => h("span.fact", h("span.read", text)));
-}
-
-function pictureRow({ name, arguments: given, styles, tags }, index) {
-  const { number, label } = data.steps[index];
-  const row = h(`div.row.${styles.join(".")}`, { onclick: () => move(index) },
-    h("span.number", `${number}`),
-    h(number ? "span.label" : "span.label.soft", { title: label }, name, given && h("span.soft", given)),
-    h("span.facts", facts(index)),
-    tags.map((tag) => h(tag === "deciding step" ? "span.mark.filled" : "span.mark", tag)));
-  row.dataset.step = number;
-  const leftOut = data.diagram.folds[number + 1];
-  return [row, leftOut && h("div.gap.soft", leftOut)];
-}
-
-function drawPicture() {
-  const { pixels, rows, svgs } = data.diagram;
-  for (const [name, value] of Object.entries(pixels)) one("#run").style.setProperty(`--${name}`, `${value}px`);
-  fill(one("#run"),
-    h("div.heads", drawing(svgs.heads, `0 ${-pixels.heads} ${pixels.right} ${pixels.heads}`)),
-    h("div.rows", rows.map(pictureRow), drawing(svgs.lanes)));
-  const known = new Set(data.variables.flatMap((variable) => [variable.hidden, variable.lane, variable.id]));
-  const chip = (name) => h("button.chip", { onclick: () => toggle(name), ariaPressed: `${!hidden.has(name)}` }, name);
-  // What is hidden at first can be shown, and hidden again.
-  const chips = [...new Set([...HIDDEN_AT_FIRST, ...hidden])].filter((name) => known.has(name)).map(chip);
-  fill(one("#legend"),
-    svgs.legend.map(([symbol, words]) => h("span.run", drawing(symbol, "-13 -9 26 18"), h("span.soft", words))),
-    chips.length && h("span", "Also show ", chips));
-}
-
-function markSelected() {
-  const { number } = data.steps[at];
-  for (const element of all("#run .on")) element.classList.remove("on");
-  for (const element of all(`#run [data-step="${number}"], #run [data-steps~="${number}"]`)) element.classList.add("on");
-}
-
-/** Scroll the picture, and nothing around it. `share` puts the row that far down; without it, just into sight. */
-function revealRow(share) {
-  const pane = one("#trace");
-  const [view, row] = [pane, one("#run .row.on")].map((element) => element.getBoundingClientRect());
-  const above = row.top - view.top - one("#run .heads").offsetHeight - 8;
-  const below = row.bottom - view.top - pane.clientHeight + 8;
-  if (share === undefined) pane.scrollTop += above < 0 ? above : Math.max(0, Math.min(above, below));
-  else pane.scrollTop += Math.min(above, below + (1 - share) * pane.clientHeight);
-}
-
-/** Open the picture at the selected row, with as much of the steps before it as the end of the trace allows. */
-function revealFirst() {
-  const pane = one("#trace");
-  const bottom = (row) => row.getBoundingClientRect().bottom - pane.getBoundingClientRect().top;
-  const rest = bottom(all("#run .row").at(-1)) - bottom(one("#run .row.on"));
-  const share = 1 - rest / pane.clientHeight;
-  revealRow(share > 0.45 ? share : 0.65);
 }
 
 // --- the panel of the selected step ---
@@ -270,55 +194,29 @@ function sourceOfStep(step) {
   ];
 }
 
-/** The variables after the selected step. Lanes with the same variables, the members of a sort, share a table. */
-function state() {
-  const values = new Map();
-  data.steps.slice(0, at + 1).forEach((step, i) => {
-    for (const [index, value, change] of step.values) values.set(data.variables[index], { value, change: i === at && followsPrevious(at) && change });
-  });
-  const lanes = new Map();
-  for (const variable of data.variables.filter(isShown)) lanes.set(variable.lane, [...(lanes.get(variable.lane) ?? []), variable]);
-  const groups = new Map();
-  for (const variables of lanes.values()) {
-    const ids = variables.map((variable) => variable.id).join();
-    groups.set(ids, [...(groups.get(ids) ?? []), variables]);
-  }
-  const cell = (variable) => {
-    const { value, change } = values.get(variable);
-    // A change that is only the new value need not be repeated.
-    const byElement = change && !change.endsWith(value) && change.replace(variable.name, "");
-    return h(change ? "td.changed" : "td", breakable(value), byElement && h("div.accent", breakable(byElement)));
-  };
-  const table = (members) => h("div.scrolls", h("table.state",
-    h("tr", members.length > 1 && h("th"), members.map(([{ lane }]) => h("th", { colSpan: members.length > 1 ? 1 : 2 }, hider(lane)))),
-    members[0].map(({ id, name }, row) => h("tr", h("td.soft", hider(id, name)), members.map((variables) => cell(variables[row]))))));
-  return [stages(), [...groups.values()].map(table)];
-}
+/** The heading of the panel. Its buttons are not replaced from step to step, so they keep the focus. */
+const stepHeading = () => h("nav",
+  h("h2"),
+  h("button.stepper", { id: "previous", onclick: () => move(at - 1), ariaLabel: "Previous step", title: "Previous step (←)" }, "←"),
+  h("button.stepper", { id: "following", onclick: () => move(next()), ariaLabel: "Next step", title: "Next step (→)" }, "→"));
 
-/** The values that modules `show` in place of their variables: in a pipeline, where the events are. */
-function stages() {
-  const row = ({ lane, name, texts }, i) => {
-    const isChanged = followsPrevious(at) && at < texts.length && texts[at] !== texts[at - 1];
-    return h("tr", h("th", lane !== data.shown[i - 1]?.lane && lane), h("td.soft", name), h(isChanged ? "td.changed" : "td", texts[at] ?? texts.at(-1)));
-  };
-  return data.shown.length && h("table.state", { id: "stages" }, data.shown.map(row));
+function updateStepHeading() {
+  const { number, fault, label } = data.steps[at];
+  fill(one("#details h2"), number ? [`Step ${number} `, h(fault ? "code.fault" : "code", breakable(label))] : "Initial state");
+  // A button that is really disabled would lose the focus.
+  one("#previous").ariaDisabled = `${at === 0}`;
+  one("#following").ariaDisabled = `${next() === at}`;
 }
 
 function details() {
   const step = data.steps[at];
   const [action, ...used] = data.actions[step.action] ?? [];
-  const { message, doc, notes } = data.finding ?? {};
-  const showsProperty = (at === last() || isViolation(step)) && data.finding;
   const lines = sourceOfStep(step);
   return [
-    h("nav",
-      h("h2", step.number ? [`Step ${step.number} `, h(step.fault ? "code.fault" : "code", breakable(step.label))] : "Initial state"),
-      h("button", { onclick: () => move(at - 1), ariaLabel: "Previous step", title: "Previous step (←)", disabled: at === 0 }, "←"),
-      h("button", { onclick: () => move(next()), ariaLabel: "Next step", title: "Next step (→)", disabled: next() === at }, "→")),
     at > 0 && h("div.run", { id: "did" }, facts(at), otherReads(at)),
-    showsProperty && message && h("div.finding", doc && h("p.soft", prose(doc)), violatedLines(data.finding), notes.map((note) => h("p.soft", prose(note)))),
+    at === last() && isExplainedInPanel() && explanation(data.finding),
     data.remarks.filter(([steps]) => steps.includes(step.number)).map(([, text]) => h("p.remark.soft", prose(text))),
-    fold("state", step.taken ? "State after this step" : "State before this step, which has a runtime error", state),
+    fold("state", step.taken ? "State after this step" : "State before this step, which has a runtime error", () => h("div", { id: "tables" }, stateTables())),
     lines.some(Boolean) && fold("source", "Source", () => lines),
     used.length && fold("used", "Definitions that the action uses", () => used.map((span) => source(span))),
     fold("file", "Whole file", () => source([data.file, 1, data.sources[data.file].length], {}, action)),
@@ -401,7 +299,8 @@ function select(index) {
   const { possible, more } = data.steps[at];
   fill(one("#count"), possible && `${possible.length}${more ? "+" : ""} enabled`);
   fill(one("#steps"), exploring && nextSteps());
-  fill(one("#details"), details());
+  updateStepHeading();
+  fill(one("#selected"), details());
   markSelected();
   const action = one("#file .on");
   if (action) action.parentNode.scrollTop = action.offsetTop - 40;
@@ -412,17 +311,27 @@ function move(index) {
   select(index);
   history.replaceState(null, "", `#${data.steps[at].number}`);
   revealRow();
-  focusSteps();
+  if (!document.activeElement.matches(".stepper")) focusSteps();
 }
 
 /** Show or hide the parts that the buttons of the header stand for. */
 function arrange() {
   one("#next").hidden = !exploring;
   one("#explore").ariaPressed = `${exploring}`;
+  fill(one("#keys"), keyList());
   if (!live) return;
   one("form").hidden = !opened.has("settings");
   one("#settings").ariaPressed = `${opened.has("settings")}`;
 }
+
+const paneObserver = new ResizeObserver(() => {
+  if (data.kind !== "run") return;
+  fitRows();
+  if (one("#tables")) fill(one("#tables"), stateTables());
+});
+
+/** The step that the summary names first, if any. */
+const namedStep = () => data.deciding?.steps[0] ?? data.deciding?.missing_after ?? data.violated_at;
 
 function showRun() {
   const scrolled = one("#trace")?.scrollTop ?? 0;
@@ -434,20 +343,23 @@ function showRun() {
       live && h("button", { id: "settings", onclick: settings }, "Settings")),
     live && controls(),
     h("div", { id: "summary" }, description(), whatFailed(), data.deciding && decidingCard(data.deciding)),
-    h("div", { id: "picture" }, h("div", { id: "trace" }, h("div.run", { id: "run" }), instance()), h("footer", { id: "legend" })),
+    h("div", { id: "picture" }, h("div", { id: "trace" }, h("div.run", { id: "run" })), h("footer", { id: "legend" })),
     h("aside",
       h("section", { id: "next" },
         h("h2", "Next steps ", h("span.soft", { id: "count" })),
         h("div", { id: "steps", tabIndex: -1, role: "group", ariaLabel: "Next steps" })),
-      h("div", { id: "details" })));
+      h("div", { id: "details" }, stepHeading(), h("div", { id: "selected" })),
+      h("footer", { id: "keys" })));
   arrange();
   at = 0;
   drawPicture();
   one("#trace").scrollTop = scrolled;
+  paneObserver.disconnect();
+  paneObserver.observe(one("#trace"), { box: "border-box" });
   onhashchange = () => {
     if (loading) return;
     const isByHand = asked.has("then");
-    const wanted = [parseInt(location.hash.slice(1)), !isByHand && (data.deciding?.steps.at(-1) ?? data.deciding?.missing_after)].map(indexOf);
+    const wanted = [parseInt(location.hash.slice(1)), !isByHand && namedStep()].map(indexOf);
     select(wanted.find((index) => index >= 0) ?? last());
     isByHand ? revealRow() : revealFirst();
     focusSteps();
@@ -459,6 +371,17 @@ function showRun() {
 
 /** The keys that were pressed while a step was loading. They are handled afterwards, in order. */
 const typedAhead = [];
+
+/** The keys of `keyAction`, for the foot of the panel. */
+function keyList() {
+  const entry = (keys, effect) => h("span", keys.map((key) => [h("kbd", key), " "]), effect);
+  return [
+    entry(["←", "k"], "back"),
+    entry(["→", "j"], "forward"),
+    entry(["Home", "End"], "jump"),
+    exploring && [entry(["↑", "↓"], "choose a next step"), entry(["Enter", "1–9"], "take it")],
+  ];
+}
 
 /** Return the function that a key stands for, or undefined. */
 function keyAction(key) {

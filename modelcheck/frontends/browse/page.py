@@ -16,6 +16,7 @@ from modelcheck.support.text import visible
 Document: TypeAlias = dict[str, Any]
 """Data for page.js, with a `kind` and a `title`. Only what stands under `svgs` is markup."""
 
+_SCRIPTS = "picture.js", "fitting.js", "lanes.js", "state.js", "page.js"
 _LONG_NAME = re.compile(r"(?<![\\\w])\w{100,}", re.ASCII)
 
 
@@ -29,9 +30,9 @@ def page(document: Document) -> str:
 
     Its content security policy allows only our script, and no requests unless the page is live.
     """
-    script, sheet = (
-        files(__package__).joinpath(n).read_text("utf-8") for n in ("page.js", "page.css")
-    )
+    folder = files(__package__)
+    script = "\n".join(folder.joinpath(name).read_text("utf-8") for name in _SCRIPTS)
+    sheet = folder.joinpath("page.css").read_text("utf-8")
     digest = b64encode(sha256(script.encode()).digest()).decode()
     server = "'self'" if "live" in document else "'none'"
     policy = (

@@ -92,7 +92,7 @@ def test_all_steps_are_on_the_first_screen_of_a_laptop(tab, record: str) -> None
     assert rows[0]["width"] <= pane["width"]
     # The rows are HTML and the lanes are SVG, so they could drift apart.
     dot = tab.locator("#run .dot").last.bounding_box()
-    middle = rows[-1]["y"] + rows[-1]["height"] / 2
+    middle = rows[-1]["y"] + document["diagram"]["pixels"]["pitch"] / 2  # of the first line
     assert dot["y"] + dot["height"] / 2 == pytest.approx(middle, abs=1)
 
 

@@ -112,7 +112,7 @@ def test_the_lost_update_is_explored(tab, written, width, scheme):
         f"modelcheck browse {' '.join(FENCED[1:])} NoLostUpdate --at 5"
     ]
     # The members of a sort share a table. A click hides a variable or a lane, and shows it again.
-    assert texts(".state:has-text('role') th") == ["", "n1", "n2"]
+    assert texts(".state:has-text('role') th") == ["n1", "n2"]
     for click, name in (
         (".state button:text-is('role')", "Node.role"),
         (".state button:text-is('n2')", "n2"),
