@@ -28,8 +28,8 @@ from modelcheck.language.loading.file import File, LoadedCheck
 from modelcheck.report import snippet
 from modelcheck.report.caveats import file_notes
 from modelcheck.report.checks.finding_picture import picture_of_finding
-from modelcheck.report.checks.search_notes import search_notes
 from modelcheck.report.checks.report import check_report, simulation_report
+from modelcheck.report.checks.search_notes import search_notes
 from modelcheck.report.checks.words import leading_run, unexpected_violations
 from modelcheck.report.reports import Report, ReportOptions, ShownRuns
 from modelcheck.report.status import XFAIL

@@ -33,7 +33,7 @@ def test_a_slow_picture_takes_no_time_from_the_next_cell(
 ) -> None:
     had_time: list[bool] = []
 
-    def use_all_time(*_: object) -> str:
+    def use_all_time(*_: object, **__: object) -> str:
         had_time.append(not interruption.item_is_over())
         interruption.start_item(0)
         return ""

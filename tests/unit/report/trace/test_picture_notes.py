@@ -1,0 +1,75 @@
+"""A saved picture or page has every note that the terminal prints with the trace."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from xml.etree import ElementTree
+
+import pytest
+
+from tests.command import run
+from tests.markers import nightly_after
+from tests.system.browse.stock import data_of
+
+RETRIES = """protocol Retries
+state
+  client
+    attempts: 0..3 = 0
+    done: bool = false
+fair action put
+  limit client.attempts < 2
+  client.attempts += 1
+stops when true
+liveness Done
+  eventually client.done
+check it
+  expect holds
+"""
+
+OVERFLOW = """protocol Overflow
+state
+  client
+    attempts: 0..1 = 0
+fair action put
+  client.attempts += 1
+stops when true
+liveness Done
+  eventually client.attempts > 1
+check it
+  expect holds
+"""
+
+INDEX = OVERFLOW.replace("client.attempts += 1", "client.attempts := [1][client.attempts]")
+
+
+def squeezed(text: str) -> str:
+    """Each view breaks lines and marks code in its own way."""
+    return re.sub(r"[\s`]", "", text)
+
+
+@pytest.mark.parametrize(
+    ("model", "name", "subject"),
+    nightly_after(
+        1,
+        [
+            pytest.param(RETRIES, "Done", "client.attempts < 2", id="limit"),
+            pytest.param(OVERFLOW, "Done", "fix that first", id="after an error"),
+            pytest.param(INDEX, "undefined", "indexes start at 1", id="help"),
+        ],
+    ),
+)
+def test_the_notes_of_the_terminal_are_in_the_picture_and_the_page(
+    here: Path, model: str, name: str, subject: str
+) -> None:
+    Path("it.model").write_text(model, "utf-8")
+    printed = run("trace", "it.model", "it", name).out
+    notes = re.findall(r"(?:note|help): (.*)", printed)
+    assert squeezed(subject) in squeezed(printed) and notes
+
+    run("trace", "it.model", "it", name, "--svg", "it.svg", "--html", "it.html")
+    picture = "".join(ElementTree.parse("it.svg").getroot().itertext())
+    document = data_of(Path("it.html"))
+    page = "".join([*document["finding"]["notes"], *document["warnings"]])
+    for view in picture, page:
+        assert [note for note in [subject, *notes] if squeezed(note) not in squeezed(view)] == []
