@@ -11,7 +11,7 @@ function drawLanes() {
   const lanes = drawing(svgs.lanes);
   one("#run .rows > svg").replaceWith(lanes);
 
-  const rows = all("#run .rows > div"); // with those that stand for omitted steps
+  const rows = all("#run .rows > div"); // with the gap for steps that are left out, where no arrow ends
   const tops = [...rows.map((row) => row.offsetTop), one("#run .rows").offsetHeight];
   const positions = new Map(rows.map((row, position) => [row.dataset.step, position]));
   const grid = {
