@@ -107,7 +107,7 @@ def _warnings(
 ) -> list[Diagnostic]:
     holding = {result.name for result in results if result.verdict is Verdict.HOLDS}
     warnings = [
-        note("no-fairness", f"`{name}`: no action is fair, so a run may stop anywhere")
+        note("no-fairness", f"`{name}`: no action is fair, so a run may stop anywhere", name)
         for name in without_fairness(model)
         if name not in holding
     ]

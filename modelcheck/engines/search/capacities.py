@@ -366,6 +366,7 @@ def _maybe_not_shortest(result: PropertyResult) -> Diagnostic:
     return note(
         "maybe-not-shortest",
         f"`{result.name}` may have a shorter trace: an inferred bound may have been too small",
+        result.name,
     )
 
 

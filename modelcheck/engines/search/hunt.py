@@ -310,7 +310,7 @@ def _with_sampled(outcome: Outcome, found: Sequence[PropertyResult]) -> Outcome:
         return outcome
     results = tuple(added.get(result.name, result) for result in outcome.results)
     notes = (
-        note("maybe-not-shortest", f"a random run found `{name}`; a shorter trace may exist")
+        note("maybe-not-shortest", f"a random run found `{name}`; a shorter trace may exist", name)
         for name in added
     )
     return evolve(with_results(outcome, results), warnings=(*outcome.warnings, *notes))

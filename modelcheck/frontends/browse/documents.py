@@ -329,8 +329,10 @@ def _cell(matrix: Matrix, cell: Cell, outcome: Outcome) -> Document:
     )
     own = here.phrases().values()
     changes = ([new for new in place.phrases().values() if new not in own] for place in holding)
-    picture = result.trace and picture_of_finding(cell.check, result)
-    notes = search_notes(outcome, FoundRun(outcome, result))
+    svgs = []
+    if result.trace is not None:
+        notes = search_notes(outcome, FoundRun(outcome, result))
+        svgs.append(svg(picture_of_finding(cell.check, result), str(here), None, notes=notes))
     return entry | {
         "check": cell.check.name,
         "property": result.name,
@@ -338,5 +340,5 @@ def _cell(matrix: Matrix, cell: Cell, outcome: Outcome) -> Document:
         "about": prose(cell.check.doc if cell.named else None),
         "repairs": [change[0] for change in changes if len(change) == 1],
         "has_undecided_neighbour": _has_undecided_neighbour(matrix, cell),
-        "svgs": [svg(picture, str(here), None, notes=notes)] if picture else [],
+        "svgs": svgs,
     }

@@ -52,6 +52,7 @@ from modelcheck.language.loading.file import File, saved_after
 from modelcheck.language.loading.settings import read_line, read_options
 from modelcheck.report import snippet
 from modelcheck.report.checks import summary, words
+from modelcheck.report.checks.search_notes import remaining_notes
 from modelcheck.report.diagnose.replay import Departure, open_run
 from modelcheck.report.trace.cells import merged_lanes
 from modelcheck.report.trace.picture.build import drawn_picture_of
@@ -200,9 +201,10 @@ class Website:
             found = _chosen_run(outcome, wanted, live)
             trace = None if found is None else found.result.trace
             if trace is None or not outcome:  # otherwise it would repeat the title
-                notes = summary.standalone_notes(outcome, in_full=True)
-                if trace is not None:  # the page of a trace has the `search_notes` already
-                    notes = [note for note in notes if note not in summary.remarks(outcome)]
+                if found is None or trace is None:
+                    notes = summary.standalone_notes(outcome, in_full=True)
+                else:
+                    notes = remaining_notes(outcome, found)
                 live["verdict"] = "\n".join([summary.result_text(outcome), *notes])
             # The trace belongs to the model that was searched.
             searched = outcome.check if found is None else found.outcome.check

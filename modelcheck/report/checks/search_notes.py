@@ -10,15 +10,30 @@ from modelcheck.support.text import visible
 
 
 def search_notes(outcome: Outcome, run: FoundRun) -> list[str]:
-    """Return the notes that the terminal prints with a run, except for `violation.footers_of`.
+    """Return the search's notes on a violation; those of its trace are `violation.footers_of`.
 
-    They say how the run was found, and what qualifies the verdict, such as a `limit` on its way.
+    They say how the run was found, and what qualifies its verdict, such as a runtime error. Notes
+    on other properties are left out, and so are `summary.assumption_lines`.
 
     outcome  that of the check; `run.outcome` differs if the run was found with fewer faults
     """
+    others = _other_properties(outcome, run)
+    remarks = summary.notes_by_subject(outcome, is_brief=True)
     notes = [
         *simulation.origin(run.result),
         possible_cause(run.outcome, run.result),
-        *summary.note_texts(outcome, is_brief=True),
+        *(text for subject, text in remarks if subject not in others),
     ]
     return list(dict.fromkeys(visible(note) for note in notes if note))
+
+
+def remaining_notes(outcome: Outcome, run: FoundRun) -> list[str]:
+    """Return the lines that qualify the verdict of the whole check, beyond the `search_notes`."""
+    others = _other_properties(outcome, run)
+    remarks = summary.notes_by_subject(outcome, is_brief=True)
+    notes = [f"note: {visible(text)}" for subject, text in remarks if subject in others]
+    return [*notes, *summary.assumption_lines(outcome, in_full=True)]
+
+
+def _other_properties(outcome: Outcome, run: FoundRun) -> list[str]:
+    return [result.name for result in outcome.results if result.name != run.result.name]

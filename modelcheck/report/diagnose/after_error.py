@@ -46,6 +46,9 @@ def possible_cause(outcome: Outcome, result: PropertyResult) -> str | None:
 def with_possible_causes(outcome: Outcome) -> Outcome:
     """Add a warning to the outcome for each violation that a runtime error may have caused."""
     counting = (result for result in outcome.results if matters(outcome.check, result.name))
-    causes = filter(None, (possible_cause(outcome, result) for result in counting))
-    notes = (note("after-error", cause) for cause in causes)
+    notes = (
+        note("after-error", cause, result.name)
+        for result in counting
+        if (cause := possible_cause(outcome, result))
+    )
     return evolve(outcome, warnings=(*outcome.warnings, *notes))

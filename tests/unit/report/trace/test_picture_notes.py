@@ -1,4 +1,4 @@
-"""A saved picture or page has every note that the terminal prints with the trace."""
+"""A saved picture or page has the notes on its violation, and none on another property."""
 
 from __future__ import annotations
 
@@ -40,6 +40,10 @@ check it
   expect holds
 """
 
+TWO_GOALS = OVERFLOW.replace(
+    "check it", "liveness Other\n  eventually client.attempts > 2\ncheck it"
+)
+
 INDEX = OVERFLOW.replace("client.attempts += 1", "client.attempts := [1][client.attempts]")
 
 
@@ -73,3 +77,17 @@ def test_the_notes_of_the_terminal_are_in_the_picture_and_the_page(
     page = "".join([*document["finding"]["notes"], *document["warnings"]])
     for view in picture, page:
         assert [note for note in [subject, *notes] if squeezed(note) not in squeezed(view)] == []
+
+
+@pytest.mark.nightly
+def test_a_note_on_another_property_is_left_out(here: Path) -> None:
+    """The runtime error is expected of neither goal, so each has a note that names it."""
+    Path("it.model").write_text(TWO_GOALS, "utf-8")
+    assert "`Other` was checked without" in run("trace", "it.model", "it").out
+    run("trace", "it.model", "it", "--html", "error.html")
+    assert data_of(Path("error.html"))["warnings"] == []
+
+    run("trace", "it.model", "it", "Done", "--svg", "it.svg", "--html", "it.html")
+    (note,) = data_of(Path("it.html"))["warnings"]
+    assert note.startswith("`Done` was checked without")
+    assert "Other" not in Path("it.svg").read_text("utf-8")
