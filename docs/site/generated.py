@@ -21,6 +21,7 @@ from modelcheck.frontends.cli import program
 from modelcheck.frontends.commands.record import known
 from modelcheck.language.loading import loader
 from modelcheck.report.checks.finding_picture import picture_of_finding
+from modelcheck.report.checks.replay import record_notes
 from modelcheck.report.diagnose.replay import Departure, open_run
 from modelcheck.report.help import explanations
 from modelcheck.report.help.assumption_pages import module_page
@@ -138,7 +139,7 @@ def gallery() -> Gallery:
                 raise ValueError(f"{name} no longer fits its model: {opened.result}")
             picture = picture_of_finding(opened.check, opened.result)
             pictures[recorded.file, check.name, run.name] = svg(
-                picture, f"{recorded.file} {check.name}"
+                picture, f"{recorded.file} {check.name}", notes=record_notes(opened.result)
             )
     files, runs = {}, []
     for name, document in rendered("Counterexamples", entries):

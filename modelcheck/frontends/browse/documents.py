@@ -28,7 +28,7 @@ from modelcheck.language.loading.file import File
 from modelcheck.report.caveats import caveat_phrases
 from modelcheck.report.checks import matrix as tables
 from modelcheck.report.checks.finding_picture import picture_of_finding
-from modelcheck.report.checks.replay import NOT_SEARCHED, picture_of_departure
+from modelcheck.report.checks.replay import picture_of_departure, record_notes
 from modelcheck.report.checks.search_notes import search_notes
 from modelcheck.report.diagnose.proof_variables import with_proof_variables
 from modelcheck.report.diagnose.replay import Departure, Opened
@@ -106,7 +106,7 @@ def record_document(
     result = opened.result
     if not isinstance(result, Departure):
         document = finding_document(file, check, result, only=only, next_steps=next_steps)
-        return document | {"warnings": [NOT_SEARCHED] if result.misses_a_goal else []}
+        return document | {"warnings": record_notes(result)}
     if result.trace is None:
         return error_document(check.name, f"The record no longer fits the model: {result}.")
     picture = picture_of_departure(check.model, result, only)

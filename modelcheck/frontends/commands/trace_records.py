@@ -30,7 +30,12 @@ from modelcheck.language.loading import loader, shipped
 from modelcheck.language.loading.file import File
 from modelcheck.report.checks import words
 from modelcheck.report.checks.finding_picture import picture_of_finding
-from modelcheck.report.checks.replay import NOT_SEARCHED, picture_of_departure, replay_report
+from modelcheck.report.checks.replay import (
+    NOT_SEARCHED,
+    picture_of_departure,
+    record_notes,
+    replay_report,
+)
 from modelcheck.report.checks.report import traces
 from modelcheck.report.diagnose.replay import Departure, Opened, ReplayResult, open_run
 from modelcheck.report.trace.picture.mermaid import mermaid
@@ -125,8 +130,7 @@ class TracingRecords(Tracing):
                 self.out.say_apart(mermaid(picture))
             if self.svg:
                 subtitle = f"{shipped.called(file.path)} {check.name}"
-                is_unconfirmed = not isinstance(result, Departure) and result.misses_a_goal
-                notes = [NOT_SEARCHED] if is_unconfirmed else []
+                notes = record_notes(result)
                 drawn = svg(picture, subtitle, self.theme, fold=not self.full, notes=notes)
                 write_file(self.svg, drawn)
         if self.html:

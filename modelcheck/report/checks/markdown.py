@@ -9,6 +9,7 @@ from modelcheck.core.model.model import Check
 from modelcheck.core.results.outcome import VIOLATED, PropertyResult
 from modelcheck.core.results.recorded import Recorded, RecordedRun
 from modelcheck.report.checks.finding_picture import picture_of_finding
+from modelcheck.report.checks.replay import record_notes
 from modelcheck.report.checks.words import finding
 from modelcheck.report.diagnose.deciding_step import ignoring_edits
 from modelcheck.report.markup import code_block, code_span, paragraph, plain
@@ -49,7 +50,7 @@ def pages(
     for group in by_trace(findings):
         picture = picture_of_finding(check, group[0])
         name = f"{check.name}.{group[0].name}.svg" if made else f"{check.name}.svg"
-        made[name] = svg(picture, f"{file} {check.name}")
+        made[name] = svg(picture, f"{file} {check.name}", notes=record_notes(group[0]))
         parts.append(f"## {' and '.join(finding(result) for result in group)}")
         assert picture.finding is not None
         if picture.finding.message:

@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterator
 from attrs import evolve
 
 from modelcheck.core.model.model import Model
+from modelcheck.core.results.outcome import PropertyResult
 from modelcheck.report.checks.why_not import reasons
 from modelcheck.report.diagnose.disabled import furthest
 from modelcheck.report.diagnose.replay import Departure, ReplayResult
@@ -18,6 +19,16 @@ from modelcheck.report.trace.picture.data import Finding, Picture
 from modelcheck.support.text import visible
 
 NOT_SEARCHED = "This verdict is the record's. `modelcheck replay` confirms it with a search."
+
+
+def record_notes(result: PropertyResult | Departure) -> list[str]:
+    """Return `NOT_SEARCHED` where it applies, in words for someone who has only the picture."""
+    if isinstance(result, Departure) or not result.misses_a_goal:
+        return []
+    return [
+        "This run was recorded. That it misses its goal is the result of an earlier search, "
+        "which `modelcheck replay` repeats."
+    ]
 
 
 def picture_of_departure(

@@ -91,3 +91,15 @@ def test_a_note_on_another_property_is_left_out(here: Path) -> None:
     (note,) = data_of(Path("it.html"))["warnings"]
     assert note.startswith("`Done` was checked without")
     assert "Other" not in Path("it.svg").read_text("utf-8")
+
+
+@pytest.mark.nightly
+def test_every_picture_of_a_record_says_that_its_missed_goal_was_not_searched(here: Path) -> None:
+    model = RETRIES.replace("limit", "when").replace("expect holds", "expect Done blocks")
+    Path("it.model").write_text(model, "utf-8")
+    run("record", "it.model")
+    (record,) = here.rglob("it.json")
+    run("trace", str(record), "--svg", "again.svg")
+    for path in record.with_suffix(".svg"), here / "again.svg":
+        picture = "".join(ElementTree.parse(path).getroot().itertext())
+        assert squeezed("the result of an earlier search") in squeezed(picture)
