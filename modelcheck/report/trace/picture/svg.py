@@ -82,7 +82,7 @@ def svg(
     document.add_finding(finding, notes)
     document.add_legend()
     steps = "; ".join(f"{row.number} {truncated(row.text, 80)}" for row in picture.rows[1:])
-    about = f"<title>{escape(finding.title)}</title><desc>{escape(steps)}</desc>"
+    about = f"<title>{escape(_title(finding))}</title><desc>{escape(steps)}</desc>"
     sheet = "" if theme is None else f"\n<style>{style(theme)}</style>"
     return document.markup(about + sheet)
 
@@ -121,7 +121,7 @@ class _Document:
     def _needed_width(self) -> int:
         finding = self._picture.finding
         assert finding is not None
-        edges = [_NARROWEST, _PAD + _TITLE_LETTER * cell_len(truncated(finding.title, 90))]
+        edges = [_NARROWEST, _PAD + _TITLE_LETTER * cell_len(truncated(_title(finding), 90))]
         for number, phrases in self._phrases.items():
             tags = sum(map(_tag_width, self._layout.texts[number].tags))
             edges.append(self._layout.right + LETTER * length(phrases) + tags)
@@ -148,7 +148,7 @@ class _Document:
 
     def add_heading(self, finding: Finding, subtitle: str) -> None:
         """Add the verdict, the property's message and the deciding step."""
-        self._out.append(shapes.text("title", _PAD, self._y + 10, truncated(finding.title, 90)))
+        self._out.append(shapes.text("title", _PAD, self._y + 10, truncated(_title(finding), 90)))
         self._y += 22
         self._paragraph(visible(subtitle), "soft")
         self._y += 8
@@ -274,6 +274,11 @@ class _Document:
             self._out.append(shapes.text("key soft", x + 31, self._y, words))
             x += width
         self._y += 8
+
+
+def _title(finding: Finding) -> str:
+    """A title is set in one font, so it does not mark its code."""
+    return finding.title.replace("`", "")
 
 
 def _tag_width(tag: str) -> float:

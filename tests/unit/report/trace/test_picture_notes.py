@@ -7,10 +7,14 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
+from attrs import evolve
 
+from modelcheck.report.trace.picture.data import Finding
+from modelcheck.report.trace.picture.svg import svg
 from tests.command import run
 from tests.markers import nightly_after
 from tests.system.browse.stock import data_of
+from tests.unit.report.trace.diagrams import picture_by_hand
 
 RETRIES = """protocol Retries
 state
@@ -103,3 +107,9 @@ def test_every_picture_of_a_record_says_that_its_missed_goal_was_not_searched(he
     for path in record.with_suffix(".svg"), here / "again.svg":
         picture = "".join(ElementTree.parse(path).getroot().itertext())
         assert squeezed("the result of an earlier search") in squeezed(picture)
+
+
+def test_the_title_of_a_picture_has_no_backticks() -> None:
+    finding = Finding("Done blocks at the limit `n < 2`", violated=True)
+    drawn = svg(evolve(picture_by_hand(RETRIES, "put"), finding=finding), "")
+    assert "Done blocks at the limit n &lt; 2" in drawn and "`" not in drawn
