@@ -134,7 +134,7 @@ def test_no_marked_row_is_cut_and_the_lanes_follow_the_rows(tab, record: str) ->
     def assert_nothing_is_hidden() -> None:
         found = hidden(tab)
         assert found["marked"] and not set(found["marked"]) & set(found["cut"])
-        assert (found["sideways"], found["strayDots"], found["strayTips"]) == ([], 0, 0)
+        assert (found["sideways"], found["misplaced"]) == ([], [])
 
     show(tab, page_of_record(record))
     assert_nothing_is_hidden()
@@ -143,6 +143,34 @@ def test_no_marked_row_is_cut_and_the_lanes_follow_the_rows(tab, record: str) ->
         assert_nothing_is_hidden()
     tab.click("#legend .chip")  # it shows more variables, so that the rows grow
     assert_nothing_is_hidden()
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize(
+    ("record", "shapes", "kind"),
+    [
+        ("consensus/raft/forgets_vote", ".lane", "lane"),
+        ("consensus/raft/forgets_vote", ".dot", "dot"),
+        ("consensus/raft/forgets_vote", ".arrow .shaft", "arrow"),
+        ("consensus/raft/forgets_vote", ".arrow text", "arrow"),
+        ("consensus/duel/impatient", ".loop .shaft", "loop"),
+        ("registers/quorums/repairs_later", ".operation", "operation"),
+    ],
+)
+def test_shapes_that_do_not_follow_the_rows_are_noticed(
+    tab, record: str, shapes: str, kind: str
+) -> None:
+    show(tab, page_of_record(record))
+    assert hidden(tab)["misplaced"] == []
+    tab.eval_on_selector("#run .row", "(row) => { row.style.height = '150px'; fitRows() }")
+    assert hidden(tab)["misplaced"] == []
+    leave_behind = """(shapes) => {
+      const original = changesOf;
+      changesOf = (...given) => original(...given).filter(([shape]) => !shape.matches(shapes));
+      fitRows();
+    }"""
+    tab.evaluate(leave_behind, shapes)
+    assert kind in hidden(tab)["misplaced"]
 
 
 def test_the_page_opens_on_the_first_step_that_differs(tab) -> None:
@@ -171,7 +199,7 @@ def test_on_paper_no_row_is_cut(tab) -> None:
     on_screen = hidden(tab)
     tab.evaluate("dispatchEvent(new Event('beforeprint'))")
     tab.emulate_media(media="print")
-    assert (hidden(tab)["cut"], hidden(tab)["strayDots"]) == ([], 0)
+    assert (hidden(tab)["cut"], hidden(tab)["misplaced"]) == ([], [])
     tab.emulate_media(media="screen")
     tab.evaluate("dispatchEvent(new Event('afterprint'))")
     assert hidden(tab) == on_screen and on_screen["cut"]
