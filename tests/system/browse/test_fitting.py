@@ -68,6 +68,16 @@ check it
   expect holds
 """
 
+COUNTER = """protocol Counter
+state
+  clock
+    ticks: 0..2000 = 0
+action tick
+  clock.ticks += 1
+check it
+  expect holds
+"""
+
 JOB = """protocol Job
 state
   job
@@ -274,3 +284,16 @@ def test_a_missed_goal_opens_where_it_is_lost_and_is_called_a_requirement(tab, h
     run("trace", "job.model", "it", "Released", "--html", "job.html")
     tab.goto((here / "job.html").as_uri())
     assert tab.text_content("#failure .finding") == "The lease may be released."
+
+
+@pytest.mark.nightly
+def test_the_line_for_steps_that_are_left_out_stands_beside_the_lanes(tab) -> None:
+    show(tab, page(page_of(COUNTER, "; ".join(["tick"] * 1200))))
+    left_of_text = """(gap) => {
+      const range = new Range();
+      range.selectNodeContents(gap);
+      return range.getBoundingClientRect().left;
+    }"""
+    facts = tab.locator("#run .facts").first.bounding_box()
+    assert tab.eval_on_selector("#run .gap", left_of_text) == pytest.approx(facts["x"], abs=1)
+    assert hidden(tab)["misplaced"] == []
