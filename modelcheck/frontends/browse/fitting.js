@@ -58,6 +58,10 @@ function restoreRows() {
   for (const number of all("#run .more")) number.remove();
 }
 
+let fittedSize; // of the pane, after the rows were last fitted
+const paneSize = () => `${one("#trace").offsetWidth}x${one("#trace").offsetHeight}`;
+const isFitted = () => paneSize() === fittedSize;
+
 /** Fit the rows to the window, and the lanes to the rows. On paper, no row is cut. */
 function fitRows() {
   const pane = one("#trace");
@@ -69,6 +73,7 @@ function fitRows() {
   pane.scrollTop = scrolled;
   drawLanes();
   markSelected();
+  fittedSize = paneSize();
 }
 
 /** A script cannot measure the layout on paper. So the rows get a fixed width before they are printed. */
@@ -76,6 +81,7 @@ function setPrinting(isPrinting) {
   if (!one("#trace")) return;
   one("#trace").classList.toggle("printing", isPrinting);
   fitRows();
+  if (!isPrinting) revealRow();
 }
 
 onbeforeprint = () => setPrinting(true);

@@ -76,6 +76,7 @@ function toggle(name) {
   if (!hidden.delete(name)) hidden.add(name);
   drawPicture();
   select(at);
+  revealRow();
 }
 
 const hider = (name, text = name) => h("button.plain", { title: `Hide ${name}`, onclick: () => toggle(name) }, text);
@@ -324,11 +325,16 @@ function arrange() {
   one("#settings").ariaPressed = `${opened.has("settings")}`;
 }
 
-const paneObserver = new ResizeObserver(() => {
-  if (data.kind !== "run") return;
+/** Fit the picture and the state to their panes again, if those have changed their size. */
+function refit() {
+  if (data.kind !== "run" || isFitted()) return;
   fitRows();
+  revealRow();
   if (one("#tables")) fill(one("#tables"), stateTables());
-});
+}
+
+// In a narrow window, fitting the rows resizes the pane. An observer may not do that to what it observes.
+const paneObserver = new ResizeObserver(() => requestAnimationFrame(refit));
 
 /** The step that the summary names first, if any. */
 const namedStep = () => data.deciding?.steps[0] ?? data.deciding?.missing_after ?? data.violated_at;

@@ -113,12 +113,14 @@ def page_of_record(record: str) -> str:
 
 def resize(tab, width: int, height: int) -> None:
     tab.set_viewport_size({"width": width, "height": height})
-    tab.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+    for _ in range(3):  # the page notices the size in one frame, and fits the rows in the next
+        tab.evaluate("new Promise(requestAnimationFrame)")
 
 
 def show(tab, markup: str) -> None:
+    tab.set_viewport_size({"width": 1280, "height": 720})
     show_in_dejavu(tab, markup)
-    resize(tab, 1366, 768)
+    resize(tab, 1366, 768)  # the rows are fitted again, now in these fonts
 
 
 def hidden(tab) -> dict[str, Any]:
@@ -297,3 +299,35 @@ def test_the_line_for_steps_that_are_left_out_stands_beside_the_lanes(tab) -> No
     facts = tab.locator("#run .facts").first.bounding_box()
     assert tab.eval_on_selector("#run .gap", left_of_text) == pytest.approx(facts["x"], abs=1)
     assert hidden(tab)["misplaced"] == []
+
+
+@pytest.mark.nightly
+def test_the_selected_row_stays_in_sight_when_the_rows_change(tab) -> None:
+    def is_in_sight() -> bool:
+        pane, row = (tab.locator(part).bounding_box() for part in ("#trace", "#run .row.on"))
+        return pane["y"] < row["y"] < pane["y"] + pane["height"] - 24
+
+    show(tab, page_of_record("streams/kafka_transactions/coordinator_ignores_epoch"))
+    resize(tab, 1920, 1080)
+    tab.keyboard.press("End")
+    resize(tab, 1366, 768)
+    assert is_in_sight()
+    tab.click("#legend .chip")
+    assert is_in_sight()
+
+
+@pytest.mark.nightly
+def test_the_rows_are_fitted_once_for_each_size_and_without_an_error(tab, here: Path) -> None:
+    """The browser reports an observer's loop only to the page's own listeners."""
+    Path("it.html").write_text(flips(2), "utf-8")
+    tab.add_init_script("errors = []; addEventListener('error', (e) => errors.push(e.message))")
+    tab.goto((here / "it.html").as_uri())
+    resize(tab, 1366, 768)
+    lanes = tab.query_selector("#run .rows > svg")
+    tab.evaluate("paneObserver.disconnect(), paneObserver.observe(one('#trace'))")
+    resize(tab, 1366, 768)
+    assert lanes.evaluate("(svg) => svg.isConnected")
+    for size in (780, 2000), (600, 2000), (400, 800):
+        resize(tab, *size)
+        assert hidden(tab)["misplaced"] == []
+    assert tab.evaluate("errors") == []
