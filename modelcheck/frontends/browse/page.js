@@ -195,11 +195,14 @@ function sourceOfStep(step) {
   ];
 }
 
+/** A button that is pressed by a key, so with no count of clicks, keeps the focus. It can then be pressed again. */
+const moveByButton = (index, click) => move(index, { keepsFocus: click.detail === 0 });
+
 /** The heading of the panel. Its buttons are not replaced from step to step, so they keep the focus. */
 const stepHeading = () => h("nav",
   h("h2"),
-  h("button.stepper", { id: "previous", onclick: () => move(at - 1), ariaLabel: "Previous step", title: "Previous step (←)" }, "←"),
-  h("button.stepper", { id: "following", onclick: () => move(next()), ariaLabel: "Next step", title: "Next step (→)" }, "→"));
+  h("button", { id: "previous", onclick: (click) => moveByButton(at - 1, click), ariaLabel: "Previous step", title: "Previous step (←)" }, "←"),
+  h("button", { id: "following", onclick: (click) => moveByButton(next(), click), ariaLabel: "Next step", title: "Next step (→)" }, "→"));
 
 function updateStepHeading() {
   const { number, fault, label } = data.steps[at];
@@ -307,12 +310,12 @@ function select(index) {
   if (action) action.parentNode.scrollTop = action.offsetTop - 40;
 }
 
-function move(index) {
+function move(index, { keepsFocus = false } = {}) {
   if (loading) return; // the address already belongs to the document that is being loaded
   select(index);
   history.replaceState(null, "", `#${data.steps[at].number}`);
   revealRow();
-  if (!document.activeElement.matches(".stepper")) focusSteps();
+  if (!keepsFocus) focusSteps();
 }
 
 /** Show or hide the parts that the buttons of the header stand for. */

@@ -331,3 +331,17 @@ def test_the_rows_are_fitted_once_for_each_size_and_without_an_error(tab, here: 
         resize(tab, *size)
         assert hidden(tab)["misplaced"] == []
     assert tab.evaluate("errors") == []
+
+
+@pytest.mark.nightly
+def test_while_exploring_only_a_key_on_a_step_button_leaves_the_focus_there(tab) -> None:
+    def focus_is_on_next_steps() -> bool:
+        return tab.evaluate("document.activeElement.closest('#steps') !== null")
+
+    show(tab, flips(2))
+    tab.click("#explore")
+    tab.click("#previous")
+    assert focus_is_on_next_steps()
+    tab.focus("#following")
+    tab.keyboard.press("ArrowLeft")
+    assert focus_is_on_next_steps()
