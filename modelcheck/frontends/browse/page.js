@@ -339,8 +339,8 @@ function refit() {
 // In a narrow window, fitting the rows resizes the pane. An observer may not do that to what it observes.
 const paneObserver = new ResizeObserver(() => requestAnimationFrame(refit));
 
-/** The step that the summary names first, if any. */
-const namedStep = () => data.deciding?.steps[0] ?? data.deciding?.missing_after ?? data.violated_at;
+/** The first step that differs, or else the violation. */
+const namedStep = () => data.deciding?.steps[0] ?? data.violated_at;
 
 function showRun() {
   const scrolled = one("#trace")?.scrollTop ?? 0;

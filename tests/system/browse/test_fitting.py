@@ -345,3 +345,11 @@ def test_while_exploring_only_a_key_on_a_step_button_leaves_the_focus_there(tab)
     tab.focus("#following")
     tab.keyboard.press("ArrowLeft")
     assert focus_is_on_next_steps()
+
+
+@pytest.mark.nightly
+def test_without_a_step_that_differs_the_page_opens_on_the_violation(tab) -> None:
+    show(tab, page_of_record("streams/read_committed/never_times_out"))
+    assert "A step is missing" in tab.text_content("#deciding")
+    named = tab.text_content("#failure h2 button")
+    assert named == f"step {tab.get_attribute('#run .row.violation.on', 'data-step')}"
