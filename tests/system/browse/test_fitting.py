@@ -353,3 +353,11 @@ def test_without_a_step_that_differs_the_page_opens_on_the_violation(tab) -> Non
     assert "A step is missing" in tab.text_content("#deciding")
     named = tab.text_content("#failure h2 button")
     assert named == f"step {tab.get_attribute('#run .row.violation.on', 'data-step')}"
+
+
+@pytest.mark.nightly
+def test_the_news_that_the_server_has_stopped_covers_nothing(tab) -> None:
+    show(tab, page(page_of(VALUES, "change(n1)")))
+    tab.evaluate("void fill(one('#progress'), h('span.bad', SERVER_STOPPED))")
+    settings, news = (tab.locator(part).bounding_box() for part in ("#instance", "#progress > *"))
+    assert settings["x"] + settings["width"] <= news["x"]
