@@ -96,21 +96,21 @@ function stepLink(number) {
 /** A property's comment says what should be true. Without the first words, it would deny the verdict above it. */
 const requirement = ({ doc, violated }) => doc && h("p", { dir: "auto" }, violated && h("span.soft", "Must hold: "), prose(doc));
 
-/** The property's comment, its violated source lines, and the notes on them. */
-const explanation = (finding) =>
-  h("div.finding", requirement(finding), violatedLines(finding), finding.notes.map((note) => h("p", prose(note))));
+/** The property's comment, and its violated source lines. */
+const explanation = (finding) => h("div.finding", requirement(finding), violatedLines(finding));
 
-/** A message says enough, so the explanation is left to the panel. But only the notes say why a goal is missed. */
+/** A message says enough, so the explanation is left to the panel of the last step, unless a goal is missed. */
 const isExplainedInPanel = () => Boolean(data.finding?.message) && data.finding.blocked_at === null && data.loop === null;
 
 function whatFailed() {
-  const { violated, message } = data.finding ?? {};
+  const { violated, message, notes = [] } = data.finding ?? {};
   const remarks = [...(live?.warnings ?? []), ...(data.warnings ?? [])];
   return h(violated ? "section.card.violated" : "section.card", { id: "failure" },
     violated && h("h2", "What failed ", stepLink(data.violated_at)),
     h("h1", { dir: "auto" }, prose(message || data.title)),
     message && h("p.soft", data.title),
     data.finding && !isExplainedInPanel() && explanation(data.finding),
+    notes.map((note) => h("p.note", prose(note))),
     violated && !data.deciding && data.remarks.slice(0, 2).map(([, text]) => h("p.stale", prose(text))),
     violated && !data.deciding && faults(),
     live?.verdict && h("p", { id: "status" }, live.verdict),

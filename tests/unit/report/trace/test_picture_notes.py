@@ -67,7 +67,7 @@ def squeezed(text: str) -> str:
         ],
     ),
 )
-def test_the_notes_of_the_terminal_are_in_the_picture_and_the_page(
+def test_the_notes_on_the_violation_are_in_the_picture_and_the_page(
     here: Path, model: str, name: str, subject: str
 ) -> None:
     Path("it.model").write_text(model, "utf-8")
