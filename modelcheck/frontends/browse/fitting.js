@@ -2,7 +2,7 @@
 // Fits the rows of the picture to the window. A row wraps, and is cut only if the trace would not fit.
 
 const LINE_HEIGHT = 16; // of a row's text, as in page.css
-const MOST_LINES = 3; // of an unmarked row, in a trace that cannot fit the window
+const CUT_THRESHOLD = 3; // if a trace cannot fit the window, unmarked rows of more lines are cut to one
 
 const excessHeight = () => one("#run").offsetHeight - one("#trace").clientHeight;
 const linesOf = (row) => Math.round(row.querySelector(".facts").offsetHeight / LINE_HEIGHT);
@@ -45,7 +45,7 @@ function shortenRows() {
   let cuts = cutsThatFit(unmarked);
   if (!cuts) {
     one("#trace").style.overflowY = "scroll"; // the scroll bar narrows the rows
-    cuts = unmarked.filter((row) => linesOf(row) > MOST_LINES).map((row) => [row, 1]);
+    cuts = unmarked.filter((row) => linesOf(row) > CUT_THRESHOLD).map((row) => [row, 1]);
   }
   for (const [row, lines] of cuts) cutRow(row, lines);
 }

@@ -61,6 +61,7 @@ function stretched(line, grid) {
 /** Redraw the shaft of a message that arrives at `targetY`. Its tip and its label turn with it. */
 function slopingArrow(arrow, targetY, grid) {
   const shaft = arrow.querySelector(".shaft");
+  const tip = arrow.querySelector(".tip, .stop, .ring"); // an arrowhead, or the sign for a message that does not arrive
   const start = shaft.getPointAtLength(0);
   const end = shaft.getPointAtLength(shaft.getTotalLength());
   // The shaft ends a little before the dot that it points at.
@@ -79,7 +80,7 @@ function slopingArrow(arrow, targetY, grid) {
   const newEnd = turnAt(targetX).transformPoint({ x: end.x, y: end.y });
   const changes = [
     [shaft, { d: `M${start.x},${newStartY} ${newEnd.x},${newEnd.y}` }],
-    [shaft.nextElementSibling, { transform: turnAt(targetX) }],
+    [tip, { transform: turnAt(targetX) }],
   ];
 
   const label = arrow.querySelector("text");

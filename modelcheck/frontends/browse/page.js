@@ -25,7 +25,7 @@ function fill(element, ...children) {
 
 /** Text in which `this` is code. */
 const prose = (text) => text.split("`").map((part, i) => (i % 2 ? h("code", part) : part));
-/** A value or a call. A line may break at a blank or behind an opening parenthesis, but not inside a name. */
+/** A value or a call. A line may break at a blank or after an opening parenthesis, but not inside a name. */
 const breakable = (text) => text.split(/(?<=\()(?!\))/).map((part, i) => [i > 0 && h("wbr"), part]);
 const capitalised = (text) => text[0].toUpperCase() + text.slice(1);
 const link = (route, keys, text) => h("a", { href: `${route}?${new URLSearchParams(keys)}` }, text);

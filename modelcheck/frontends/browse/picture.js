@@ -1,5 +1,5 @@
 "use strict";
-// The picture of a trace: a row of text for each step, below the lanes of lanes.js.
+// The picture of a trace: a row of text for each step, on top of which lanes.js draws the lanes.
 
 /** An `svg` element around markup from the document's `svgs`. */
 function drawing(markup, viewBox) {
@@ -9,7 +9,7 @@ function drawing(markup, viewBox) {
   return svg;
 }
 
-/** In a narrow column, a fact should break behind its first `=` rather than inside a name. */
+/** In a narrow column, a fact should break after its first `=` rather than inside a name. */
 function breakableFact(text) {
   const end = text.indexOf("=") + 1;
   return end ? [text.slice(0, end), h("wbr"), text.slice(end)] : text;
@@ -37,10 +37,10 @@ function otherReads(index) {
     .map((text) => h("span.fact", h("span.read", text)));
 }
 
-function pictureRow({ name, arguments: given, styles, tags }, index) {
+function pictureRow({ name, arguments: given, styles, tags, is_abbreviated }, index) {
   const { number, label } = data.steps[index];
   // The column of names abbreviates long arguments, but a marked row must show them.
-  const wholeLabel = tags.length > 0 && `${name}${given}`.includes("…") && h("span.fact.soft", breakable(label));
+  const wholeLabel = tags.length > 0 && is_abbreviated && h("span.fact.soft", breakable(label));
   const row = h(`div.row.${styles.join(".")}`, { onclick: () => move(index) },
     h("span.number", `${number}`),
     h("span.name",

@@ -16,7 +16,7 @@ function plainText(value, collection) {
   return opening + value.join(", ") + closing;
 }
 
-/** A collection that breaks between its elements. Those for which `isNew` is true are bold. */
+/** A collection that breaks between its elements. `isNew` has a flag for each element, which makes it bold. */
 function elementsText(elements, collection, isNew = []) {
   if (!elements.length) return BRACKETS[collection];
   const [opening, closing] = BRACKETS[collection];

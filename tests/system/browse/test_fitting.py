@@ -192,6 +192,13 @@ def test_the_page_opens_on_the_first_step_that_differs(tab) -> None:
     assert tab.locator("#state .changed").all_text_contents() == ["none was s1"]
 
 
+@pytest.mark.nightly
+def test_a_marked_row_repeats_the_arguments_that_its_name_leaves_out(tab) -> None:
+    show(tab, page_of_record("streams/kafka_transactions/coordinator_ignores_epoch"))
+    first_facts = tab.locator("#run .deciding .fact:first-child").all_text_contents()
+    assert first_facts == ["add_partitions_to_txn(i1, c1, p1)", "i1.phase=Processing"]
+
+
 def test_rows_are_cut_only_as_far_as_the_window_requires(tab) -> None:
     show(tab, flips(1))
     assert hidden(tab)["cut"] == []

@@ -37,13 +37,17 @@ class Phrase:
 
 @frozen
 class RowText:
-    """The text of a row. `styles` are its CSS classes, and `tags` stand at its right end."""
+    """The text of a row. `styles` are its CSS classes, and `tags` stand at its right end.
+
+    is_abbreviated  true if the name is clipped, or the arguments are left out
+    """
 
     name: str
     arguments: str
     phrases: tuple[Phrase, ...]
     styles: tuple[str, ...]
     tags: tuple[str, ...]
+    is_abbreviated: bool
 
 
 def row_text(picture: Picture, summary: TraceSummary, row: Row) -> RowText:
@@ -64,12 +68,15 @@ def row_text(picture: Picture, summary: TraceSummary, row: Row) -> RowText:
 
     facts = sorted([*_operations(picture, row.number), *activity.facts], key=rank)
     marks = list(_marks(picture, row))
+    name = activity.name if summary.is_full else clipped(activity.name, _LONGEST_NAME)
+    arguments = _arguments(activity, is_full=summary.is_full)
     return RowText(
-        activity.name if summary.is_full else clipped(activity.name, _LONGEST_NAME),
-        _arguments(activity, is_full=summary.is_full),
+        name,
+        arguments,
         tuple(map(phrase, facts)),
         tuple(style for style, _ in marks if style),
         tuple(tag for _, tag in marks if tag),
+        is_abbreviated=name != activity.name or arguments == _LEFT_OUT,
     )
 
 
