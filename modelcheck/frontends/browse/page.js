@@ -27,6 +27,8 @@ function fill(element, ...children) {
 const prose = (text) => text.split("`").map((part, i) => (i % 2 ? h("code", part) : part));
 /** A value or a call. A line may break at a blank or after an opening parenthesis, but not inside a name. */
 const breakable = (text) => text.split(/(?<=\()(?!\))/).map((part, i) => [i > 0 && h("wbr"), part]);
+/** Prose for a heading. A line breaks around code if it can, and never before the punctuation that follows it. */
+const headingText = (text) => text.split(/(`[^`]*`[.,]?)/).map((part, i) => (i % 2 ? h("span.item", prose(part)) : part));
 const capitalised = (text) => text[0].toUpperCase() + text.slice(1);
 const link = (route, keys, text) => h("a", { href: `${route}?${new URLSearchParams(keys)}` }, text);
 
@@ -39,7 +41,7 @@ const badge = (status) => h(`span.badge.${TONES[status] ?? "soft"}`, status);
 function header(...tools) {
   return h("header",
     data.index && h("a", { href: data.index, id: "back" }, "← Index"),
-    h("span", { id: "where" }, data.file && h("span.soft", breakable(data.file)), " ", data.check && h("b", data.check)),
+    h("span", { id: "where" }, data.file && h("span.soft", breakable(data.file)), " ", data.check && [h("span.soft", "· check "), h("b", data.check)]),
     data.status && badge(data.status),
     data.kind === "run" && instance(),
     h("span", { id: "progress", role: "status" }),
@@ -102,15 +104,25 @@ const explanation = (finding) => h("div.finding", requirement(finding), violated
 /** A message says enough, so the explanation is left to the panel of the last step, unless a goal is missed. */
 const isExplainedInPanel = () => Boolean(data.finding?.message) && data.finding.blocked_at === null && data.loop === null;
 
+/** The title, with the property's name as code. In plain type, "Finishes blocks" is no sentence. */
+function titleWithCode() {
+  const { title, property } = data;
+  return property && title.startsWith(`${property} `) ? `\`${property}\`${title.slice(property.length)}` : title;
+}
+
 function whatFailed() {
   const { violated, message, notes = [] } = data.finding ?? {};
   const remarks = [...(live?.warnings ?? []), ...(data.warnings ?? [])];
-  return h(violated ? "section.card.violated" : "section.card", { id: "failure" },
-    violated && h("h2", "What failed ", stepLink(data.violated_at)),
-    h("h1", { dir: "auto" }, prose(message || data.title)),
-    message && h("p.soft", data.title),
-    data.finding && !isExplainedInPanel() && explanation(data.finding),
-    notes.map((note) => h("p.note", prose(note))),
+  const isUndecided = data.status === "undecided";
+  const explained = data.finding && !isExplainedInPanel() && explanation(data.finding);
+  const subtitle = message && h("p.soft", prose(titleWithCode()));
+  const noted = notes.map((note) => h("p.note", prose(note)));
+  // The notes may say why this run does not decide the check, which matters more than the source.
+  const notesComeFirst = isUndecided || !explained;
+  return h(`section.card.${violated ? (isUndecided ? "undecided" : "violated") : ""}`, { id: "failure" },
+    violated && h("h2", isUndecided ? "Undecided: what was found " : "What failed ", stepLink(data.violated_at)),
+    h("h1", { dir: "auto" }, headingText(message || titleWithCode())),
+    notesComeFirst ? [h("div.subtitle", subtitle, noted), explained] : [subtitle, explained, noted],
     violated && !data.deciding && data.remarks.slice(0, 2).map(([, text]) => h("p.stale", prose(text))),
     violated && !data.deciding && faults(),
     live?.verdict && h("p", { id: "status" }, live.verdict),
@@ -124,14 +136,25 @@ function faults() {
   return steps.length && h("nav.faults", h("span.soft", "Faults"), steps.slice(0, 6).map(chip), steps.length > 6 && `and ${steps.length - 6} more`);
 }
 
-function decidingCard({ step, steps, missing_after, headline, detail, file, line }) {
+/** The design with which the trace is compared, by the kind of the difference. */
+const BASELINES = {
+  rule: "the design that has the rule",
+  edit: "the design before your edit",
+  faults: "a design with other fault budgets",
+  parameter: "a design with another value",
+  setting: "a design with another setting",
+};
+
+/** True if steps are marked, but none of them is known to cause the violation. */
+const stepsOnlyDiffer = () => data.deciding?.step === null && data.deciding.steps.length > 0;
+
+function decidingCard({ step, steps, kind, missing_after, headline, detail, file, line }) {
   const place = file && `${file.split(/[\\/]/).at(-1)}:${line}`;
-  const differing = steps.length > 1 ? "Steps that differ" : "Step that differs";
-  const title = step !== null ? "Deciding step" : steps.length ? differing : "Missing after step";
+  const title = step !== null ? "Deciding step" : steps.length ? `Differs from ${BASELINES[kind]}` : "Missing after";
   const links = (steps.length ? steps.slice(0, 8) : [missing_after]).flatMap((number) => [" ", stepLink(number)]);
-  return h("section.card.violated", { id: "deciding" },
+  return h(stepsOnlyDiffer() ? "section.card.differing" : "section.card.violated", { id: "deciding" },
     h("h2", title, links, place && h("span", place)),
-    h("p.lead", prose(headline.replace(` (${place})`, ""))),
+    h("p.lead", headingText(headline.replace(` (${place})`, ""))),
     h("p", prose(detail)),
     faults());
 }
@@ -352,7 +375,7 @@ function showRun() {
       live && h("button", { id: "settings", onclick: settings }, "Settings")),
     live && controls(),
     h("div", { id: "summary" }, description(), whatFailed(), data.deciding && decidingCard(data.deciding)),
-    h("div", { id: "picture" }, h("div", { id: "trace" }, h("div.run", { id: "run" })), h("footer", { id: "legend" })),
+    h("div", { id: "picture" }, h("div", { id: "trace" }, h(stepsOnlyDiffer() ? "div.run.differing" : "div.run", { id: "run" })), h("footer", { id: "legend" })),
     h("aside",
       h("section", { id: "next" },
         h("h2", "Next steps ", h("span.soft", { id: "count" })),
@@ -385,8 +408,8 @@ const typedAhead = [];
 function keyList() {
   const entry = (keys, effect) => h("span", keys.map((key) => [h("kbd", key), " "]), effect);
   return [
-    entry(["←", "k"], "back"),
-    entry(["→", "j"], "forward"),
+    entry(exploring ? ["←", "k"] : ["↑", "←", "k"], "back"),
+    entry(exploring ? ["→", "j"] : ["↓", "→", "j"], "forward"),
     entry(["Home", "End"], "jump"),
     exploring && [entry(["↑", "↓"], "choose a next step"), entry(["Enter", "1–9"], "take it")],
   ];

@@ -37,6 +37,11 @@ function otherReads(index) {
     .map((text) => h("span.fact", h("span.read", text)));
 }
 
+function mark(tag) {
+  if (tag === "differs") return h("span.mark.differs", { title: `This step differs from ${BASELINES[data.deciding.kind]}` }, tag);
+  return h(tag === "deciding step" ? "span.mark.filled" : "span.mark", tag);
+}
+
 function pictureRow({ name, arguments: given, styles, tags, is_abbreviated }, index) {
   const { number, label } = data.steps[index];
   // The column of names abbreviates long arguments, but a marked row must show them.
@@ -45,7 +50,7 @@ function pictureRow({ name, arguments: given, styles, tags, is_abbreviated }, in
     h("span.number", `${number}`),
     h("span.name",
       h(number ? "span.label" : "span.label.soft", { title: label }, name, given && h("span.soft", given)),
-      tags.map((tag) => h(tag === "deciding step" ? "span.mark.filled" : "span.mark", tag))),
+      tags.map(mark)),
     h("span.facts", wholeLabel, facts(index)));
   row.dataset.step = number;
   const leftOut = data.diagram.folds[number + 1];

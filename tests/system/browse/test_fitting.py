@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -368,3 +369,32 @@ def test_the_news_that_the_server_has_stopped_covers_nothing(tab) -> None:
     tab.evaluate("void fill(one('#progress'), h('span.bad', SERVER_STOPPED))")
     settings, news = (tab.locator(part).bounding_box() for part in ("#instance", "#progress > *"))
     assert settings["x"] + settings["width"] <= news["x"]
+
+
+@pytest.mark.nightly
+def test_a_step_that_only_differs_says_from_what_and_has_its_own_colour(tab) -> None:
+    def colour(row: str) -> str:
+        return tab.eval_on_selector(row, "(row) => getComputedStyle(row).backgroundColor")
+
+    show(tab, page_of_record("consensus/raft/forgets_vote"))
+    assert tab.text_content("#deciding h2").startswith("Differs from the design that has the rule")
+    assert colour("#run .row.deciding") != colour("#run .row.violation")
+    assert tab.text_content("#where") == "consensus/raft · check forgets_vote"
+    assert tab.locator("#failure code").first.text_content() == "OnePerTerm"
+    assert re.match(r"↑ ← k back\s*↓ → j forward", tab.inner_text("#keys"))
+
+
+@pytest.mark.nightly
+def test_the_full_stop_of_a_heading_is_never_alone_on_its_line(tab) -> None:
+    show(tab, page_of_record("consensus/duel/impatient"))
+    widths_with_a_lone_stop = """(heading) => {
+      const walker = document.createTreeWalker(heading, NodeFilter.SHOW_TEXT);
+      while (walker.nextNode());
+      const stop = new Range();
+      stop.selectNodeContents(walker.currentNode);
+      return Array.from({ length: 400 }, (_, i) => 250 + i).filter((width) => {
+        heading.style.width = `${width}px`;
+        return stop.getBoundingClientRect().left < heading.getBoundingClientRect().left + 1;
+      });
+    }"""
+    assert tab.eval_on_selector("#deciding .lead", widths_with_a_lone_stop) == []

@@ -9,8 +9,11 @@ from pathlib import Path
 
 import pytest
 
+from modelcheck.frontends.browse.page import page
 from tests.command import run
 from tests.unit.report.trace.test_picture_notes import INDEX, OVERFLOW, RETRIES, squeezed
+
+from .stock import data_of
 
 pytestmark = pytest.mark.nightly
 
@@ -74,3 +77,12 @@ def test_a_saved_and_a_live_page_show_each_note_once(
             assert_each_is_shown_once(tab, notes)
         finally:
             server.terminate()
+
+
+def test_an_undecided_check_is_not_said_to_fail_and_its_notes_come_first(tab, here: Path) -> None:
+    Path("it.model").write_text(INDEX, "utf-8")
+    run("trace", "it.model", "it", "undefined", "--html", "it.html")
+    tab.set_content(page(data_of(Path("it.html")) | {"status": "undecided"}))
+    assert tab.text_content("#failure h2").startswith("Undecided")
+    note, source = (tab.locator(part).last.bounding_box() for part in (".note", ".finding"))
+    assert note["y"] < source["y"]
