@@ -21,11 +21,13 @@ jobs:
       # shared memory. Docker's seccomp profile forbids `setarch -R`, which the sanitizer tests use.
       options: --init --shm-size=2g --security-opt seccomp=unconfined
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
       # The checkout belongs to the runner's user, not to root, and one test clones it.
       - run: git config --global --add safe.directory '*'
       # Debian 12 has Node.js 18, but vsce, which packs the VS Code extension, needs 20.
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
       # .ci/run installs actionlint and Neovim with micromamba.

@@ -28,6 +28,14 @@ def test_actionlint_accepts_the_workflows() -> None:
     assert done.returncode == 0, done.stdout + done.stderr
 
 
+def test_no_checkout_leaves_its_credentials_to_the_later_steps() -> None:
+    workflows = (yaml.safe_load(path.read_text("utf-8")) for path in WORKFLOWS.glob("*.yml"))
+    jobs = (job for workflow in workflows for job in workflow["jobs"].values())
+    steps = (step for job in jobs for step in job.get("steps", ()))
+    checkouts = [step for step in steps if step.get("uses", "").startswith("actions/checkout@")]
+    assert checkouts and all(step["with"]["persist-credentials"] is False for step in checkouts)
+
+
 def test_the_nightly_workflow_differs_from_ci_only_in_the_arguments_of_the_script() -> None:
     ci, nightly = job_of("ci.yml"), job_of("nightly.yml")
     assert nightly["container"] == ci["container"]
