@@ -75,13 +75,9 @@ def markdown(reports: Sequence[Report], most_bytes: int = COMMENT_BYTES) -> str:
     Reports that do not fit into `most_bytes` bytes of UTF-8 are counted in a last line.
     """
     reports = _worst_first(reports)
-    counts = Counter(report.ci_label for report in reports)
-    totals = [
-        plural(count, status) if status in ("error", "warning") else f"{count:,} {status}"
-        for status, count in counts.items()
-    ]
-    worst: CiLabel = next((label for label in counts if label != "warning"), "warning")
-    parts = [f"## {_MARKS[worst]} modelcheck: {', '.join(totals) or 'nothing to check'}\n"]
+    labels = (report.ci_label for report in reports)
+    worst: CiLabel = next((label for label in labels if label != "warning"), "warning")
+    parts = [f"## {_MARKS[worst]} modelcheck: {_totals(reports) or 'nothing to check'}\n"]
     rows: list[str] = []
     free_bytes = most_bytes - 1000  # the rest is for the lines around them
     left = 0
@@ -94,11 +90,28 @@ def markdown(reports: Sequence[Report], most_bytes: int = COMMENT_BYTES) -> str:
             free_bytes -= size
             (rows if passed else parts).append(part)
     if rows:
-        parts.append(f"<details><summary>{counts['passed']:,} passed</summary>\n")
+        passes = [report for report in reports if report.ci_label == "passed"]
+        parts.append(f"<details><summary>{_totals(passes)}</summary>\n")
         parts += ["| file | name | result |\n|---|---|---|", *rows, "\n</details>\n"]
     if left:
         parts.append(f"{left:,} more did not fit here: see the log.\n")
     return "\n".join(parts)
+
+
+def _totals(reports: Sequence[Report]) -> str:
+    """Count sorted reports as the terminal does: `1 failed, 2 passed, 1 failed as expected`."""
+    counts = Counter(
+        "failed as expected" if _is_expected_failure(report) else report.ci_label
+        for report in sorted(reports, key=_is_expected_failure)
+    )
+    return ", ".join(
+        plural(count, label) if label in ("error", "warning") else f"{count:,} {label}"
+        for label, count in counts.items()
+    )
+
+
+def _is_expected_failure(report: Report) -> bool:
+    return report.is_expected_failure and report.ci_label == "passed"
 
 
 def _worst_first(reports: Sequence[Report]) -> list[Report]:

@@ -307,6 +307,15 @@ def test_a_summary_fits_and_counts_what_it_leaves_out(most):
     assert f"{99 - text.count('###')} more did not fit" in text
 
 
+def test_the_title_of_the_summary_counts_as_the_terminal_does():
+    passed = Report("a", "x", Status.PASS, "holds")
+    expected = evolve(passed, is_expected_failure=True)
+    text = github.markdown([expected, passed, case_at("a", "x", "x"), expected])
+    assert text.startswith("## ❌ modelcheck: 1 failed, 1 passed, 2 failed as expected\n")
+    assert "<summary>1 passed, 2 failed as expected</summary>" in text
+    assert github.markdown([expected]).startswith("## ✅ modelcheck: 1 failed as expected\n")
+
+
 def test_the_summary_is_added_to_that_of_the_step(monkeypatch):
     monkeypatch.setenv("GITHUB_STEP_SUMMARY", "step.md")
     Path("step.md").write_text("before\n")
