@@ -217,7 +217,9 @@ class Console:
 
         skipped = self.ledger.skipped()
         files = dict(self.ci_files)
-        if self.format == "github" and (summary := os.environ.get("GITHUB_STEP_SUMMARY")):
+        summary = os.environ.get("GITHUB_STEP_SUMMARY") if self.format == "github" else None
+        # A repository without proofs gets no empty section below that of its checks.
+        if summary and completed(self.ledger.reports(), self.ledger.exit_code()):
             files["summary"] = Path(summary)
         for format, path in files.items():
             with self.guarded(f"writing {path}"):

@@ -18,7 +18,7 @@ from modelcheck.frontends.running.proof_names import named_proofs
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File, unknown_check
 from modelcheck.language.loading.loader import load_file
-from modelcheck.report.usage_errors import ambiguous_argument, unknown_proof
+from modelcheck.report.usage_errors import ambiguous_argument, skipped_models, unknown_proof
 from modelcheck.support.effort import charged_to
 from modelcheck.support.lazy_attrs import define, frozen
 from modelcheck.support.source import Span, real_path
@@ -151,6 +151,7 @@ class Loader:
             found = shipped.find(argument)
             if found.is_dir():
                 self.inside += self.files[before:]
+                self.out.report(map(skipped_models, shipped.skipped_in(found)))
             else:  # an earlier directory may have brought the same file
                 named = real_path(found)
                 self.inside = [file for file in self.inside if real_path(file.path) != named]

@@ -31,12 +31,10 @@ from modelcheck.frontends.running.proof_report import proof_report
 from modelcheck.frontends.running.proofs import run_bounded, run_proofs
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File, no_checks
-from modelcheck.pipelines.proofs.claims import is_proved_by_stages
 from modelcheck.pipelines.proofs.report import early_gaps
 from modelcheck.pipelines.proofs.result import PipelineProofResult
 from modelcheck.report.checks.report import bounded_report
 from modelcheck.report.proofs import text as proof_text
-from modelcheck.report.usage_errors import no_proof_blocks
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.text import command_line
 
@@ -81,22 +79,14 @@ class Proving:
         """Run the selected proofs and print their results."""
         loader = Loader(self.out, proofs=True)
         selected = loader.load(selection)
-        # A directory stands for its `proof` blocks and pipelines. The default proof may take
-        # minutes for each file, so it is tried only for the files that are named.
+        # A directory stands for its `proof` blocks, as under pytest, and may have none. The default
+        # proof and that of a pipeline may take minutes, so only a file that is named gets them.
         unwritten = [file for file, _ in selected if not file.proofs]
-        skipped = [
-            file
-            for file in unwritten
-            if file in loader.inside and not is_proved_by_stages(file.resolved)
-        ]
+        skipped = [file for file in unwritten if file in loader.inside]
         unnamed = (file for file in unwritten if file not in skipped and not named_proofs(file))
         self.out.emit(Selected({file.path: 1 for file in unnamed}))
-        if skipped and len(skipped) == len(selected):
-            example = next((file for file in skipped if file.protocol), skipped[0])
-            self.out.report([no_proof_blocks(example.path)])
-        else:
-            protocols = [file.path for file in skipped if file.protocol]
-            self.out.skip(protocols, "no `proof` block; name a file to run its default proof")
+        protocols = [file.path for file in skipped if file.protocol]
+        self.out.skip(protocols, "no `proof` block; name a file to run its default proof")
         for file, names in selected:
             self.out.emit(FileData(file.path, {"proofs": []}))
             if file in skipped:

@@ -5,7 +5,7 @@ with `./` or `../`, is absolute, or is a `Path`. Any other, such as `fencing/fen
 looked up on disk, then among the shipped protocols, and then in the library. A copy of a shipped
 protocol below `./protocols` takes its place, so that an edit in a checkout counts.
 
-A directory stands for its files, except hidden ones and those in virtual environments.
+A directory stands for its files, except hidden ones and those of installed Python packages.
 Imports have their own rule, in `import_paths.py`.
 """
 
@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import os
 import re
+from itertools import chain
 from pathlib import Path
 
 from modelcheck.support.diagnostics import Diagnostic, SpecError, listing, near
@@ -146,11 +147,37 @@ def files(path: str) -> list[Path]:
     return inside
 
 
-def _models_in(directory: Path) -> list[Path]:
-    """Return the model files below a directory, except hidden ones and virtual environments.
+def skipped_in(directory: Path) -> list[Path]:
+    """Return the folders and files that `files` leaves out although they have models of the user.
 
-    A broken link is among them, so that reading it fails. Raises SpecError.
+    Cost: it lists every folder that is left out, up to its first such model. Raises SpecError.
     """
+    from modelcheck.language.parse.foreign_files import is_foreign
+
+    def is_users_model(path: Path) -> bool:
+        is_installed = Path(real_path(path)).is_relative_to(_PACKAGE)
+        return os.path.isfile(path) and not is_installed and not is_foreign(path)
+
+    def has_model(path: Path) -> bool:
+        inside = (Path(here, name) for here, _, names in os.walk(path) for name in names)
+        candidates = (file for file in chain([path], inside) if file.name.endswith(SUFFIX))
+        return any(map(is_users_model, candidates))
+
+    return [path for path in _entries(directory) if _is_skipped(path.name) and has_model(path)]
+
+
+def _models_in(directory: Path) -> list[Path]:
+    """Return the model files below a directory, and broken links, so that reading them fails."""
+    return [path for path in _entries(directory) if not _is_skipped(path.name)]
+
+
+def _is_skipped(name: str) -> bool:
+    """A virtual environment has all shipped protocols, and other programs' `.model` files."""
+    return name.startswith(".") or name == "site-packages"
+
+
+def _entries(directory: Path) -> list[Path]:
+    """List the model files below a directory, and the folders that it skips. Raises SpecError."""
 
     def raise_unreadable(error: OSError) -> None:
         raise _unreadable(error.filename, error)
@@ -158,12 +185,13 @@ def _models_in(directory: Path) -> list[Path]:
     found: list[Path] = []
     seen: set[str] = set()
     for here, below, names in os.walk(directory, onerror=raise_unreadable, followlinks=True):
-        if (real := os.path.realpath(here)) in seen or (seen and "pyvenv.cfg" in names):
+        if (real := os.path.realpath(here)) in seen:
             below.clear()
             continue
         seen.add(real)
-        below[:] = sorted(name for name in below if name[0] != ".")
-        found += (Path(here, name) for name in names if name.endswith(SUFFIX) and name[0] != ".")
+        found += (Path(here, name) for name in below if _is_skipped(name))
+        found += (Path(here, name) for name in names if name.endswith(SUFFIX))
+        below[:] = sorted(name for name in below if not _is_skipped(name))
     return sorted(found, key=lambda path: path.relative_to(directory).parts)
 
 

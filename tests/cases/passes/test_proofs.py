@@ -143,9 +143,12 @@ check c
 """
 
 
-def test_a_directory_includes_its_pipelines_and_junit_has_what_is_skipped(here: Path) -> None:
+def test_a_pipeline_is_proved_if_it_is_named_and_junit_has_what_is_skipped(here: Path) -> None:
     (here / "pay.model").write_text(BROKEN_PIPELINE, "utf-8")
     (here / "draft.model").write_text(COUNTER.partition("proof")[0], "utf-8")
-    assert run("prove", ".", "--junit", "out.xml").code == 1
+    unnamed = run("prove", ".")
+    assert unnamed.code == 0 and "PASS" not in unnamed.out
+    assert unnamed.out.startswith("skipped (") and "pay.model" in unnamed.out
+    assert run("prove", ".", "pay.model", "--junit", "out.xml").code == 1
     cases = ElementTree.parse(here / "out.xml").iter("testcase")
     assert {e.get("classname"): e[0].tag for e in cases} == {"pay": "failure", "draft": "skipped"}

@@ -107,10 +107,11 @@ def test_what_cannot_be_read_is_refused_with_a_reason(
 def test_a_directory_does_not_stand_for_what_tools_keep_in_it(tmp_path: Path) -> None:
     """An environment in the project holds all shipped protocols."""
     project = tmp_path / ".hidden" / "project"
-    for name in ("a", "deep/b", ".git/c", "env/lib/d"):
+    for name in ("a", "deep/b", ".git/c", "env/lib/site-packages/d"):
         (project / name).parent.mkdir(parents=True, exist_ok=True)
         (project / f"{name}.model").touch()
     (project / "env" / "pyvenv.cfg").touch()
+    assert shipped.skipped_in(project) == [project / ".git", project / "env/lib/site-packages"]
     assert [each.stem for each in shipped.files(str(project))] == ["a", "b"]
     assert [each.stem for each in shipped.files(str(project / ".git"))] == ["c"]
 

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from modelcheck.language.loading import shipped
 from tests.command import run
 
 MODEL = """\
@@ -60,3 +61,38 @@ def test_a_skipped_protocol_is_listed(folder: Path, line: str) -> None:
     assert ran.out.startswith("skipped (") and "broken.model" in ran.out
     document = json.loads(run(*line.split(), "--format", "json", cwd=folder).out)
     assert [each["path"] for each in document["skipped"]] == ["broken.model"]
+
+
+def test_a_file_of_a_virtual_environment_hides_no_folder(folder: Path) -> None:
+    (folder / "hall").mkdir()
+    (folder / "hall" / "pyvenv.cfg").touch()
+    (folder / "broken.model").rename(folder / "hall" / "broken.model")
+    assert run("check", ".", "--engine", "reference", cwd=folder).code == 1
+
+
+@pytest.mark.parametrize(
+    ("path", "skipped"),
+    [(".old/deep/a.model", ".old"), ("site-packages/a.model", "site-packages"), (".a.model", ".a")],
+)
+def test_a_model_that_a_directory_leaves_out_gets_a_warning(
+    folder: Path, path: str, skipped: str
+) -> None:
+    (folder / path).parent.mkdir(parents=True, exist_ok=True)
+    (folder / "broken.model").rename(folder / path)
+    ran = run("check", ".", "--engine", "reference", "--format", "github", cwd=folder)
+    (annotation,) = (line for line in ran.out.splitlines() if "title=skipped models" in line)
+    assert ran.code == 0 and annotation.startswith("::warning") and f"`{skipped}" in annotation
+    assert run("check", ".", path, "--engine", "reference", cwd=folder).code == 1
+
+
+def test_the_models_of_this_installation_and_of_other_programs_get_no_warning(
+    folder: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    package = folder.resolve() / ".venv" / "modelcheck"
+    package.mkdir(parents=True)
+    (folder / "broken.model").rename(package / "shipped.model")
+    (folder / ".venv" / "tokenizer.model").write_bytes(b"\x00\x01\x02")
+    (folder / ".#sound.model").symlink_to("the lock of an editor")
+    assert shipped.skipped_in(folder) == [folder / ".venv"]
+    monkeypatch.setattr(shipped, "_PACKAGE", package)
+    assert shipped.skipped_in(folder) == []
