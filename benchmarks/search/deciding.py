@@ -135,7 +135,7 @@ def _answer(check: Check, result: PropertyResult | None, kind: str) -> str:
     if result is None:
         return "no trace"
     found = dependence_of(check, result)
-    if found is None:
+    if found is None or not found.steps:
         return "nothing"
     if (found.setting.kind == "rule") != (kind == "rules"):
         return "other setting"

@@ -12,10 +12,10 @@ from modelcheck.auditing.result import Audit, Finding
 from modelcheck.auditing.settings import AuditSettings
 from modelcheck.checking.audit_progress import Monitor
 from modelcheck.checking.search import search
-from modelcheck.checking.variants.variants import interpreted_if_small
 from modelcheck.core.model.model import Check
 from modelcheck.core.results.caveats import Caveats, Gap
 from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.search.small_searches import interpreted_if_small
 from modelcheck.language.loading.file import File
 from modelcheck.pipelines.incidents.findings import (
     PREVENTABLE,

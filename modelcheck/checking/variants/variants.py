@@ -17,14 +17,12 @@ from modelcheck.core.results.progress import Progress, Snapshot
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.search import dispatch
+from modelcheck.engines.search.small_searches import MOST_INTERPRETED, interpreted_if_small
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.limits import StopReason
 from modelcheck.support.stopping import OutOfTime
-
-MOST_INTERPRETED = 450
-"""The number of states that the interpreter searches in about the time of one compilation."""
 
 _SECONDS_TO_COMPILE = 0.3
 
@@ -147,15 +145,3 @@ class Variants:
 
     def _report_counts(self, so_far: Snapshot) -> bool | None:
         return self.progress is not None and self.progress(evolve(so_far, violated=()))
-
-
-def interpreted_if_small(
-    run: Callable[[SearchOptions], Outcome], options: SearchOptions, states: int
-) -> Outcome:
-    """Run a search with the reference engine, and if it has more `states`, with the `options`."""
-    if options.engine != "reference":
-        limits = evolve(options.limits, states=min(states, options.limits.states or states))
-        outcome = run(evolve(options, engine="reference", limits=limits))
-        if all(limit.reason is not StopReason.STATES for limit in outcome.limits):
-            return outcome
-    return run(options)

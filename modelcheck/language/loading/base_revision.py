@@ -11,11 +11,14 @@ from attrs import evolve
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.edit_baselines import edits_of, resolve_without
 from modelcheck.language.loading.file import File
-from modelcheck.language.loading.git_head import merge_base
-from modelcheck.language.loading.versions import Texts
+from modelcheck.language.loading.git_head import merge_base, moved_since
+from modelcheck.language.loading.versions import Base, Texts
 from modelcheck.support.diagnostics import Diagnostic, Severity, SpecError
 
-_CONSEQUENCE = "no verdict depends on this, but a failure may not name the edit that caused it"
+_CONSEQUENCE = (
+    "no verdict depends on this, but the claims of the base are not tried, and a failure may not "
+    "name the edit that caused it"
+)
 
 
 def with_base(files: Sequence[File], revision: str) -> list[File]:
@@ -24,15 +27,19 @@ def with_base(files: Sequence[File], revision: str) -> list[File]:
     Only the first file whose base is missing or does not load gets a warning.
     """
     commit_for = cache(lambda directory: merge_base(directory, revision))
+    moved_in = cache(moved_since)
     compared: list[File] = []
     has_warned = False
     for file in files:
         if (versions := file.versions) is not None:
-            commit = commit_for(Path(file.resolved.source.real_path).parent)
-            base = {} if commit is None else versions.in_commit(commit)
+            path = Path(file.resolved.source.real_path)
+            base = None
+            if (commit := commit_for(path.parent)) is not None:
+                moved = moved_in(path.parent, commit)
+                base = Base(commit, moved.get(path, path), versions.in_commit(commit, moved))
             file = evolve(file, versions=evolve(versions, base=base))
             if not has_warned:
-                warning = _not_loading(file, base, revision) if commit else _missing(revision)
+                warning = _not_loading(file, base.texts, revision) if base else _missing(revision)
                 file = evolve(file, base_warning=warning)
                 has_warned = warning is not None
         compared.append(file)

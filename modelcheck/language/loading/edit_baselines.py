@@ -6,9 +6,9 @@ Then come combinations, for edits that belong together, such as the two halves o
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterator, Sequence
 from functools import cache, partial
-from itertools import combinations
+from itertools import combinations, groupby
 
 from modelcheck.core.model.model import Action, Check
 from modelcheck.core.model.related_checks import Baseline
@@ -34,10 +34,14 @@ def edit_baselines(
     name: str,
     overrides: Overrides,
     actions: Sequence[Action],
-) -> Iterator[Baseline]:
-    """Yield the baselines of the check `name`: fewest edits first, then the newest version first.
+    build_once: Callable[[Hashable, Callable[[], Check | None]], Check | None],
+) -> Iterator[list[Baseline]]:
+    """Yield the baselines of the check `name` that undo one edit, then two, and so on.
 
-    actions  those of the trace. The edits in their code are tried before the others
+    In each list, the newest version comes first.
+
+    actions     those of the trace. The edits in their code are tried before the others
+    build_once  calls a function that builds a baseline, unless it has the result for that key
     """
     spans = (node.span for node in walk(tuple(actions)) if isinstance(node, Spanned))
     executed = {(span.source, span.line) for span in spans if span is not None}
@@ -47,12 +51,21 @@ def edit_baselines(
         return executed.isdisjoint((edit.source, line) for line in nearby)
 
     by_version = [sorted(edits_of(file, old), key=is_elsewhere) for old in versions.earlier]
-    for edits in _combinations(by_version):
-        places = tuple(edit.span for edit in edits)
-        before = " ".join(line.strip() for edit in edits for line in edit.old)
-        stage = use_at(file.module, places)
-        undone = Undone("edit", "edit", before=before, places=places, stage=stage)
-        yield undone, partial(_check_without, file, edits, name, overrides)
+
+    def baseline(edits: tuple[LineEdit, ...]) -> Baseline:
+        build = partial(_check_without, file, edits, name, overrides)
+        return _undone(file, edits), partial(build_once, frozenset(edits), build)
+
+    for _, same_size in groupby(_combinations(by_version), key=len):
+        yield list(map(baseline, same_size))
+
+
+def _undone(file: ResolvedFile, edits: Sequence[LineEdit]) -> Undone:
+    """Describe edits. One that only renames may be undone so that the file loads, without blame."""
+    named = [edit for edit in edits if not edit.only_renames] or edits
+    places = tuple(edit.span for edit in named)
+    before = " ".join(line.strip() for edit in named for line in edit.old)
+    return Undone("edit", "edit", before=before, places=places, stage=use_at(file.module, places))
 
 
 def edits_of(file: ResolvedFile, earlier: Texts) -> Iterator[LineEdit]:

@@ -5,12 +5,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from difflib import SequenceMatcher
-from itertools import pairwise, product
+from itertools import pairwise, product, zip_longest
 
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.source import Source, Span
 
 _BEFORE_COMMENT = re.compile(r'(?:[^"#]+|"(?:[^"\\]|\\.)*"?)*')
+
+_TOKEN = re.compile(r"[A-Za-z_]\w*|\S")
 
 _LEAST_SIMILARITY = 0.6  # what difflib calls a close match
 _MOST_PAIRS = 100  # of old and new lines; a larger block was rewritten, and is slow to compare
@@ -22,11 +24,13 @@ class LineEdit:
 
     lines  their numbers now, from 1; after a deletion, the empty range at which lines are missing
     old    the lines that stood there before, without comments
+    only_renames  true if it only replaces names that are gone from the file by new ones
     """
 
     source: Source
     lines: range
     old: tuple[str, ...]
+    only_renames: bool = False
 
     @property
     def span(self) -> Span:
@@ -45,6 +49,8 @@ def edits_since(earlier: str, source: Source) -> Iterator[LineEdit]:
     old = list(_code(earlier).values())
     new = _code(source.text)
     numbers, lines = list(new), list(new.values())
+    # The names that only one of the two versions has.
+    renamed = set(filter(str.isidentifier, {*_tokens(old)} ^ {*_tokens(lines)}))
     matcher = SequenceMatcher(None, old, lines)
     for tag, old_start, old_end, start, end in matcher.get_opcodes():
         if tag == "equal":
@@ -55,9 +61,22 @@ def edits_since(earlier: str, source: Source) -> Iterator[LineEdit]:
             else:
                 gap = numbers[start - 1] + 1 if start else 1
                 edited = range(gap, gap)
-            yield LineEdit(source, edited, tuple(old[old_start : old_start + old_count]))
+            before = tuple(old[old_start : old_start + old_count])
+            only_renames = _differ_only_in(renamed, before, lines[start : start + count])
+            yield LineEdit(source, edited, before, only_renames)
             old_start += old_count
             start += count
+
+
+def _tokens(lines: Iterable[str]) -> list[str]:
+    return _TOKEN.findall("\n".join(lines))
+
+
+def _differ_only_in(names: set[str], old: Sequence[str], new: Sequence[str]) -> bool:
+    """Return true if the new lines are the old ones with some of the names replaced by others."""
+    pairs = zip_longest(_tokens(old), _tokens(new))
+    changed = {token for pair in pairs if pair[0] != pair[1] for token in pair}
+    return bool(changed) and changed <= names
 
 
 def _split(old: Sequence[str], new: Sequence[str]) -> Iterator[tuple[int, int]]:

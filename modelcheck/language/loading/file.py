@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from modelcheck.core.model.capacities import Inferred
     from modelcheck.core.model.related_checks import Baseline, Growth
     from modelcheck.core.model.view import Change
-    from modelcheck.language.loading.versions import Versions
+    from modelcheck.language.loading.versions import Base, Versions
     from modelcheck.language.parse import tree
     from modelcheck.language.resolve.file import CheckInfo, ProofInfo, ResolvedFile
     from modelcheck.language.resolve.instance import Overrides
@@ -48,6 +48,11 @@ class File:
     def protocol(self) -> str | None:
         """The protocol's name, None for a library."""
         return self.resolved.protocol
+
+    @property
+    def base(self) -> Base | None:
+        """The version from which the branch has started; None unless `--base` has found it."""
+        return None if self.versions is None else self.versions.base
 
     @property
     def syntax(self) -> tree.File:
@@ -258,13 +263,26 @@ class LoadedCheck(Check):
         for position, (undone, build) in enumerate(baselines):
             yield undone, partial(self._build_once, (violated, position), build)
 
-    def edit_baselines(self, actions: Sequence[Action]) -> Iterator[Baseline]:
-        """Yield the recent edits of the files, given the actions of a trace. It may start Git."""
+    def edit_baselines(self, actions: Sequence[Action]) -> Iterator[list[Baseline]]:
+        """Yield the recent edits of the files singly, then in pairs, and so on. It may start Git.
+
+        actions  those of a trace; the edits in their code come first
+        """
         from modelcheck.language.loading.edit_baselines import edit_baselines
 
         if self.blames_edits and (versions := self.file.versions) is not None:
             overrides = self._overrides_for_replay()
-            yield from edit_baselines(self.file.resolved, versions, self.name, overrides, actions)
+            yield from edit_baselines(
+                self.file.resolved, versions, self.name, overrides, actions, self._build_once
+            )
+
+    def changed_since_base(self) -> list[Span]:
+        """Return the lines of the files that differ from the base; none without `--base`."""
+        from modelcheck.language.loading.edit_baselines import edits_of
+
+        if not self.blames_edits or (base := self.file.base) is None:
+            return []
+        return [edit.span for edit in edits_of(self.file.resolved, base.texts)]
 
     def stage_baselines(self, stage: str) -> Iterator[Baseline]:
         """Yield the changes of one setting of the `use` `stage`."""

@@ -1,8 +1,8 @@
 """Reads the committed text of a file from Git, without trusting its repository.
 
-A repository's configuration can name programs to run. `git cat-file` and `git merge-base` do not
-read the working tree, and apply no filter unless they are asked to. But in a partial clone they
-fetch a missing object, with a program of the repository's choice. The settings below prevent that.
+A repository's configuration can name programs to run. The commands used here read no file of the
+working tree, and apply no filter unless they are asked to. But in a partial clone they fetch a
+missing object, with a program of the repository's choice. The settings below prevent that.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from modelcheck.language.loading.shipped import LARGEST_FILE
+from modelcheck.language.loading.shipped import LARGEST_FILE, SUFFIX
 
 _TIMEOUT_SECONDS = 5.0
 """Git would wait forever for a configuration file that is a named pipe."""
@@ -32,11 +32,27 @@ def committed(path: Path, commit: str = "HEAD") -> bytes | None:
 
     The result is None if Git, the repository or the committed file is missing, or after any error.
     """
-    name = f"{commit}:./{path.name}"
-    size = (_git(path.parent, "cat-file", "-s", name) or b"").strip()
+    # The commit may have a directory that is gone now.
+    directory = next(filter(os.path.isdir, path.parents), path.parent)
+    name = f"{commit}:./{path.relative_to(directory).as_posix()}"
+    size = (_git(directory, "cat-file", "-s", name) or b"").strip()
     if not size.isdigit() or int(size) > LARGEST_FILE:
         return None
-    return _git(path.parent, "cat-file", "blob", name)
+    return _git(directory, "cat-file", "blob", name)
+
+
+def moved_since(directory: Path, commit: str) -> dict[Path, Path]:
+    """Map each model that Git takes for moved or renamed to its path in a commit.
+
+    directory  the real path of any directory in the repository
+    commit     a result of `merge_base`
+    """
+    to_top = os.fsdecode(_git(directory, "rev-parse", "--show-cdup") or b"").strip()
+    top = Path(os.path.normpath(directory / to_top))
+    options = ("--cached", "--find-renames", "--diff-filter=R", "--name-status", "-z")
+    listed = _git(top, "diff-index", *options, commit, "--", f"*{SUFFIX}") or b""
+    fields = os.fsdecode(listed).split("\0")  # for each file: a status, the old and the new path
+    return {top / new: top / old for old, new in zip(fields[1::3], fields[2::3], strict=False)}
 
 
 def merge_base(directory: Path, revision: str) -> str | None:

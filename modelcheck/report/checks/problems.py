@@ -10,13 +10,14 @@ from modelcheck.core.model.model import Action, Check
 from modelcheck.core.results.leading_run import preferred_run
 from modelcheck.core.results.outcome import Outcome, PropertyResult
 from modelcheck.report.checks import words
+from modelcheck.report.checks.edit_notes import EditNote, edit_note
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.other_runs import command_of
 from modelcheck.report.diagnose.blame import quoted
 from modelcheck.report.reasons import reason_text
 from modelcheck.report.reports import Problem
 from modelcheck.report.trace import violation
-from modelcheck.report.trace.deciding import blamed_edit, blamed_stage
+from modelcheck.report.trace.deciding import blamed_stage
 from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.mermaid import mermaid
 from modelcheck.support.diagnostics import Label
@@ -26,6 +27,8 @@ from modelcheck.support.text import plural
 
 MAX_IN_A_FLOW = 1000
 """GitHub shows no more places of a trace."""
+
+_NO_NOTE = EditNote()
 
 
 @frozen
@@ -40,18 +43,26 @@ class Subject:
 def check_problems(path: str, outcome: Outcome, command: Callable[[str], str]) -> Iterator[Problem]:
     """Yield a problem for each violation that the check does not expect, the leading one first.
 
-    If a violation also occurs without faults, the problem shows that run.
+    If a violation also occurs without faults, the problem shows that run. A check that fails
+    without a violation gets a problem only if there is something to say about its edits.
 
     command  maps a property's name to the command line that shows its trace
     """
     subject = Subject(path, outcome.check.name, outcome.check.span)
-    for result in words.unexpected_violations(outcome):
+    violations = words.unexpected_violations(outcome)
+    for result in violations:
         run = preferred_run(outcome, result)
-        yield violation_problem(subject, run.outcome.check, run.result, command_of(run, command))
+        again = command_of(run, command)
+        yield violation_problem(
+            subject, run.outcome.check, run.result, again, edit_note(outcome, run)
+        )
+    if not violations and (note := edit_note(outcome, None)).lines:
+        message = "\n".join([f"{subject.name}: {'; '.join(words.unmet(outcome))}", *note.lines])
+        yield Problem("not-as-expected", "not as expected", message, subject.at, edit=note.place)
 
 
 def violation_problem(
-    subject: Subject, check: Check, result: PropertyResult, command: str
+    subject: Subject, check: Check, result: PropertyResult, command: str, note: EditNote = _NO_NOTE
 ) -> Problem:
     """Build the problem for a violated property, with its trace as a flow and as a diagram."""
     model = result.model_of_trace(check.model)
@@ -66,7 +77,8 @@ def violation_problem(
     )
     picture = None if result.trace is None else picture_of_finding(check, result, summarised=False)
     deciding = None if picture is None else picture.deciding
-    opening = () if deciding is None else (deciding.headline, deciding.detail)
+    about_steps = () if deciding is None else (deciding.headline, deciding.detail)
+    opening = (*about_steps, *note.lines)
     lines = [
         f"{subject.name}: {headline}",
         *opening,
@@ -79,7 +91,7 @@ def violation_problem(
     if explanation.use is not None and explanation.at is not None:
         values = (Label(explanation.at, "the violated line of the template"), *values)
     title = result.name if result.kind == result.name else f"{result.name} is violated"
-    problem = Problem(f"violated/{result.name}", title, message, at, values)
+    problem = Problem(f"violated/{result.name}", title, message, at, values, edit=note.place)
     if result.at_limit is not None:
         problem = evolve(problem, rule="at-limit", title="not decided because of a limit")
     if result.trace is None or picture is None or at is None:
@@ -93,7 +105,6 @@ def violation_problem(
         diagram=mermaid(picture),
         excerpt=excerpt,
         opening="\n".join(opening),
-        edit=blamed_edit(check, result),
     )
 
 

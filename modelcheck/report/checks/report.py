@@ -12,6 +12,7 @@ from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult
 from modelcheck.core.results.result import Result, Status
 from modelcheck.core.results.sample import SimulationResult
 from modelcheck.report.checks import bounded, json_output, modules, simulation, summary, words
+from modelcheck.report.checks.edit_notes import edit_note
 from modelcheck.report.checks.other_runs import (
     Reproduce,
     command_of,
@@ -23,6 +24,7 @@ from modelcheck.report.reports import Report, ReportOptions, assemble
 from modelcheck.report.status import INDENT, UNALIGNED, Columns
 from modelcheck.report.trace import violation
 from modelcheck.support.diagnostics import Diagnostic
+from modelcheck.support.text import wrap
 
 
 def check_report(
@@ -70,7 +72,8 @@ def check_report(
         details=lambda: failure_paragraphs(outcome, command, options.width),
         entry=lambda: json_output.check(outcome),
     )
-    run_key = _run_key(outcome, report.details[0], command) if report.details else ""
+    has_run = unexpected and report.details
+    run_key = _run_key(outcome, report.details[0], command) if has_run else ""
     return evolve(report, diagnostics=tuple(warnings), cached=outcome.stats.cached, run_key=run_key)
 
 
@@ -173,9 +176,13 @@ def _violations(outcome: Outcome) -> list[PropertyResult]:
 
 
 def failure_paragraphs(outcome: Outcome, command: Reproduce, width: int) -> Iterator[str]:
-    """Yield the `leading_paragraphs` if a violation is unexpected, and otherwise nothing."""
+    """Yield the `leading_paragraphs` if a violation is unexpected, and then the note on edits."""
+    run = None
     if words.unexpected_violations(outcome):
+        run = words.leading_run(outcome)
         yield from leading_paragraphs(outcome, command, width)
+    if lines := edit_note(outcome, run).lines:
+        yield "\n".join(part for line in lines for part in wrap(line, width, "  "))
 
 
 def leading_paragraphs(

@@ -9,8 +9,9 @@ The trace is replayed in baselines, which undo these things, in this order:
 An edit is tried only for a violation that the check does not expect: it explains why a check has
 stopped passing, and the report of one that passes must not depend on what is committed.
 
-Nothing is guessed. A baseline is blamed only if the trace differs in it (`differing_steps.py`),
-and if no similar run of it has the same violation (`recurrence.py`).
+Nothing is guessed. A setting is blamed only if the trace differs without it (`differing_steps.py`),
+and if no similar run then has the same violation (`recurrence.py`). For edits, see
+`needed_edit.py`.
 """
 
 from __future__ import annotations
@@ -21,9 +22,9 @@ from itertools import chain, groupby
 
 from attrs import evolve
 
-from modelcheck.core.model.failure import Failure
 from modelcheck.core.model.model import Check
 from modelcheck.core.model.related_checks import Baseline
+from modelcheck.core.model.settings import Undone
 from modelcheck.core.model.view import outermost
 from modelcheck.core.results.expectations import should_hold
 from modelcheck.core.results.outcome import VIOLATED, PropertyResult
@@ -33,13 +34,13 @@ from modelcheck.language.loading.file import LoadedCheck
 from modelcheck.report.diagnose.differing_steps import (
     BaselineReplay,
     Dependence,
-    Impossible,
     OtherResult,
     replayed_in_baseline,
 )
+from modelcheck.report.diagnose.needed_edit import edit_behind_trace, repairing_edit
 from modelcheck.report.diagnose.recurrence import recurs
-from modelcheck.report.diagnose.watched_step import DecidingCondition
 from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.source import Span
 from modelcheck.support.stopping import if_time_allows, polling
 
 _MOST_STAGES = 3
@@ -50,8 +51,8 @@ def dependence_of(check: Check, result: PropertyResult) -> Dependence | None:
     """Return what a violation's trace depends on; None if that is unknown, or no time is left.
 
     Cost: for each baseline that is tried, building its model, replaying the trace once and once
-    more for each step that differs, and a short search in the reference engine. So call it only
-    for a trace that is shown.
+    more for each step that differs, and a short search in the reference engine; for an edit, also a
+    bounded native search. So call it only for a trace that is shown.
     """
     if result.trace is None or result.verdict not in VIOLATED or result.scenario is not None:
         return None
@@ -60,9 +61,25 @@ def dependence_of(check: Check, result: PropertyResult) -> Dependence | None:
     return if_time_allows(partial(_first_explanation, check, result, result.trace))
 
 
+def edit_behind_failure(check: Check) -> Undone | None:
+    """Return the edits without which a check that has failed without a trace passes, if known."""
+    baselines = check.edit_baselines(()) if isinstance(check, LoadedCheck) else ()
+    return if_time_allows(partial(repairing_edit, baselines))
+
+
+def changed_since_base(check: Check) -> list[Span]:
+    """Return the lines of the check's files that differ from the base; none without `--base`."""
+    return check.changed_since_base() if isinstance(check, LoadedCheck) else []
+
+
 def blames_edits(check: Check) -> bool:
     """Return true if `dependence_of` tries the recent edits of the check's files."""
     return isinstance(check, LoadedCheck) and check.blames_edits
+
+
+def has_edits(check: Check) -> bool:
+    """Return true if there are recent edits for `dependence_of` to try. It may start Git."""
+    return isinstance(check, LoadedCheck) and any(check.edit_baselines(()))
 
 
 def ignoring_edits(check: Check) -> Check:
@@ -79,15 +96,17 @@ def _first_explanation(
     stages = check.model.pipeline.stages
     budgets = [baseline for baseline in declared if baseline[0].kind == "faults" and stages]
     others = [baseline for baseline in declared if baseline not in budgets]
+    edits = check.edit_baselines([step.action for step in trace.steps])
+    by_edit = edit_behind_trace(check, result, edits) if should_hold(check, result.name) else None
     explanations = chain(
-        _by_edits(check, result, trace) if should_hold(check, result.name) else (),
+        () if by_edit is None else (by_edit,),
         _blamed(check, result, others),
         _by_stages(check, result, trace),
         _blamed(check, result, budgets),
     )
     last_resort = None
     for found in explanations:
-        if not _is_only_a_bound(found):
+        if not found.is_only_a_bound:
             return found
         last_resort = last_resort or found
     return last_resort
@@ -122,22 +141,10 @@ def _removes_violation(replay: BaselineReplay, result: PropertyResult) -> bool:
     """Return true unless a similar run of the baseline has the same violation."""
     if replay.start is None:
         return True
-    # No check says that these baselines are any better, so they need more evidence.
-    is_unchecked = replay.found.setting.kind in ("edit", "setting")
+    # No check says that another setting of a stage is any better, so it needs more evidence.
+    is_unchecked = replay.found.setting.kind == "setting"
     again = recurs(replay.semantics, replay.start, result, detours=is_unchecked)
     return not is_unchecked if again is None else not again
-
-
-def _by_edits(check: LoadedCheck, result: PropertyResult, trace: Trace) -> Iterator[Dependence]:
-    """Yield the explanations that undo the fewest edits.
-
-    If the run needs several edits, the one that acts last comes first: the others lead up to it.
-    """
-    baselines = check.edit_baselines([step.action for step in trace.steps])
-    for _, same_size in groupby(baselines, key=lambda baseline: len(baseline[0].places)):
-        if found := list(_blamed(check, result, same_size)):
-            yield from sorted(found, key=lambda dependence: -dependence.steps[-1].number)
-            return
 
 
 def _by_stages(check: LoadedCheck, result: PropertyResult, trace: Trace) -> Iterator[Dependence]:
@@ -165,13 +172,4 @@ def _rank(replay: BaselineReplay) -> tuple[bool, bool, int, list[tuple[int, bool
     """
     steps = [(step.number, isinstance(step.effect, OtherResult)) for step in replay.found.steps]
     number, is_allowed = steps[0]
-    return _is_only_a_bound(replay.found), is_allowed, -number if is_allowed else number, steps
-
-
-def _is_only_a_bound(found: Dependence) -> bool:
-    """Return true if the baseline is merely too small for a step, which explains the least."""
-    effect = found.steps[0].effect
-    why = effect.why if isinstance(effect, Impossible) else None
-    if isinstance(why, DecidingCondition):
-        return why.is_limit
-    return isinstance(why, Failure) and why.overflow is not None
+    return replay.found.is_only_a_bound, is_allowed, -number if is_allowed else number, steps

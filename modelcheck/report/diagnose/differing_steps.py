@@ -126,7 +126,8 @@ class DifferingStep:
 class Dependence:
     """How a counterexample depends on what one baseline undoes.
 
-    steps        those that differ and are not known to be harmless, in order; then a missing one
+    steps        those that differ and are not known to be harmless, in order; then a missing one.
+                 Empty for an edit that changes no step, such as one of a property
     is_deciding  true if `steps` has one step, and the violation needs no other difference
     is_complete  false if later steps were not compared, as the baseline has no state for them
     changes_property  true if the baseline's property holds at the end of the same trace
@@ -139,6 +140,15 @@ class Dependence:
     is_complete: bool
     changes_property: bool
     others: tuple[Undone, ...] = ()
+
+    @property
+    def is_only_a_bound(self) -> bool:
+        """True if the baseline is merely too small for a step, which explains the least."""
+        effect = self.steps[0].effect if self.steps else None
+        why = effect.why if isinstance(effect, Impossible) else None
+        if isinstance(why, DecidingCondition):
+            return why.is_limit
+        return isinstance(why, Failure) and why.overflow is not None
 
 
 class BaselineReplay(NamedTuple):
@@ -162,7 +172,7 @@ def replayed_in_baseline(
     """Replay a trace in one baseline, raising its inferred bounds as needed. Raises SpecError.
 
     The result is None if no difference matters, if the two models have different variables, or if a
-    bound cannot be raised far enough.
+    bound cannot be raised far enough. An edit may matter although no step differs.
 
     ours  the model of the trace
     """
@@ -267,7 +277,7 @@ class _Comparison:
             is_deciding &= has_end and missing is None
         if runs and len(steps) == 1:
             steps = [self._with_consequence(runs, steps[0])]
-        if not steps:
+        if not steps and self._setting.kind != "edit":
             return None
         is_deciding &= len(steps) == 1
         return Dependence(self._setting, tuple(steps), is_deciding, is_complete, changes_property)

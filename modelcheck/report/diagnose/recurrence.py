@@ -45,7 +45,7 @@ def recurs(
     model = semantics.model
     violated = model.find_property(result.name)
     free = {action.name for action in model.actions if detours and not action.fault}
-    if result.kind in ("liveness", "always possible", "refines"):
+    if needs_state_graph(result):
         allowed = free | {step.action.name for step in steps}
         return None if violated is None else _recurs_in_graph(model, result.name, allowed)
     expand = violated is None  # a deadlock, or a runtime error, which may be in a guard
@@ -53,6 +53,11 @@ def recurs(
         checked_at_end(semantics, states, last, expand=expand).is_found(result.name)
         for states, last in _similar_runs(semantics, start, steps, free)
     )
+
+
+def needs_state_graph(result: PropertyResult) -> bool:
+    """Return true if the last steps of a run do not tell whether it has this kind of violation."""
+    return result.kind in ("liveness", "always possible", "refines")
 
 
 def _recurs_in_graph(model: Model, name: str, allowed: set[str]) -> bool | None:

@@ -24,7 +24,7 @@ from modelcheck.core.model.view import outermost
 from modelcheck.core.results.outcome import PropertyResult
 from modelcheck.core.results.trace import Trace
 from modelcheck.report.diagnose.blame import blame_message, quoted
-from modelcheck.report.diagnose.deciding_step import blames_edits, dependence_of
+from modelcheck.report.diagnose.deciding_step import blames_edits, dependence_of, has_edits
 from modelcheck.report.diagnose.differences import Difference
 from modelcheck.report.diagnose.differing_steps import (
     Dependence,
@@ -55,7 +55,7 @@ _known: dict[tuple[object, ...], Dependence | None] = {}
 def deciding_of(check: Check, result: PropertyResult) -> Deciding | None:
     """Describe what a result's trace depends on, if that is known; costs as `dependence_of`."""
     found = _remembered(check, result)
-    if found is None or result.trace is None:
+    if found is None or not found.steps or result.trace is None:
         return None
     return described(found, check.model, result.trace)
 
@@ -68,10 +68,12 @@ def blamed_stage(check: Check, result: PropertyResult) -> Span | None:
     return None if found is None else dict(check.model.uses).get(found.setting.stage)
 
 
-def blamed_edit(check: Check, result: PropertyResult) -> Span | None:
-    """Return the edited lines that cause a violation; None if no edit is known to."""
+def blamed_edit(check: Check, result: PropertyResult) -> Dependence | None:
+    """Return how a violation's trace depends on an edit; None if it is not known to."""
+    if not has_edits(check):  # the other explanations are not worth their cost here
+        return None
     found = _remembered(check, result)
-    return found.steps[0].place if found is not None and found.setting.kind == "edit" else None
+    return found if found is not None and found.setting.kind == "edit" else None
 
 
 def _remembered(check: Check, result: PropertyResult) -> Dependence | None:
@@ -212,11 +214,12 @@ def _cause(found: Dependence, trace: Trace) -> str:
                 cause += ", the default" if len(settings) == 1 else ", the defaults"
         case _:
             cause = f"with `{_setting(found, trace)}`"
-    remarks = dict.fromkeys(map(_file_and_line, places))
+    remarks = dict.fromkeys(map(file_and_line, places))
     return f"{cause} ({', '.join(remarks)})" if remarks else cause
 
 
-def _file_and_line(place: Span) -> str:
+def file_and_line(place: Span) -> str:
+    """Format a place as `stock.model:9`."""
     return f"{PurePath(place.source.path).name}:{place.line}"
 
 

@@ -94,8 +94,14 @@ def test_a_harmless_line_right_above_the_edit_is_not_named(
 
 def test_edits_that_cannot_be_undone_alone_are_named_together(here: Path) -> None:
     old = STOCK.replace("> 0", "> least") + "let least = 0\n"
-    new = STOCK.replace("> 0", "> lowest") + "let lowest = -1\n"
+    new = STOCK.replace("> 0", ">= lowest") + "let lowest = 1 - 1\n"
     assert "since your edit (m.model:9, m.model:22)." in str(said(edited(here, old, new)))
+
+
+def test_a_line_that_only_follows_a_renaming_is_not_named(here: Path) -> None:
+    old = STOCK.replace("> 0", "> least") + "let least = 0\n"
+    new = STOCK.replace("> 0", "> lowest") + "let lowest = -1\n"
+    assert "since your edit (m.model:22)." in str(said(edited(here, old, new)))
 
 
 def test_an_edit_of_an_import_is_named(here: Path) -> None:
@@ -180,7 +186,7 @@ def test_a_deadlock_and_a_liveness_failure_name_only_the_harmful_edit(
 def test_no_edit_is_blamed_if_the_earlier_version_is_too_large_to_decide(
     here: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("modelcheck.report.diagnose.recurrence._MOST_IN_GRAPH", 1)
+    monkeypatch.setattr("modelcheck.report.diagnose.baseline_search._MOST_STATES", 1)
     stuck = DOOR.replace("> 0", "> 2") + "stops when true\nliveness Opens\n  eventually door.open\n"
     new = stuck.replace("action knock", "action knock(times in 1..2)")
     assert said(edited(here, new.replace("in 1..2", "in 2..2"), new)) is None

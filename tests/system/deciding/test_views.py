@@ -89,6 +89,7 @@ def test_only_an_unexpected_failure_asks_git_and_only_a_shown_one_searches(here:
     with (
         patch("modelcheck.language.loading.git_head.committed", wraps=committed) as reads,
         patch("modelcheck.report.diagnose.deciding_step.recurs", wraps=recurs) as searches,
+        patch("modelcheck.report.diagnose.needed_edit.recurs", searches),
     ):
         assert run("check", "m.model").code == 0
         assert (reads.call_count, searches.call_count) == (0, 0)
