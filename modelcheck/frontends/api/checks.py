@@ -102,7 +102,8 @@ def check(
     vacuity      how to report vacuous properties and unused actions. By default they are warnings,
                  if all checks of the file run with their own settings
     cache        a directory for verdicts, so that unchanged checks are skipped
-    base         a Git revision; a failure names the edit since the merge base that caused it
+    base         a Git revision; a failure names the edit since the merge base that caused it, and
+                 a claim of the merge base that the design now violates gets a warning
     checkpoint   a directory in which a search saves its progress, and from which it resumes
     cluster      the address of a Ray cluster, or "auto", to which a large search moves
     engine       "reference" is the slow interpreter against which the native engine is tested

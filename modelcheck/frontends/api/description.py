@@ -151,7 +151,7 @@ def _file_text(result: FileResult, width: int) -> str:
             lines.append("")
         if report.recap and len(outcomes) > 1:
             recaps.append(report.recap)
-    for note in file_notes(outcomes):
+    for note in (*file_notes(outcomes), *result.base_notes):
         lines += wrap(note, width, "  ")
     text = "\n".join(lines).rstrip()
     text = _with_vacuity(

@@ -109,6 +109,8 @@ class TerminalReporter(RunReporter):
     def file_finished(self, result: FileResult) -> None:
         file = result.file
         self.out.say_notes(file_notes(list(result.outcomes.values()), in_full=self.options.stats))
+        self.out.say_notes(result.base_notes)
+        self.out.report(result.base_warnings)
         # An error among these is a verdict, not a file that cannot be read.
         self.out.report(result.vacuity, NOT_AS_EXPECTED, after_failure=result.has_failed_check)
         # Vacuous properties and unused actions add a failed result if they count as errors.

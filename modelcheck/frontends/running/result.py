@@ -22,6 +22,8 @@ class FileResult(PublicResult):
     vacuity   the vacuous properties and unused actions, as warnings or as errors
     vacuity_gap  set if vacuity is to be an error, but a limit has prevented its analysis
     gaps      the work that an error or an interruption has prevented
+    base_warnings  the claims of the base that the branch has weakened, and that its design violates
+    base_notes     lines on the claims of the base that were not tried to the end
     """
 
     file: File
@@ -30,15 +32,17 @@ class FileResult(PublicResult):
     vacuity: tuple[Diagnostic, ...]
     vacuity_gap: Gap | None
     gaps: tuple[Gap, ...]
+    base_warnings: tuple[Diagnostic, ...] = ()
+    base_notes: tuple[str, ...] = ()
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
-        """All that the command warns of: missing fairness, the file's text, and vacuity."""
+        """All that the command warns of: missing fairness, the file's text, its base, vacuity."""
         from modelcheck.report.lint.lint import no_fairness
 
         unfair = (no_fairness(outcome.check) for outcome in self.outcomes.values())
         distinct = {warning.headline: warning for warning in unfair if warning is not None}
-        return (*distinct.values(), *self.file.warnings, *self.vacuity)
+        return (*distinct.values(), *self.file.warnings, *self.base_warnings, *self.vacuity)
 
     @property
     def has_failed_check(self) -> bool:

@@ -51,8 +51,8 @@ if TYPE_CHECKING:
 )  # fmt: skip
 @click.option(
     "--base", metavar="REV",
-    help="If a check fails, name the edit that caused it, among those since the merge base of the "
-    "Git revision REV and HEAD.",
+    help="Compare with the merge base of the Git revision REV and HEAD: name the edit that makes a "
+    "check fail, and warn if a changed property or check hides a violation.",
 )  # fmt: skip
 @click.option(
     "--hunt", type=click.Choice(["on", "off"]), default="on", show_default=True,
@@ -89,7 +89,7 @@ def run(
 
     FILE is a path (`.model` is optional), a directory, or the name of a shipped protocol such as
     fencing/fenced_leader (without `.model`). A directory stands for all *.model files below it,
-    except hidden ones and those in virtual environments.
+    except hidden ones and those in `site-packages`, which get a warning.
 
     A check passes if its verdict is the one that the file expects. The exit code is 0 if all
     checks pass, 1 if one fails, 2 if a file or the command line is invalid, and 3 if a limit left
