@@ -1,25 +1,25 @@
 name: modelcheck
-description: Checks specifications, annotates what fails, and draws counterexamples in the job's summary.
+description: Runs the checks and proofs of specifications, annotates what fails, and draws counterexamples in the job's summary.
 
 inputs:
   files:
     description: Files or directories, one on each line.
     required: true
   command:
-    description: "`check` or `prove`."
-    default: check
+    description: "`check` or `prove`, to run only that command. By default, the checks run, and then the `proof` blocks."
+    default: ""
   options:
-    description: "Options of the command, split at white space: `--seconds 600 --junit report.xml`."
+    description: "Options of `command`, or by default of the checks, split at white space: `--seconds 600 --junit report.xml`."
     default: ""
   report:
-    description: The name of the artifact with the HTML report of `check`. Empty for no report.
+    description: The name of the artifact with the HTML report of the checks. Empty for no report.
     default: modelcheck-report
 
 runs:
   using: composite
   steps:
     - id: python
-      uses: actions/setup-python@v5
+      uses: actions/setup-python@v7
       with:
         python-version: "3.12"
         update-environment: false
@@ -27,6 +27,7 @@ runs:
     # Inputs reach the shell as variables, never as a part of its script.
     # Without `-P`, Python would run a `venv.py` or `pip.py` of the checkout.
     - name: Install modelcheck
+      id: install
       shell: bash
       env:
         PYTHON: ${{ steps.python.outputs.python-path }}
@@ -38,11 +39,10 @@ runs:
 
     # A failure names its edit if Git has the merge base. No verdict depends on that, so a fetch may fail.
     - name: Fetch the base branch
+      if: ${{ inputs.command != 'prove' }}
       shell: bash
-      env:
-        COMMAND: ${{ inputs.command }}
       run: |
-        [ "$COMMAND" = check ] && [ -n "$GITHUB_BASE_REF" ] || exit 0
+        [ -n "$GITHUB_BASE_REF" ] || exit 0
         words=(--quiet --no-tags --no-recurse-submodules)
         if [ "$(git rev-parse --is-shallow-repository)" = true ]; then
           words+=(--deepen=100)
@@ -50,7 +50,8 @@ runs:
         branch="+refs/heads/$GITHUB_BASE_REF:refs/remotes/origin/$GITHUB_BASE_REF"
         GIT_TERMINAL_PROMPT=0 git fetch "${words[@]}" origin "$(git rev-parse HEAD)" "$branch" || true
 
-    - name: Run modelcheck
+    - name: Run the checks
+      if: ${{ inputs.command != 'prove' }}
       shell: bash
       env:
         FILES: ${{ inputs.files }}
@@ -59,28 +60,65 @@ runs:
         REPORT: ${{ inputs.report }}
       run: |
         case "$COMMAND" in
-          check | prove) ;;
+          "" | check) ;;
           *) echo "::error::the input 'command' must be check or prove"; exit 2 ;;
         esac
         bin="$RUNNER_TEMP/modelcheck/bin"
         [ -d "$bin" ] || bin="$RUNNER_TEMP/modelcheck/Scripts"
         set -o noglob
         words=()
-        if [ "$COMMAND" = check ] && [ -n "$GITHUB_BASE_REF" ]; then
+        if [ -n "$GITHUB_BASE_REF" ]; then
           words+=(--base "refs/remotes/origin/$GITHUB_BASE_REF")
         fi
         words+=($OPTIONS)
-        if [ "$COMMAND" = check ] && [ -n "$REPORT" ]; then
+        if [ -n "$REPORT" ]; then
           words+=(--html "$RUNNER_TEMP/modelcheck-report")
         fi
         words+=(--format github --paths-only --)
         IFS=$'\r\n'
-        exec "$bin/modelcheck" "$COMMAND" "${words[@]}" $FILES
+        exec "$bin/modelcheck" check "${words[@]}" $FILES
 
+    # This step also runs after a check has failed.
+    - name: Run the proofs
+      if: ${{ !cancelled() && steps.install.outcome == 'success' && inputs.command != 'check' }}
+      shell: bash
+      env:
+        FILES: ${{ inputs.files }}
+        COMMAND: ${{ inputs.command }}
+        OPTIONS: ${{ inputs.options }}
+      run: |
+        bin="$RUNNER_TEMP/modelcheck/bin"
+        [ -d "$bin" ] || bin="$RUNNER_TEMP/modelcheck/Scripts"
+        set -o noglob
+        words=()
+        if [ -n "$COMMAND" ]; then
+          words+=($OPTIONS)
+        fi
+        words+=(--format github --paths-only --)
+        IFS=$'\r\n'
+        paths=()
+        for path in $FILES; do
+          # A file without a `proof` block would get the default proof, which nobody has asked for.
+          if [ -n "$COMMAND" ] || [ -d "$path" ] || grep -qsw '^proof' -- "$path" "$path.model"; then
+            paths+=("$path")
+          fi
+        done
+        [ -n "$COMMAND" ] || [ "${#paths[@]}" -gt 0 ] || exit 0
+        exec "$bin/modelcheck" prove "${words[@]}" "${paths[@]}"
+
+    # No verdict depends on the upload, which GitHub Enterprise Server does not support.
     - name: Upload the report
-      if: ${{ !cancelled() && inputs.command == 'check' && inputs.report != '' }}
-      uses: actions/upload-artifact@v4
+      id: upload
+      if: ${{ !cancelled() && inputs.command != 'prove' && inputs.report != '' }}
+      continue-on-error: true
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.report }}
         path: ${{ runner.temp }}/modelcheck-report
         overwrite: true
+
+    - name: Warn of a failed upload
+      if: ${{ !cancelled() && steps.upload.outcome == 'failure' }}
+      shell: bash
+      run: |
+        echo "::warning::the HTML report could not be uploaded; set the input 'report' to \"\" to switch it off"

@@ -38,6 +38,29 @@ def local(text: str) -> str:
 
 WORKFLOW, UPLOAD, GITLAB, PRE_COMMIT = (local(text) for _, _, text in blocks("yaml", PAGE))
 (JENKINS,) = (local(text) for _, _, text in blocks("groovy", PAGE))
+(JENKINS_SCRIPT,) = re.findall(r"sh '''(.*?)'''", JENKINS, re.DOTALL)
+HOOKS = {hook["id"]: hook for hook in yaml.safe_load((ROOT / ".pre-commit-hooks.yaml").read_text())}
+
+VAULT = """protocol Vault
+state
+  vault
+    armed: bool = false
+    open: bool = false
+    lit: bool = false
+action flip
+  vault.lit := not vault.lit
+action disarm
+  vault.armed := false
+action unlock
+  when vault.armed
+  vault.open := true
+invariant Closed
+  not vault.open
+check small
+  expect holds
+"""
+PROVED = f"{VAULT}lemma Disarmed\n  not vault.armed\nproof Any\n  Closed, Disarmed by induction\n"
+LACKS_LEMMA = f"{VAULT}proof Any\n  Closed by induction\n"
 
 
 @pytest.fixture(autouse=True)
@@ -60,17 +83,34 @@ def shell(script: str, installs: bool, **variables: str) -> subprocess.Completed
     if not installs:
         # Python still looks for these modules, so one that the checkout has planted would run.
         link = rf'\1 --help; mkdir -p \2; ln -sfn "{sys.prefix}/bin" \2/bin'
-        script = re.sub(r"(.* -m venv) (.*)", link, script)
+        script = re.sub(r"(.* -m venv)(?: --clear)? (.*)", link, script)
         script = re.sub(r"(.* -m pip) install .*", r"\1 --version || true", script)
     call = ["bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", script]
     environment = {k: v for k, v in os.environ.items() if k != "PYTHONPATH" or not installs}
     return subprocess.run(call, env=environment | variables, capture_output=True, text=True)
 
 
-def action(installs: bool = False, **changed: str) -> subprocess.CompletedProcess[str]:
-    """The steps of the action, as the workflow calls it."""
-    step = yaml.safe_load(WORKFLOW)["jobs"]["check"]["steps"][-1]
-    folder, given = Path(step["uses"]).resolve(), step["with"] | changed
+def is_due(step: dict, values: dict[str, str], has_failed: bool) -> bool:
+    """Evaluate the `if` of a step, which is a conjunction of comparisons and `!cancelled()`."""
+    conditions = step.get("if", "").strip("${} ").split(" && ")
+    if has_failed and "!cancelled()" not in conditions:
+        return False
+    compared = (text.split(" ") for text in conditions if text not in ("", "!cancelled()"))
+    return all(
+        (values.get(name) == value.strip("'")) == (operator == "==")
+        for name, operator, value in compared
+    )
+
+
+def action(
+    installs: bool = False, *, upload: str = "success", **changed: str
+) -> subprocess.CompletedProcess[str]:
+    """Run the steps of the action as the workflow calls it, and join their results.
+
+    upload  the outcome of the step that uploads the report
+    """
+    call = yaml.safe_load(WORKFLOW)["jobs"]["check"]["steps"][-1]
+    folder, given = Path(call["uses"]).resolve(), call["with"] | changed
     declared = yaml.safe_load((folder / "action.yml").read_text())
     values = {"steps.python.outputs.python-path": sys.executable}
     for name, about in declared["inputs"].items():
@@ -80,12 +120,41 @@ def action(installs: bool = False, **changed: str) -> subprocess.CompletedProces
         "GITHUB_ACTION_PATH": str(folder),
         "GITHUB_STEP_SUMMARY": "../temp/summary.md",
     }
-    for each in (each for each in declared["runs"]["steps"] if "run" in each):
-        assert "${{" not in each["run"], "an input would become a part of the script"
-        variables = {name: values[text.strip("${} ")] for name, text in each["env"].items()}
-        if (done := shell(each["run"], installs, **runner, **variables)).returncode:
-            break
-    return done
+    job = subprocess.CompletedProcess("action", 0, "", "")
+    for step in declared["runs"]["steps"]:
+        if not is_due(step, values, has_failed=job.returncode != 0):
+            continue
+        code = int(step.get("id") == "upload" and upload == "failure")
+        if "run" in step:
+            assert "${{" not in step["run"], "an input would become a part of the script"
+            inputs = {
+                name: values[text.strip("${} ")] for name, text in step.get("env", {}).items()
+            }
+            done = shell(step["run"], installs, **runner, **inputs)
+            code = done.returncode
+            job.stdout += done.stdout
+            job.stderr += done.stderr
+        values[f"steps.{step.get('id')}.outcome"] = "failure" if code else "success"
+        if not step.get("continue-on-error"):
+            job.returncode = job.returncode or code
+    return job
+
+
+def gitlab(installs: bool = False, base: str = "") -> subprocess.CompletedProcess[str]:
+    script = "\n".join(yaml.safe_load(GITLAB)["models"]["script"])
+    return shell(script, installs, CI_MERGE_REQUEST_DIFF_BASE_SHA=base)
+
+
+def jenkins(installs: bool = False, base: str = "") -> subprocess.CompletedProcess[str]:
+    return shell(JENKINS_SCRIPT, installs, CHANGE_TARGET=base)
+
+
+def hooks() -> subprocess.CompletedProcess[str]:
+    """Run the documented hooks that take no files. pre-commit goes on after a failure."""
+    used = (HOOKS[hook["id"]] | hook for hook in yaml.safe_load(PRE_COMMIT)["repos"][0]["hooks"])
+    lines = (" ".join([hook["entry"], *hook["args"]]) for hook in used if "args" in hook)
+    script = "".join(f"{sys.executable} -m {line} || code=$?\n" for line in lines)
+    return shell(f"code=0\n{script}exit $code", False)
 
 
 @pytest.fixture
@@ -95,7 +164,7 @@ def hostile_pull_request(here: Path) -> Iterator[None]:
     outside.write_text("precious")
     for module in ("pip", "venv"):
         Path(f"{module}.py").write_text(f"open({str(outside)!r}, 'w')")
-    for name in ("modelcheck.sarif", "modelcheck.xml"):
+    for name in ("modelcheck.sarif", "modelcheck.xml", "modelcheck-proofs.xml"):
         Path(name).symlink_to(outside)
     planted = set(os.listdir())
     yield
@@ -116,7 +185,8 @@ def test_the_workflow_annotates_draws_and_fills_its_cache(installs, hostile_pull
     assert done.returncode == 1, done.stderr
     assert "::error title=Small is violated,file=models/counter.model," in done.stdout
     assert "```mermaid" in Path("../temp/summary.md").read_text("utf-8")
-    upload = yaml.safe_load((ROOT / ".ci/action/action.yml").read_text())["runs"]["steps"][-1]
+    steps = yaml.safe_load((ROOT / ".ci/action/action.yml").read_text())["runs"]["steps"]
+    (upload,) = (step for step in steps if step.get("id") == "upload")
     report = Path(upload["with"]["path"].replace("${{ runner.temp }}", "../temp"))
     assert "Small fails" in (report / "index.html").read_text("utf-8")
     assert "violated/Small" in Path(yaml.safe_load(UPLOAD)[0]["with"]["sarif_file"]).read_text()
@@ -159,8 +229,7 @@ def test_neither_the_action_nor_the_hook_takes_a_directory_for_a_check():
     Path("small").mkdir()
     Path("small/failing.model").write_text(TOO_FAR)
     assert action(files="models\nsmall", options="-j 1").returncode == 1
-    hooks = {h["id"]: h for h in yaml.safe_load((ROOT / ".pre-commit-hooks.yaml").read_text())}
-    command = f"{sys.executable} -m {hooks['modelcheck-check']['entry']} models small -j 1"
+    command = f"{sys.executable} -m {HOOKS['modelcheck-check']['entry']} models small -j 1"
     assert shell(command, False).returncode == 1
 
 
@@ -184,9 +253,10 @@ def test_the_job_for_gitlab_names_the_edit_and_leaves_its_report(installs, hosti
     job = yaml.safe_load(GITLAB)["models"]
     break_in_a_branch()
     base = git(Path.cwd(), "rev-parse", "main")
-    done = shell("\n".join(job["script"]), installs, CI_MERGE_REQUEST_DIFF_BASE_SHA=base)
+    done = gitlab(installs, base)
     assert done.returncode == 1 and BLAME in done.stdout, done.stderr
-    assert "<failure" in Path(job["artifacts"]["reports"]["junit"]).read_text()
+    checks, proofs = (Path(name).read_text() for name in job["artifacts"]["reports"]["junit"])
+    assert "<failure" in checks and "<skipped" in proofs
     assert "cache" not in job
 
 
@@ -196,22 +266,98 @@ def test_the_pipeline_for_jenkins_names_the_edit_and_leaves_its_report(
     installs, hostile_pull_request
 ):
     break_in_a_branch()
-    done = shell("\n".join(re.findall(r"sh '(.*)'", JENKINS)), installs, CHANGE_TARGET="main")
+    done = jenkins(installs, "main")
     assert done.returncode == 1 and BLAME in done.stdout, done.stderr
-    assert "<failure" in Path(*re.findall(r"junit '(.*)'", JENKINS)).read_text()
+    (reports,) = re.findall(r"junit '(.*)'", JENKINS)
+    checks, proofs = (Path(name).read_text() for name in reports.split(", "))
+    assert "<failure" in checks and "<skipped" in proofs
+
+
+@pytest.mark.nightly
+def test_the_pipeline_for_jenkins_forgets_what_an_earlier_build_has_installed():
+    """pip keeps a package whose version is unchanged, even if it comes from another commit."""
+    creation = JENKINS_SCRIPT.partition('"$venv/bin/python"')[0]
+    creation = creation.replace("python3 -P -m venv", f"{sys.executable} -m venv --without-pip")
+    assert shell(creation, True).returncode == 0
+    (packages,) = Path("../temp/venv").glob("lib/*/site-packages")
+    (packages / "earlier.py").touch()
+    assert shell(creation, True).returncode == 0
+    assert not (packages / "earlier.py").exists()
+
+
+RECIPES = [
+    pytest.param(action, marks=pytest.mark.slow),
+    *(pytest.param(recipe, marks=pytest.mark.nightly) for recipe in (gitlab, jenkins, hooks)),
+]
+
+
+@pytest.mark.parametrize("recipe", RECIPES)
+def test_a_deleted_lemma_fails_the_build(recipe):
+    Path("models/counter.model").write_text(LACKS_LEMMA)
+    done = recipe()
+    assert done.returncode == 1 and "PASS  small" in done.stdout and "FAIL  Any" in done.stdout
+
+
+@pytest.mark.parametrize("recipe", RECIPES)
+def test_the_proofs_run_after_a_failed_check_and_do_not_hide_it(recipe):
+    Path("models/vault.model").write_text(PROVED)
+    done = recipe()
+    assert done.returncode == 1 and "PASS  Any" in done.stdout, done.stderr
+
+
+@pytest.mark.parametrize("recipe", RECIPES)
+def test_a_repository_without_proofs_passes(recipe):
+    Path("models/counter.model").write_text(VAULT)
+    done = recipe()
+    assert done.returncode == 0 and "skipped (no `proof` block" in done.stdout, done.stderr
+
+
+@pytest.mark.nightly
+def test_the_action_tries_the_default_proof_only_if_it_is_asked_to():
+    Path("plain.model").write_text(VAULT)
+    Path("proved.model").write_text(PROVED)
+    Path("models/counter.model").write_text(VAULT)
+    assert "proved" not in action(files="plain.model\nmodels").stdout
+    assert Path("../temp/summary.md").read_text("utf-8").count("modelcheck:") == 1
+    assert action(files="plain.model\nproved").stdout.count(" proved ") == 1
+    assert "Any" not in action(files="proved.model", command="check").stdout
+    done = action(files="plain.model", command="prove", options="--junit proofs.xml")
+    assert done.returncode == 0 and "holds" not in done.stdout and Path("proofs.xml").exists()
+
+
+@pytest.mark.slow
+def test_a_failed_upload_is_a_warning():
+    Path("vault.model").write_text(VAULT)
+    done = action(files="vault.model", upload="failure")
+    assert done.returncode == 0 and "::warning::the HTML report could not be" in done.stdout
+    assert yaml.safe_load(UPLOAD)[0]["continue-on-error"]
+
+
+@pytest.mark.nightly
+def test_the_hook_runs_for_a_commit_that_only_deletes_an_import(here):
+    pytest.importorskip("pre_commit")
+    hook = HOOKS["modelcheck-check"] | {"language": "system", "args": ["models"]}
+    hook["entry"] = f"{sys.executable} -m {hook['entry']}"
+    config = {"repos": [{"repo": "local", "hooks": [hook]}]}
+    commit(Path(".pre-commit-config.yaml").absolute(), yaml.safe_dump(config))
+    commit(Path("models/bit.model").absolute(), "type Bit = 0..1\n")
+    importing = VAULT.replace("state", 'import "./bit.model" (Bit)\nstate')
+    commit(Path("models/counter.model").absolute(), importing)
+    git(Path.cwd(), "rm", "-q", "models/bit.model")
+    done = shell(f"{sys.executable} -m pre_commit run", False, PRE_COMMIT_HOME=str(here / "home"))
+    assert done.returncode == 1 and "no-such-import" in done.stdout, done.stdout
 
 
 @pytest.mark.nightly
 def test_the_hooks_format_and_check():
-    hooks = {h["id"]: h for h in yaml.safe_load((ROOT / ".pre-commit-hooks.yaml").read_text())}
     Path(name := "models/counter.model").write_text(TOO_FAR.replace(" <= ", "<="))
     codes = []
     for used in yaml.safe_load(PRE_COMMIT)["repos"][0]["hooks"]:
-        hook = hooks[used["id"]] | used
-        assert re.search(hook["files"], name)
+        hook = HOOKS[used["id"]] | used
+        assert hook.get("always_run") or re.search(hook["files"], name)
         words = [hook["entry"], *hook.get("args", []), name * hook.get("pass_filenames", True)]
         codes.append(shell(f"{sys.executable} -m {' '.join(words)}", False).returncode)
-    assert codes == [0, 1] and Path(name).read_text() == TOO_FAR
+    assert codes == [0, 1, 0] and Path(name).read_text() == TOO_FAR
 
 
 @pytest.mark.release
