@@ -123,10 +123,16 @@ def _changes(file: File, base: Base) -> list[ChangedClaim]:
     new = {source: _split(parse(source)) for source in sources}
     # A `let` that the design uses belongs to the design, even if a claim uses it too.
     lets = _names_used(old.values(), by_claims=True) - _names_used(new.values(), by_claims=False)
+
+    def is_claim(change: ChangedClaim) -> bool:
+        if change.kind == "check":  # those of an imported protocol are not about this design
+            return change.source is file.resolved.source
+        return change.kind != "let" or change.name in lets
+
     changes = (
         change for source in sources for change in _compared(source, old[source], new[source])
     )
-    return [change for change in changes if change.kind != "let" or change.name in lets]
+    return list(filter(is_claim, changes))
 
 
 def _split(file: tree.File) -> list[tree.AnyDeclaration]:

@@ -1,7 +1,7 @@
 """Reads the committed text of a file from Git, without trusting its repository.
 
-A repository's configuration can name programs to run. The commands used here read no file of the
-working tree, and apply no filter unless they are asked to. But in a partial clone they fetch a
+A repository's configuration can name programs to run. The commands used here compare only what Git
+has stored, and apply no filter unless they are asked to. But in a partial clone they fetch a
 missing object, with a program of the repository's choice. The settings below prevent that.
 """
 

@@ -51,6 +51,17 @@ def test_a_hostile_repository_is_read_but_runs_nothing(here: Path) -> None:
 
 
 @posix
+def test_a_moved_file_is_found_in_a_hostile_repository_that_runs_nothing(here: Path) -> None:
+    path = edited(here).resolve()
+    moved = path.with_name("moved.model")
+    git(here, "mv", path.name, moved.name)
+    git(here, "add", ".")
+    alarm = make_hostile(here)
+    assert git_head.moved_since(path.parent, git(here, "rev-parse", "HEAD")) == {moved: path}
+    assert not alarm.exists()
+
+
+@posix
 @pytest.mark.parametrize("is_old_git", [False, True])
 @pytest.mark.parametrize("url", ["ext::{}/program", "{}", "ssh://host.invalid/x"])
 def test_a_missing_object_is_not_fetched(

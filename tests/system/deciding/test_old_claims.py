@@ -247,6 +247,24 @@ def test_a_removed_use_is_tried_with_its_import_even_in_a_moved_file(here: Path)
     assert "this branch has removed `Hall`" in checked(path="hall.model")
 
 
+def test_a_removed_refinement_is_tried_but_no_check_of_the_abstract_protocol(
+    here: Path, searched: list[str]
+) -> None:
+    abstract = (
+        "protocol Room\nstate\n  room\n    people: 0..2 = 0\n"
+        "action toggle\n  room.people := 1 - room.people\ncheck alone\n  expect holds\n"
+    )
+    refines = "refines Room with (room.people = seated)\n"
+    old = changed(SEATS, ("sort", 'import "./room.model" (Room)\nsort'), (INVARIANT, refines))
+    (here / "m.model").write_text(old, "utf-8")
+    git(here, "init", "-q")
+    git(here, "add", ".")
+    branched(here, abstract, abstract.replace("alone", "single"), "room.model")
+    assert "note" not in checked() and not searched
+    commit(here / "m.model", changed(old, OVERBOOKS, (refines, "")))
+    assert "`Room`, as it is at the base" in checked()
+
+
 def test_a_removed_scenario_that_fails_now_gets_a_warning(here: Path) -> None:
     scenario = "check story\n  Guest = 2\n  scenario\n    sit(g1)\n    cannot sit(g2)\n"
     old = changed(SEATS, (INVARIANT, "")) + scenario
