@@ -104,11 +104,11 @@ def _name(change: ChangedClaim) -> str:
 def notes_on(
     lost: Sequence[ChangedClaim], rejected: Sequence[str] = (), undecided: Sequence[str] = ()
 ) -> tuple[str, ...]:
-    """Return a line on the claims that do not load, and one on the checks that are undecided."""
+    """Return a line on the claims that do not fit, and one on the checks that are undecided."""
     notes = []
     if names := list(dict.fromkeys([*map(_name, lost), *(f"`check {name}`" for name in rejected)])):
         listed = first_of(names, _MOST_LISTED)
-        notes.append(f"note: these claims of the base no longer load, and were not tried: {listed}")
+        notes.append(f"note: these claims of the base no longer fit, and were not tried: {listed}")
     if undecided:
         notes.append(f"note: a limit left these checks of the base undecided: {listing(undecided)}")
     return tuple(notes)

@@ -7,7 +7,7 @@ Lemmas and proofs are no claims. They only argue for one, and change with the de
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from pathlib import Path
 from typing import Literal, TypeAlias
@@ -15,6 +15,7 @@ from typing import Literal, TypeAlias
 from attrs import evolve
 
 from modelcheck.language.loading import shipped
+from modelcheck.language.loading.edits import is_renaming
 from modelcheck.language.loading.file import File
 from modelcheck.language.loading.loader import import_reader, load_tree
 from modelcheck.language.loading.versions import Base, committed_text
@@ -30,6 +31,11 @@ Kind: TypeAlias = Literal[
     "property", "check", "stops when", "constraint", "let", "param", "fault", "template", "import"
 ]
 _Key: TypeAlias = tuple[Kind, str]
+_Version: TypeAlias = Mapping[Source, Sequence[tree.AnyDeclaration]]
+"""The declarations of a model at the base, or now, by the file as it is now."""
+
+_CONDITIONS = ("property", "stops when", "constraint", "template")
+"""The kinds of claims that are conditions on states and runs."""
 
 
 @frozen(eq=False)
@@ -48,6 +54,11 @@ class ChangedClaim:
     old: tree.AnyDeclaration | None
     new: tree.AnyDeclaration | None
     restored: tree.AnyDeclaration | None
+
+    @property
+    def only_renames(self) -> bool:
+        """True if the new declaration is the old one with other names."""
+        return bool(self.old and self.new and is_renaming(self.old.span, self.new.span))
 
 
 @frozen
@@ -72,9 +83,11 @@ def with_claims_of_base(file: File, base: Base) -> Restored:
     Cost: nothing if no file has changed. Otherwise it parses both versions, and resolves the file
     once more for each round of claims that turn out not to load.
     """
-    changes = _changes(file, base)
+    old, new = _versions(file, base)
+    changes = _changes(file, old, new)
+    groups = [*_groups(changes, old), *_groups(changes, new)]
     kept = changes
-    while _claims(kept):
+    while _claims(kept := _in_whole_groups(kept, groups)):
         try:
             restored = _loaded(file, kept)
         except SpecError as error:
@@ -114,24 +127,26 @@ def _claims(changes: Iterable[ChangedClaim]) -> tuple[ChangedClaim, ...]:
 # --- finding the changes -------------------------------------------------------------
 
 
-def _changes(file: File, base: Base) -> list[ChangedClaim]:
+def _versions(file: File, base: Base) -> tuple[_Version, _Version]:
+    """Parse the user's files at the base, and now. Both are empty if no file has changed."""
     sources = [source for source in file.resolved.sources if not shipped.is_library(source)]
     texts = {source: base.texts.get(source.real_path, source.text) for source in sources}
     if all(text == source.text for source, text in texts.items()):
-        return []
+        return {}, {}
     old = {source: _split(parse(Source(source.path, text))) for source, text in texts.items()}
-    new = {source: _split(parse(source)) for source in sources}
+    return old, {source: _split(parse(source)) for source in sources}
+
+
+def _changes(file: File, old: _Version, new: _Version) -> list[ChangedClaim]:
     # A `let` that the design uses belongs to the design, even if a claim uses it too.
-    lets = _names_used(old.values(), by_claims=True) - _names_used(new.values(), by_claims=False)
+    lets = _names_used(old, by_claims=True) - _names_used(new, by_claims=False)
 
     def is_claim(change: ChangedClaim) -> bool:
         if change.kind == "check":  # those of an imported protocol are not about this design
             return change.source is file.resolved.source
         return change.kind != "let" or change.name in lets
 
-    changes = (
-        change for source in sources for change in _compared(source, old[source], new[source])
-    )
+    changes = (change for source in new for change in _compared(source, old[source], new[source]))
     return list(filter(is_claim, changes))
 
 
@@ -217,26 +232,65 @@ def _meaning(declared: tree.AnyDeclaration | None) -> tree.AnyDeclaration | None
     return declared and evolve(declared, doc=None)
 
 
-def _names_used(files: Iterable[Sequence[tree.AnyDeclaration]], *, by_claims: bool) -> set[str]:
+def _names_used(version: _Version, *, by_claims: bool) -> set[str]:
     """Return the names that either the claims or the design use, directly or through `let`s."""
     claims: list[tree.Node] = []
     design: list[tree.Node] = []
-    lets: dict[str, list[tree.Node]] = {}
-    for declared in (declared for declarations in files for declared in declarations):
-        kind, name = _key(declared) or (None, "")
+    for declared in _declarations(version):
+        kind, _ = _key(declared) or (None, "")
         if isinstance(declared, tree.Template):
             claims += declared.properties
             design.append(evolve(declared, properties=()))
-        elif kind == "let":
-            lets.setdefault(name, []).append(declared)
         elif kind in ("property", "check", "stops when", "constraint"):
             claims.append(declared)
-        elif kind != "import":
+        elif kind not in ("let", "import"):
             design.append(declared)
-    used = names_in(claims if by_claims else design)
+    return _names_through_lets(claims if by_claims else design, version)
+
+
+def _declarations(version: _Version) -> list[tree.AnyDeclaration]:
+    return [declared for declarations in version.values() for declared in declarations]
+
+
+def _names_through_lets(nodes: Sequence[tree.Node], version: _Version) -> set[str]:
+    lets: dict[str, list[tree.Node]] = {}
+    for declared in _declarations(version):
+        if isinstance(declared, tree.Let):
+            lets.setdefault(declared.name.name, []).append(declared)
+    used = names_in(nodes)
     while called := used & lets.keys():
         used |= names_in([let for name in called for let in lets.pop(name)])
     return used
+
+
+# --- choosing those that can be undone -----------------------------------------------
+
+
+def _names_in_claim(declared: tree.AnyDeclaration, version: _Version) -> set[str]:
+    parts = declared.properties if isinstance(declared, tree.Template) else (declared,)
+    return _names_through_lets(parts, version)
+
+
+def _groups(changes: Sequence[ChangedClaim], version: _Version) -> Iterator[list[ChangedClaim]]:
+    """Yield for each condition its own change, and those of the `let`s that it uses."""
+    for declared in _declarations(version):
+        if (key := _key(declared)) and key[0] in _CONDITIONS:
+            keys = {key, *(("let", name) for name in _names_in_claim(declared, version))}
+            yield [change for change in changes if (change.kind, change.name) in keys]
+
+
+def _in_whole_groups(
+    kept: list[ChangedClaim], groups: Sequence[Sequence[ChangedClaim]]
+) -> list[ChangedClaim]:
+    """Leave out the changes that would undo only a part of a group.
+
+    An old property with a new `let`, or the reverse, is a claim that neither version has made.
+    """
+    for group in groups:
+        is_partial = any(change not in kept and not change.only_renames for change in group)
+        if is_partial and any(change in kept for change in group):
+            return _in_whole_groups([change for change in kept if change not in group], groups)
+    return kept
 
 
 # --- undoing them --------------------------------------------------------------------

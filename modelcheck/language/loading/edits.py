@@ -46,11 +46,10 @@ def edits_since(earlier: str, source: Source) -> Iterator[LineEdit]:
     """Yield the edits that lead from an earlier text to a source, ignoring comments."""
     if earlier == source.text:
         return
-    old = list(_code(earlier).values())
+    old = code_lines(earlier)
     new = _code(source.text)
     numbers, lines = list(new), list(new.values())
-    # The names that only one of the two versions has.
-    renamed = set(filter(str.isidentifier, {*_tokens(old)} ^ {*_tokens(lines)}))
+    renamed = _names_in_only_one(old, lines)
     matcher = SequenceMatcher(None, old, lines)
     for tag, old_start, old_end, start, end in matcher.get_opcodes():
         if tag == "equal":
@@ -66,6 +65,21 @@ def edits_since(earlier: str, source: Source) -> Iterator[LineEdit]:
             yield LineEdit(source, edited, before, only_renames)
             old_start += old_count
             start += count
+
+
+def is_renaming(old: Span, new: Span) -> bool:
+    """Return true if an edit only replaces names that are gone from the file by new ones."""
+    renamed = _names_in_only_one(code_lines(old.source.text), code_lines(new.source.text))
+    return _differ_only_in(renamed, code_lines(old.text), code_lines(new.text))
+
+
+def code_lines(text: str) -> list[str]:
+    """Return the lines that have code, without their comments."""
+    return list(_code(text).values())
+
+
+def _names_in_only_one(old: Sequence[str], new: Sequence[str]) -> set[str]:
+    return set(filter(str.isidentifier, {*_tokens(old)} ^ {*_tokens(new)}))
 
 
 def _tokens(lines: Iterable[str]) -> list[str]:

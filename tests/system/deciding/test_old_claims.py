@@ -291,3 +291,20 @@ def test_every_front_end_warns_and_passes(project: pytest.Pytester) -> None:
     options = ("--modelcheck-base=main", "--modelcheck-vacuity=off")
     tested = project.runpytest("m.model", *options, "-Werror::pytest.PytestWarning")
     assert tested.ret == 0 and tested.stdout.str().count(WARNING) == 1
+
+
+@pytest.mark.parametrize(
+    ("before", "rewritten"),
+    [
+        (("<= most", "+ hall.free <= most"), ("<= most", "<= most - 1 and 1 < most")),
+        (("most = 1", "most = 1 + 0 * hall.free"), ("== most", "== most - 1")),
+    ],
+    ids=["the property does not load", "its let does not load"],
+)
+def test_a_property_is_not_mixed_with_the_let_of_the_other_version(
+    here: Path, before: Replacement, rewritten: Replacement
+) -> None:
+    old = changed(SEATS, before).replace("seated <= most", "seated == 0 or seated == most")
+    branched(here, old, changed(old, rewritten, ("most = 1", "most = 2"), ("free", "vacant")))
+    out = checked()
+    assert "warning" not in out and "not tried: `let most`, `OneSeat`" in out
