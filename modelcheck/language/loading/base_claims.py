@@ -86,7 +86,7 @@ def with_claims_of_base(file: File, base: Base) -> Restored:
     old, new = _versions(file, base)
     changes = _changes(file, old, new)
     groups = [*_groups(changes, old), *_groups(changes, new)]
-    kept = changes
+    kept = _without_outdated(changes, old, new)
     while _claims(kept := _in_whole_groups(kept, groups)):
         try:
             restored = _loaded(file, kept)
@@ -269,6 +269,33 @@ def _names_through_lets(nodes: Sequence[tree.Node], version: _Version) -> set[st
 def _names_in_claim(declared: tree.AnyDeclaration, version: _Version) -> set[str]:
     parts = declared.properties if isinstance(declared, tree.Template) else (declared,)
     return _names_through_lets(parts, version)
+
+
+def _without_outdated(
+    changes: Sequence[ChangedClaim], old: _Version, new: _Version
+) -> list[ChangedClaim]:
+    """Leave out the old conditions that name a variant of a type which has gained another.
+
+    Such a condition sorts the variants that it knew into two groups. It puts the new one into
+    either by accident: `p == Served or p == Gone` was not written to exclude `Cancelled`.
+    """
+    now = _variants_by_type(new)
+    outdated: set[str] = set()
+    for name, variants in _variants_by_type(old).items():
+        if now.get(name, set()) - variants:
+            outdated |= variants
+    return [
+        change
+        for change in changes
+        if change.old is None
+        or change.kind not in (*_CONDITIONS, "let")
+        or outdated.isdisjoint(_names_in_claim(change.old, old))
+    ]
+
+
+def _variants_by_type(version: _Version) -> dict[str, set[str]]:
+    unions = (declared for declared in _declarations(version) if isinstance(declared, tree.Union))
+    return {union.name.name: {one.name.name for one in union.variants} for union in unions}
 
 
 def _groups(changes: Sequence[ChangedClaim], version: _Version) -> Iterator[list[ChangedClaim]]:

@@ -308,3 +308,51 @@ def test_a_property_is_not_mixed_with_the_let_of_the_other_version(
     branched(here, old, changed(old, rewritten, ("most = 1", "most = 2"), ("free", "vacant")))
     out = checked()
     assert "warning" not in out and "not tried: `let most`, `OneSeat`" in out
+
+
+ORDER = """protocol Order
+type Phase = Open | Served | Gone
+state
+  order
+    phase: Phase = Open
+    paid: 0..2 = 0
+action serve
+  when order.phase == Open
+  order.phase := Served
+  order.paid += 1
+action cancel
+  when order.phase == Open
+  order.phase := Gone
+let is_done = order.phase == Served or order.phase == Gone
+stops when is_done
+invariant PaidOnce
+  order.paid <= 1
+check main
+  expect holds
+"""
+NEW_VARIANT = (("| Gone", "| Gone | Cancelled"), (":= Gone", ":= Cancelled"))
+LISTS_IT = ("== Gone", "== Gone or order.phase == Cancelled")
+
+
+@pytest.mark.parametrize(
+    "edits", [[LISTS_IT], [LISTS_IT, ("is_done", "is_over")], [("== Served or", "!= Open or")]]
+)
+def test_a_claim_that_follows_a_new_variant_gets_only_the_note(
+    here: Path, edits: list[Replacement]
+) -> None:
+    branched(here, ORDER, changed(ORDER, *NEW_VARIANT, *edits))
+    out = checked()
+    assert "warning" not in out and "not tried: `let is_done`" in out
+
+
+def test_a_new_variant_does_not_excuse_a_claim_about_something_else(here: Path) -> None:
+    hidden_bug = (("+= 1", "+= 2"), ("<= 1", "<= 2"))
+    branched(here, ORDER, changed(ORDER, *NEW_VARIANT, LISTS_IT, *hidden_bug))
+    assert "`PaidOnce`, as it is at the base" in checked()
+
+
+def test_a_claim_about_an_unchanged_type_is_tried(here: Path) -> None:
+    never_served = ("  order.phase := Served\n", "  when order.paid == 0\n")
+    never_gone = ("  order.phase := Gone\n", "  when order.paid == 0\n  order.phase := Gone\n")
+    branched(here, ORDER, changed(ORDER, never_served, never_gone, ("== Served", "== Open")))
+    assert WARNING in checked()
