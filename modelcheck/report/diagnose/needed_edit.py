@@ -49,6 +49,7 @@ def edit_behind_trace(
     """
     searches = BaselineSearches()
     smaller: list[tuple[Undone, Check]] = []
+    smaller_suspects: list[_Suspect] = []
     for same_size in by_size:
         baselines = list(_built(same_size))
         suspects = sorted(_suspects(check, result, baselines), key=_rank)
@@ -57,7 +58,8 @@ def edit_behind_trace(
         for suspect in polling(suspects):
             found = searches.verdicts_of(suspect.baseline)
             if found.passes:
-                return _without_needless(suspect.dependence, smaller, searches)
+                enough = _without_needless(suspect.dependence, smaller, searches)
+                return _for_this_run(enough, smaller_suspects)
             verdict = found.verdicts.get(result.name, Verdict.UNDECIDED)
             if verdict in VIOLATED or not suspect.is_comparable:
                 continue
@@ -69,6 +71,7 @@ def edit_behind_trace(
         if partial_causes or is_open:
             return next(iter(partial_causes), None)
         smaller += baselines
+        smaller_suspects += suspects
     return None
 
 
@@ -79,6 +82,20 @@ def _without_needless(
     for undone, baseline in smaller:
         if set(undone.places) < set(found.setting.places) and searches.verdicts_of(baseline).passes:
             return _without_steps(undone)
+    return found
+
+
+def _for_this_run(found: Dependence, smaller: Iterable[_Suspect]) -> Dependence:
+    """Blame fewer of several edits if they explain the same steps of the trace.
+
+    The others cause another violation of the same property, and are named once this one is gone.
+    """
+    numbers = [step.number for step in found.steps]
+    for suspect in smaller:
+        fewer = suspect.dependence
+        is_part = suspect.is_comparable and set(fewer.setting.places) < set(found.setting.places)
+        if is_part and [step.number for step in fewer.steps] == numbers:
+            return fewer
     return found
 
 

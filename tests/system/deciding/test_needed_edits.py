@@ -159,3 +159,13 @@ def test_of_two_violations_the_log_shows_the_one_that_names_an_edit(here: Path) 
     assert "violated[invariant]: NotOversold" in log and BLAME in log
     assert blamed_lines(Path("out.xml").read_text("utf-8")) == {9}
     assert "since your edit" in Path("out.md").read_text("utf-8").partition("```mermaid")[0]
+
+
+def test_of_two_independent_bugs_only_that_of_the_shown_run_is_named(here: Path) -> None:
+    old = STOCK.replace("stops", "fault restock at most 1\n  shelf.free += 0\nstops")
+    old = old.replace("-2..2", "-2..3")
+    second_bug = old.replace("+= 0", "+= 1")
+    path = branched(here, old, second_bug.replace("3 = 1", "3 = 2"))
+    assert blamed_lines(checked("--base", "main", "--name", "main")) == {5}
+    commit(path, second_bug)
+    assert blamed_lines(checked("--base", "main", "--name", "main")) == {14}
