@@ -2,22 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from textwrap import indent
 
 from modelcheck.core.model.view import outermost
 from modelcheck.core.results.outcome import Outcome, PropertyResult
 from modelcheck.language.loading.base_claims import ChangedClaim
-from modelcheck.language.loading.file import File
+from modelcheck.language.loading.edits import code_lines, edits_since
 from modelcheck.report.checks import words
 from modelcheck.report.diagnose.message import message_of
 from modelcheck.report.trace.table import table
 from modelcheck.support.diagnostics import Diagnostic, Label, Severity, listing
 from modelcheck.support.lazy_attrs import frozen
-from modelcheck.support.source import Span, one_line
+from modelcheck.support.source import Source, Span, one_line
 from modelcheck.support.text import WIDTH, first_of
 
 _MOST_LISTED = 5
+_MOST_QUOTED = 10  # lines
 _TRACE_WIDTH = WIDTH - 14  # a note is indented
 
 
@@ -34,7 +35,6 @@ class BaseComparison:
 
 
 def broken_claim(
-    file: File,
     outcome: Outcome,
     result: PropertyResult,
     changes: Sequence[ChangedClaim],
@@ -43,13 +43,12 @@ def broken_claim(
 ) -> Diagnostic:
     """Build the warning for a violation that only the claims of the base show.
 
-    file      as it is now
     outcome   the search of the current design with those claims
     changes   those that were undone for this check
     has_held  false if the search of the base has reached its limit without a violation
     """
     check = outcome.check
-    related = _related(result, changes)
+    related = _related(result, [part for change in changes for part in change.parts()])
     model = result.model_of_trace(check.model)
     settings = f" ({check.model.settings})" if str(check.model.settings) else ""
     finding = f"in the check `{check.name}`{settings}, {words.clause(result)}"
@@ -57,16 +56,17 @@ def broken_claim(
         finding += f": {message}"
     if result.trace is not None and result.trace.steps:
         finding += ":\n" + indent(table(model, result.trace, width=_TRACE_WIDTH), " ")
-    notes = [f"this branch has {first_of(list(map(_described, related)), _MOST_LISTED)}", finding]
+    described = first_of(list(map(_described, related)), _MOST_LISTED)
+    notes = [f"this branch has {described}", *_old_text(related[0]), finding]
     if not has_held:
         notes.append("the search of the base found no such violation, but did not finish")
     is_error = result.kind == result.name
     subject = f"the check `{check.name}`" if is_error else f"`{result.name}`"
-    place = _place(file, check.name, related)
+    place = _place(related[0])
     return Diagnostic(
         "weakened-claim",
         f"{subject}, as it is at the base, fails on this design",
-        None if place is None else Label(one_line(place)),
+        None if place is None else Label(one_line(place), "" if related[0].new else "removed here"),
         notes=tuple(notes),
         help=("repair the design, unless the specification is meant to allow this now",),
         severity=Severity.WARNING,
@@ -75,20 +75,38 @@ def broken_claim(
 
 def _related(result: PropertyResult, changes: Sequence[ChangedClaim]) -> list[ChangedClaim]:
     """Return the changes that can hide a violation: that of its own property, if there is one."""
-    names = (result.name, outermost(result.name))
+    names = (result.name, outermost(result.name), result.name.rpartition(".")[2])
     own = [change for change in changes if change.kind == "property" and change.name in names]
     stops = [change for change in changes if change.kind == "stops when"]
     others = [change for change in changes if change.kind not in ("property", "stops when")]
     return (stops if result.kind == "deadlock" else own) + others or list(changes)
 
 
-def _place(file: File, check: str, related: Sequence[ChangedClaim]) -> Span | None:
-    """Choose the first change if it still has a place, or else the check, or else the protocol."""
-    if related[0].new is not None:
-        return related[0].new.span
-    protocol = file.syntax.protocol
-    spans = (declared.span for declared in file.checks if declared.name == check)
-    return next(spans, None if protocol is None else protocol.span)
+def _place(change: ChangedClaim) -> Span | None:
+    """Return the first edited line of a claim, or the place from which it was removed."""
+    old, new = change.old, change.new
+    if old is None:
+        return None if new is None else one_line(new.span)
+    if new is None:
+        header = code_lines(old.span.text)[0].strip()
+        edits = edits_since(old.span.source.text, change.source)
+        return next((edit.span for edit in edits if header in map(str.strip, edit.old)), None)
+    declaration = Source(change.source.path, new.span.text.rstrip())
+    first = next(edits_since(old.span.text, declaration), None)
+    start = new.span.start + (0 if first is None else first.span.start)
+    return one_line(Span(change.source, start, new.span.end))
+
+
+def _old_text(change: ChangedClaim) -> Iterator[str]:
+    """Yield a note that quotes the claim of the base, unless the branch has added it."""
+    if change.old is not None:
+        span = change.old.span
+        # The rest of a fault belongs to the design.
+        text = one_line(span).text if change.kind == "fault" else span.text
+        margin = span.start - span.source.line_start(span.line)  # inside a template
+        lines = [line.removeprefix(" " * margin) for line in code_lines(text)]
+        shown = lines if len(lines) <= _MOST_QUOTED else [*lines[: _MOST_QUOTED - 1], "  ..."]
+        yield "at the base:\n" + indent("\n".join(shown), "  ")
 
 
 def _described(change: ChangedClaim) -> str:

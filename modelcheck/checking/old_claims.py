@@ -76,7 +76,7 @@ def compared_with_base(
     search = evolve(options.search, stop_at_failure=False, keep_going=False, unexpected_only=True)
     variants = Variants(search, deadline).within(states)
     allowance = Allowance(_MOST_SEARCHES * max(states, _LEAST_STATES["native"]))
-    trial = _Trial(file, base, restored, options.settings, variants, allowance)
+    trial = _Trial(base, restored, options.settings, variants, allowance)
     wanted = {outcome.check.name for outcome in outcomes if outcome}
     if with_removed:
         wanted |= set(base) - set(file)
@@ -95,7 +95,6 @@ class _Trial:
     rejected, undecided  the checks that do not fit the design, and those that a limit has stopped
     """
 
-    file: File
     base: File
     restored: Restored
     settings: Settings
@@ -151,7 +150,7 @@ class _Trial:
             # A scenario that only the current check has is not among the old results.
             if result.name in before and before[result.name].verdict not in VIOLATED:
                 has_held = before[result.name].verdict is Verdict.HOLDS
-                warning = broken_claim(self.file, now, result, changes, has_held=has_held)
+                warning = broken_claim(now, result, changes, has_held=has_held)
                 self.warnings[result.name] = warning
 
     def _search(self, check: Check) -> Outcome:

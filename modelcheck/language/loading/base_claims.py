@@ -60,6 +60,12 @@ class ChangedClaim:
         """True if the new declaration is the old one with other names."""
         return bool(self.old and self.new and is_renaming(self.old.span, self.new.span))
 
+    def parts(self) -> list[ChangedClaim]:
+        """Return the changes of a template's properties, or else only this change."""
+        if isinstance(self.old, tree.Template) and isinstance(self.new, tree.Template):
+            return list(_compared(self.source, self.old.properties, self.new.properties)) or [self]
+        return [self]
+
 
 @frozen
 class Restored:

@@ -81,15 +81,15 @@ def searched(monkeypatch: pytest.MonkeyPatch) -> list[str]:
 
 WEAKENINGS: dict[str, tuple[Replacement, Replacement, str, int]] = {
     "removed property": (OVERBOOKS, (INVARIANT, ""), "removed `OneSeat`", 23),
-    "weaker property": (OVERBOOKS, ("<= most", "<= most + 1"), "changed `OneSeat`", 23),
+    "weaker property": (OVERBOOKS, ("<= most", "<= most + 1"), "changed `OneSeat`", 24),
     "weaker let": (OVERBOOKS, ("most = 1", "most = 2"), "changed `let most`", 21),
-    "removed check": (OVERBOOKS, (CHECK, ""), "removed `check two`", 1),
-    "smaller check": (OVERBOOKS, ("Guest = 2", "Guest = 1"), "changed `check two`", 25),
+    "removed check": (OVERBOOKS, (CHECK, ""), "removed `check two`", 25),
+    "smaller check": (OVERBOOKS, ("Guest = 2", "Guest = 1"), "changed `check two`", 26),
     "expected failure": (
         OVERBOOKS,
         ("2\n  expect holds", "2\n  expect OneSeat fails"),
         "changed `check two`",
-        25,
+        27,
     ),
     "added constraint": (
         OVERBOOKS,
@@ -118,6 +118,8 @@ def test_a_hidden_bug_is_annotated_with_its_run(here: Path, kind: str) -> None:
     assert annotation.startswith(f"::warning title=weakened claim,file=m.model,line={line},")
     assert f"this branch has {description}" in annotation and "sit(g1)" in annotation
     assert out.count(WARNING) == 1
+    quoted = annotation.partition("at the base:")[2].partition("in the check")[0]
+    assert kind == "added constraint" or weakening[0].split("\n")[0] in quoted
 
 
 HARMLESS: dict[str, Replacement] = {
@@ -235,7 +237,8 @@ def test_a_weakened_property_of_an_imported_template_is_annotated_there(here: Pa
     branched(here, LIBRARY, LIBRARY.replace("<= 1", "<= 2"), "fits.model")
     commit(here / "m.model", changed(WITH_TEMPLATE, OVERBOOKS))
     out = checked("--format", "github")
-    assert "`Hall.Low`, as it is at the base" in out and "claim,file=fits.model,line=1," in out
+    assert "`Hall.Low`, as it is at the base" in out and "claim,file=fits.model,line=3," in out
+    assert "at the base:%0A  invariant Low%0A    n <= 1%0A" in out
 
 
 def test_a_removed_use_is_tried_with_its_import_even_in_a_moved_file(here: Path) -> None:
