@@ -69,9 +69,7 @@ def violation_problem(
     stage = blamed_stage(check, result)
     explanation = violation.explained(model, result, stage)
     headline = ": ".join(filter(None, (words.finding(result), explanation.message)))
-    values = tuple(
-        Label(m.span, f"{quoted(m.span)}: {m.text}") for m in explanation.marks if m.text
-    )
+    values = tuple(_label(mark.span, mark.text) for mark in explanation.marks if mark.text)
     reasons = filter(
         None, (result.failure.reason if result.failure else None, reason_text(result.reason))
     )
@@ -83,7 +81,7 @@ def violation_problem(
         f"{subject.name}: {headline}",
         *opening,
         *reasons,
-        *(label.text for label in values),
+        *dict.fromkeys(label.text for label in values),
         *explanation.all_notes,
     ]
     message = "\n".join([*lines, f"reproduce: {command}"])
@@ -106,6 +104,12 @@ def violation_problem(
         excerpt=excerpt,
         opening="\n".join(opening),
     )
+
+
+def _label(span: Span, text: str) -> Label:
+    """Put a mark's expression before its text, which is a value such as `= 3`, or a remark."""
+    separator = " " if text.startswith("=") else ": "
+    return Label(span, f"{quoted(span)}{separator}{text}")
 
 
 def in_file(subject: Subject, span: Span | None) -> Span | None:

@@ -10,7 +10,7 @@ from pathlib import Path
 from modelcheck.report import markup
 from modelcheck.report.ci.paths import path_from
 from modelcheck.report.reports import CiLabel, Problem, Report
-from modelcheck.support.source import Span
+from modelcheck.support.source import Span, one_line
 from modelcheck.support.text import clipped, plural, visible, visible_lines
 
 MOST_ANNOTATIONS = 10
@@ -41,17 +41,26 @@ def annotate(reports: Sequence[Report], root: Path) -> Iterator[str]:
     for report in _worst_first(reports):
         kind = "warning" if report.ci_label == "warning" else "error"
         for problem in report.problems:
-            for at in [problem.at] if problem.edit is None else [problem.edit, problem.at]:
+            for at, message in _messages(problem):
                 counts[kind] += 1
                 if counts[kind] <= MOST_ANNOTATIONS:
-                    yield _annotation(kind, problem, at, root)
+                    yield _annotation(kind, problem.title, message, at, root)
     for kind, count in counts.items():
         if count > MOST_ANNOTATIONS:
             yield f"::notice::{plural(count - MOST_ANNOTATIONS, f'more {kind}')} in the log"
 
 
-def _annotation(kind: str, problem: Problem, at: Span | None, root: Path) -> str:
-    fields: dict[str, object] = {"title": problem.title}
+def _messages(problem: Problem) -> Iterator[tuple[Span | None, str]]:
+    """Yield the whole message at the edit, if there is one, and then a pointer at the violation."""
+    edit, at = problem.edit, problem.at
+    yield edit or at, problem.message
+    if edit is not None and at is not None and not edit.contains(one_line(at)):
+        headline = problem.message.partition("\n")[0]
+        yield at, f"{headline}\nSee the edit at {Path(edit.source.path).name}:{edit.line}."
+
+
+def _annotation(kind: str, title: str, text: str, at: Span | None, root: Path) -> str:
+    fields: dict[str, object] = {"title": title}
     if at is not None:
         line, column = at.source.position(at.start)
         last, end = at.source.position(at.end)
@@ -60,7 +69,7 @@ def _annotation(kind: str, problem: Problem, at: Span | None, root: Path) -> str
         if line == last:  # GitHub takes no columns of several lines
             fields |= {"col": column, "endColumn": end}
     head = ",".join(f"{name}={_escaped(str(value), ':,')}" for name, value in fields.items())
-    message = clipped("\n".join(visible_lines(problem.message)), _LONGEST_MESSAGE)
+    message = clipped("\n".join(visible_lines(text)), _LONGEST_MESSAGE)
     return f"::{kind} {head}::{_escaped(message)}"
 
 

@@ -169,3 +169,16 @@ def test_of_two_independent_bugs_only_that_of_the_shown_run_is_named(here: Path)
     assert blamed_lines(checked("--base", "main", "--name", "main")) == {5}
     commit(path, second_bug)
     assert blamed_lines(checked("--base", "main", "--name", "main")) == {14}
+
+
+def annotations_of(out: str) -> list[str]:
+    return [line.split("::")[2] for line in out.splitlines() if line.startswith("::error")]
+
+
+def test_the_explanation_is_annotated_once_and_the_violated_line_points_to_it(here: Path) -> None:
+    path = branched(here)
+    at_edit, at_violation = annotations_of(checked("--base", "main", "--name", "main"))
+    assert BLAME in at_edit and "%0A`shelf.shipped` = 2%0A" in at_edit
+    assert at_violation == "main: NotOversold fails after 4 steps%0ASee the edit at m.model:9."
+    commit(path, STOCK.replace("<= 1", "<= 0"))
+    assert len(annotations_of(checked("--base", "main", "--name", "main"))) == 1
