@@ -101,6 +101,8 @@ runs:
           # A file without a `proof` block would get the default proof, which nobody has asked for.
           if [ -n "$COMMAND" ] || [ -d "$path" ] || grep -qsw '^proof' -- "$path" "$path.model"; then
             paths+=("$path")
+          else
+            echo "skipped (no \`proof\` block; use \`command: prove\` for a pipeline or the default proof): $path"
           fi
         done
         [ -n "$COMMAND" ] || [ "${#paths[@]}" -gt 0 ] || exit 0

@@ -31,6 +31,7 @@ from modelcheck.frontends.running.proof_report import proof_report
 from modelcheck.frontends.running.proofs import run_bounded, run_proofs
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File, no_checks
+from modelcheck.pipelines.proofs.claims import is_proved_by_stages
 from modelcheck.pipelines.proofs.report import early_gaps
 from modelcheck.pipelines.proofs.result import PipelineProofResult
 from modelcheck.report.checks.report import bounded_report
@@ -85,7 +86,9 @@ class Proving:
         skipped = [file for file in unwritten if file in loader.inside]
         unnamed = (file for file in unwritten if file not in skipped and not named_proofs(file))
         self.out.emit(Selected({file.path: 1 for file in unnamed}))
-        protocols = [file.path for file in skipped if file.protocol]
+        pipelines = [file.path for file in skipped if is_proved_by_stages(file.resolved)]
+        protocols = [file.path for file in skipped if file.protocol and file.path not in pipelines]
+        self.out.skip(pipelines, "a pipeline is proved only if you name its file")
         self.out.skip(protocols, "no `proof` block; name a file to run its default proof")
         for file, names in selected:
             self.out.emit(FileData(file.path, {"proofs": []}))

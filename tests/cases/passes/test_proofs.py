@@ -148,7 +148,8 @@ def test_a_pipeline_is_proved_if_it_is_named_and_junit_has_what_is_skipped(here:
     (here / "draft.model").write_text(COUNTER.partition("proof")[0], "utf-8")
     unnamed = run("prove", ".")
     assert unnamed.code == 0 and "PASS" not in unnamed.out
-    assert unnamed.out.startswith("skipped (") and "pay.model" in unnamed.out
+    assert "skipped (a pipeline is proved only if you name its file): pay.model\n" in unnamed.out
+    assert "default proof): draft.model\n" in unnamed.out
     assert run("prove", ".", "pay.model", "--junit", "out.xml").code == 1
     cases = ElementTree.parse(here / "out.xml").iter("testcase")
     assert {e.get("classname"): e[0].tag for e in cases} == {"pay": "failure", "draft": "skipped"}
