@@ -15,7 +15,7 @@ from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.progress import Progress
 from modelcheck.core.results.result import Status
 from modelcheck.frontends.commands.console import Console
-from modelcheck.frontends.commands.events import Counted, Listed, Remark
+from modelcheck.frontends.commands.events import Counted, Listed, Noted, Remark
 from modelcheck.frontends.commands.interruption import interruption
 from modelcheck.frontends.commands.terminal import NOT_AS_EXPECTED, line_width, stages
 from modelcheck.frontends.running.reporter import RunReporter
@@ -35,7 +35,7 @@ from modelcheck.report.checks.unfinished import interruption_line
 from modelcheck.report.reports import Report, ReportOptions, as_error
 from modelcheck.report.status import INDENT, UNALIGNED, Columns
 from modelcheck.support.deadline import Deadline
-from modelcheck.support.diagnostics import Diagnostic
+from modelcheck.support.diagnostics import Diagnostic, Label
 from modelcheck.support.lazy_attrs import define
 from modelcheck.support.text import visible
 
@@ -110,6 +110,8 @@ class TerminalReporter(RunReporter):
         file = result.file
         self.out.say_notes(file_notes(list(result.outcomes.values()), in_full=self.options.stats))
         self.out.say_notes(result.base_notes)
+        if (protocol := file.syntax.protocol) is not None:  # nobody reads the log of a green build
+            self.out.emit(*(Noted(Label(protocol.span, note)) for note in result.base_notes))
         self.out.report(result.base_warnings)
         # An error among these is a verdict, not a file that cannot be read.
         self.out.report(result.vacuity, NOT_AS_EXPECTED, after_failure=result.has_failed_check)

@@ -14,6 +14,7 @@ from modelcheck.report.ci import github
 from modelcheck.report.ci.junit import junit
 from modelcheck.report.ci.sarif import sarif
 from modelcheck.report.reports import Report, as_error
+from modelcheck.support.diagnostics import Label
 from modelcheck.support.version import installed_version
 
 BUG_SUMMARY = "a bug in modelcheck: see the log"
@@ -33,7 +34,9 @@ def completed(so_far: Iterable[Report], code: int) -> list[Report]:
     return [*reports, as_error(Report("", "modelcheck", Status.UNDECIDED, message), message)]
 
 
-def written(format: str, reports: list[Report], skipped: Mapping[str, str]) -> str:
+def written(
+    format: str, reports: list[Report], skipped: Mapping[str, str], notes: Iterable[Label] = ()
+) -> str:
     """Render reports as "junit", "sarif", "markdown", "summary" or "github" (annotations).
 
     skipped  the files that the command was not asked to examine, each with the reason
@@ -49,4 +52,4 @@ def written(format: str, reports: list[Report], skipped: Mapping[str, str]) -> s
         case "summary":
             return github.markdown(reports, github.SUMMARY_BYTES)
         case _:
-            return "\n".join(github.annotate(reports, root))
+            return "\n".join(github.annotate(reports, root, notes))

@@ -232,7 +232,8 @@ class Console:
                     write_file(path, f"{written(format, reports, skipped)}\n", mode)
         if self.format == "github":
             reports = completed(self.ledger.reports(), self.ledger.exit_code())
-            if text := written(self.format, reports, skipped):
+            notes = [event.note for event in self.ledger.noted()]
+            if text := written(self.format, reports, skipped, notes):
                 self.printer.show(text)
 
     def close(self) -> None:

@@ -8,7 +8,7 @@ from typing import Any, TypeAlias
 
 from modelcheck.core.results.result import Status
 from modelcheck.report.reports import Report
-from modelcheck.support.diagnostics import Diagnostic
+from modelcheck.support.diagnostics import Diagnostic, Label
 from modelcheck.support.lazy_attrs import frozen
 
 
@@ -93,6 +93,13 @@ class Skipped:
 
 
 @frozen
+class Noted:
+    """A note that GitHub shows as an annotation, although it is no error and no warning."""
+
+    note: Label
+
+
+@frozen
 class Remark:
     """A phrase at the end of the summary line."""
 
@@ -132,6 +139,7 @@ Event: TypeAlias = (
     | Listed
     | Selected
     | Skipped
+    | Noted
     | Remark
     | FileData
     | Answer

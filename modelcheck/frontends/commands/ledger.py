@@ -16,6 +16,7 @@ from modelcheck.frontends.commands.events import (
     FileData,
     Listed,
     Milestone,
+    Noted,
     Remark,
     Selected,
     Skipped,
@@ -133,6 +134,10 @@ class Ledger:
     def skipped(self) -> dict[str, str]:
         """Return why each skipped file was not examined, by path."""
         return {event.path: event.reason for event in self._all(Skipped)}
+
+    def noted(self) -> list[Noted]:
+        """Return the notes for GitHub."""
+        return self._all(Noted)
 
     def replaceable_report(self, path: str, name: str) -> Report | None:
         """Return the latest report of a check or proof; None if there is none, or it is final."""

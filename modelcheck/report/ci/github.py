@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
 from modelcheck.report import markup
 from modelcheck.report.ci.paths import path_from
 from modelcheck.report.reports import CiLabel, Problem, Report
+from modelcheck.support.diagnostics import Label
 from modelcheck.support.source import Span, one_line
 from modelcheck.support.text import clipped, plural, visible, visible_lines
 
@@ -31,8 +32,8 @@ _MARKS: dict[CiLabel, str] = {
 }
 
 
-def annotate(reports: Sequence[Report], root: Path) -> Iterator[str]:
-    """Yield a GitHub annotation command for each problem, failures first.
+def annotate(reports: Sequence[Report], root: Path, notes: Iterable[Label] = ()) -> Iterator[str]:
+    """Yield a GitHub annotation command for each problem, failures first, and for each note.
 
     A violation that an edit has caused is also annotated there, where a pull request shows it.
     Paths are relative to `root`. Annotations beyond GitHub's limit are counted in a final notice.
@@ -48,6 +49,8 @@ def annotate(reports: Sequence[Report], root: Path) -> Iterator[str]:
     for kind, count in counts.items():
         if count > MOST_ANNOTATIONS:
             yield f"::notice::{plural(count - MOST_ANNOTATIONS, f'more {kind}')} in the log"
+    for note in notes:
+        yield _annotation("notice", "modelcheck", note.text, note.span, root)
 
 
 def _messages(problem: Problem) -> Iterator[tuple[Span | None, str]]:

@@ -204,7 +204,8 @@ def test_claims_that_no_longer_load_get_one_note_and_the_others_are_tried(here: 
     renaming = ("free", "vacant")
     path = branched(here, SEATS + others, changed(SEATS + others, renaming))
     out = checked("--format", "github")
-    assert out.count("note:") == 1 and "`InRange`, `Full`" in out and "warning" not in out
+    assert out.count("\nnote:") == 1 and "`InRange`, `Full`" in out and "warning" not in out
+    assert "\n::notice title=modelcheck,file=m.model,line=1," in out
     commit(path, changed(SEATS + others, OVERBOOKS, renaming, (INVARIANT, "")))
     out = checked()
     assert "`InRange`, `Full`" in out and "`OneSeat`, as it is at the base" in out
