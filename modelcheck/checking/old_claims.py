@@ -136,11 +136,9 @@ class _Trial:
             return
         now = self._search(claimed)
         violations = [
-            result
-            for result in now.results
-            if result.verdict in VIOLATED and should_hold(old, result.name)
+            result for result in now.results if result.is_refuted and should_hold(old, result.name)
         ]
-        if not violations and now.limits:
+        if not violations and (now.limits or any(result.at_limit for result in now.results)):
             self.undecided.append(name)
         violations = [result for result in violations if result.name not in self.warnings]
         if not violations:

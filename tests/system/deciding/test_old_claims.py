@@ -360,3 +360,16 @@ def test_a_claim_about_an_unchanged_type_is_tried(here: Path) -> None:
     never_gone = ("  order.phase := Gone\n", "  when order.paid == 0\n  order.phase := Gone\n")
     branched(here, ORDER, changed(ORDER, never_served, never_gone, ("== Served", "== Open")))
     assert WARNING in checked()
+
+
+def test_an_old_goal_that_is_missed_only_at_a_limit_is_undecided(here: Path) -> None:
+    liveness = "liveness Done\n  eventually job.done\n"
+    old = (
+        "protocol Job\nstate\n  job\n    tries: 0..9 = 0\n    done: bool = false\n"
+        "fair action retry\n  when not job.done\n  limit job.tries < 2\n  job.tries += 1\n"
+        "fair action finish\n  when job.tries >= 1 and not job.done\n  job.done := true\n"
+        f"stops when true\n{liveness}check main\n  expect holds\n"
+    )
+    branched(here, old, changed(old, (">= 1", ">= 3"), (liveness, "")))
+    out = checked()
+    assert WARNING not in out and "checks of the base undecided: `main`" in out
