@@ -17,5 +17,5 @@ def said_to_hold(check: Check, engine: str = "reference", states: int = 20_000) 
     """The properties that would be said to hold if `--states` had stopped the check at once."""
     first = broken_off(check, evolve(NOTHING, distinct=1), Stop(StopReason.STATES, states))
     options = SearchOptions(limits=Limits(states=states), engine=engine)
-    kept = search_with_kept_messages(first, check, options, search)
+    kept = search_with_kept_messages(first, check, options, search, with_errors=False)
     return set() if kept is None else set(kept.holding)

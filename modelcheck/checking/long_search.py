@@ -1,77 +1,207 @@
-"""Tries kept messages while a search is long, so that the user need not wait for a limit.
+"""Tries kept messages once a search is long, or after a limit has stopped it.
 
-The clock decides whether that happens. So its result is only for a user who is still waiting, or
-who interrupts the search: the report of a search that ends by itself must not contain it.
+Both the start of the attempt and its allowance are amounts of work. So unless the user gives a time
+limit, the report of a check is the same on every machine, apart from times and unfinished counts.
 """
 
 from __future__ import annotations
 
 import logging
+from functools import cached_property
 
-from attrs import evolve, field
+from attrs import evolve
 
-from modelcheck.checking.kept_messages import search_with_kept_messages
+from modelcheck.checking.kept_messages import (
+    may_exclude_errors,
+    search_with_kept_messages,
+    whole_verdict,
+)
+from modelcheck.checking.options import CheckOptions
 from modelcheck.checking.other_sizes import has_memory_to_compile
+from modelcheck.checking.smaller_instances import allowance_after, is_too_large
 from modelcheck.checking.variants.variants import Variants
-from modelcheck.core.model.model import Check
-from modelcheck.core.results.check_result import KeptMessages
+from modelcheck.checking.work import WorkMeter
+from modelcheck.core.model.model import Check, ExpectCount, has_only_scenarios
+from modelcheck.core.results.check_result import CheckResult, KeptMessages
 from modelcheck.core.results.conclude import broken_off
-from modelcheck.core.results.outcome import Outcome
-from modelcheck.core.results.progress import NOTHING, Progress, Snapshot
+from modelcheck.core.results.expectations import expected_failures
+from modelcheck.core.results.outcome import Outcome, whole_graph_properties
+from modelcheck.core.results.progress import NOTHING, Decided, Progress, Snapshot
 from modelcheck.engines.native.options import SearchOptions
-from modelcheck.support.lazy_attrs import define
-from modelcheck.support.limits import INTERRUPTION
+from modelcheck.support.deadline import Deadline
+from modelcheck.support.limits import INTERRUPTION, Limits, Stop, StopReason
 from modelcheck.support.stopping import OutOfTime, stopping_when
 
-_SECONDS = 15
-"""The time for kept messages, which is also what they get after `--seconds 60`."""
+WORK_BEFORE_ATTEMPT = 2_000_000_000
+"""About 20 processor seconds: see `work.py`. A shorter search reports its own counts."""
+
+WORK_OF_ATTEMPT = 1_000_000_000
+"""For all searches with kept messages together."""
 
 
-@define
 class KeptMessagesAttempt:
-    """The one attempt with kept messages that a search of `check` makes once it is long.
+    """The search with kept messages for one check.
 
-    result  None unless a search with kept messages was made, and was not interrupted
+    The check's own search reports through `on_progress`, and asks `has_decided_all_but_goals`. When
+    it has ended, call `finish` if `is_unfinished_after` it, and then `added_to`.
+
+    result  None unless a search with kept messages was made
     """
 
-    check: Check
-    options: SearchOptions
-    result: KeptMessages | None = field(default=None, init=False)
-    _has_begun: bool = field(default=False, init=False)
+    def __init__(self, check: Check, options: CheckOptions) -> None:
+        self.result: KeptMessages | None = None
+        self._check = check
+        self._options = options.search
+        self._may_replace_search = _may_replace_search(check, options)
+        self._meter = WorkMeter(check.model, options.search)
+        self._deadline = Deadline(options.limits.seconds)
+        self._has_begun = False
+        self._is_out_of_work = False
 
-    def on_progress(self, progress: Progress, so_far: Snapshot) -> bool | None:
+    # --- during the check's own search ---
+
+    def on_progress(self, progress: Progress | None, so_far: Snapshot) -> bool | None:
         """Make the attempt if it is due, and pass the report on with what is known to hold."""
-        if self._is_due(so_far):
-            self._has_begun = True
-            try:
-                self.result = self._search(progress, so_far)
-            except (OutOfTime, MemoryError):
-                pass
-            except Exception as error:  # it must not end the search, or change the exit code
-                message = f"a bug in modelcheck has ended the search with kept messages: {error!r}"
-                logging.getLogger("modelcheck").warning(message)
-        return progress(evolve(so_far, holding=self.result.holding) if self.result else so_far)
+        has_ended = so_far.frontier == 0 or so_far.checking is not None
+        is_open = not (has_ended or so_far.violated or so_far.sampled)
+        if is_open and not self._has_begun and self._is_due(self._meter.so_far(so_far)):
+            self._attempt(progress, so_far.bytes)
+        return progress is not None and progress(evolve(so_far, decided=self._decided(so_far)))
 
-    def _is_due(self, so_far: Snapshot) -> bool:
-        # After a time limit, the runner tries kept messages anyway.
-        if self._has_begun or self.options.limits.seconds is not None:
+    def has_decided_all_but_goals(self) -> bool:
+        """Return true if the check's own search may end once it has reached its goals."""
+        excludes_errors = self.result is not None and self.result.excludes_errors
+        return excludes_errors and not whole_graph_properties(self._check.model)
+
+    def _decided(self, so_far: Snapshot) -> Decided | None:
+        result = self.result
+        if result is None or not (result.holding or result.excludes_errors):
+            return None
+        if not result.excludes_errors:
+            return Decided(result.holding)
+        return Decided(result.holding, (*whole_graph_properties(self._check.model), *so_far.goals))
+
+    def _is_due(self, work: int) -> bool:
+        if work < WORK_BEFORE_ATTEMPT or not has_memory_to_compile():
             return False
-        has_violation = bool(so_far.violated or so_far.sampled)
-        return so_far.is_long and not has_violation and has_memory_to_compile()
+        # A time limit is followed by an attempt anyway, so only a pass is worth a part of it.
+        return self._options.limits.seconds is None or self._may_pass
 
-    def _search(self, progress: Progress, so_far: Snapshot) -> KeptMessages | None:
-        def report(counts: Snapshot) -> bool | None:
-            return progress(evolve(counts, checking="with messages that stay"))
+    @cached_property
+    def _may_pass(self) -> bool:
+        model = self._check.model
+        is_possible = self._may_replace_search and not whole_graph_properties(model)
+        return is_possible and may_exclude_errors(model)
 
-        def search(variant: Check, options: SearchOptions) -> Outcome:
-            return Variants(options, progress=report).find_violation(variant)
+    # --- after it ---
 
-        limits = evolve(self.options.limits, seconds=_SECONDS)
+    def is_unfinished_after(self, outcome: Outcome) -> bool:
+        """Return true if `finish` has a search to make."""
+        if is_too_large(outcome):
+            return not self._has_final_result and has_memory_to_compile()
+        # The search may have ended between two progress reports, which a slower machine would not.
+        is_missed = outcome.verdict == "holds" and not (self._has_begun or outcome.stats.cached)
+        return is_missed and self._is_due(self._meter.of(outcome)) and self._may_pass
+
+    def limits_after(self, outcome: Outcome) -> Limits | None:
+        """Return the limits of a search after one that the user has limited; else None."""
+        limits = self._options.limits
+        by_states = Stop(StopReason.STATES, limits.states) in outcome.limits
+        is_limited = by_states or (limits.seconds is not None and is_too_large(outcome))
+        return allowance_after(outcome, limits) if is_limited else None
+
+    def finish(self, outcome: Outcome, progress: Progress) -> None:
+        """Make the attempt that was missed, and the one that a limit of the user allows."""
+        limits = self.limits_after(outcome)
+        is_missed = not self._has_begun and self._is_due(self._meter.of(outcome))
+        # After a full memory, an attempt that had to share it gets all of it.
+        if is_missed or (limits is None and not self._is_out_of_work):
+            self._attempt(progress, 0)
+        if limits is not None and not self._has_final_result:
+
+            def search(variant: Check, options: SearchOptions) -> Outcome:
+                return Variants(options, progress=progress).find_violation(variant)
+
+            options = evolve(self._options, limits=limits)
+            self.result = search_with_kept_messages(
+                outcome, self._check, options, search, with_errors=self._may_replace_search
+            )
+
+    def added_to(self, outcome: Outcome) -> CheckResult:
+        """Return the result of the check, given the outcome of its own search."""
+        if self.result is not None and (whole := whole_verdict(outcome, self.result)) is not None:
+            return whole
+        result = CheckResult.of(outcome)
+        is_unfinished = result.was_interrupted or is_too_large(outcome)
+        return evolve(result, kept_messages=self.result) if is_unfinished else result
+
+    @property
+    def _has_final_result(self) -> bool:
+        return self.result is not None and not self.result.outcome.limits
+
+    # --- the attempt ---
+
+    def _attempt(self, progress: Progress | None, bytes_in_use: int) -> None:
+        self._has_begun = True
+        limits = evolve(self._options.limits, seconds=self._deadline.remaining())
         if limits.memory is not None:  # both searches together must stay within it
-            limits = evolve(limits, memory=max(1, limits.memory - so_far.bytes))
-        options = evolve(self.options, limits=limits)
-        # The stop condition of the long search would call `on_progress` from within the attempt.
-        with stopping_when(lambda: report(NOTHING)):
-            first = broken_off(self.check, so_far)
-            kept = search_with_kept_messages(first, self.check, options, search)
-        return None if kept is None or INTERRUPTION in kept.outcome.limits else kept
+            limits = evolve(limits, memory=max(1, limits.memory - bytes_in_use))
+        options = evolve(self._options, limits=limits)
+        searches = _MeteredSearches(self._meter, progress)
+        first = broken_off(self._check, NOTHING)
+        try:
+            # The stop condition of the long search would call `on_progress` from within.
+            with stopping_when(lambda: searches.report(NOTHING)):
+                kept = search_with_kept_messages(
+                    first, self._check, options, searches.run, with_errors=self._may_replace_search
+                )
+        except (OutOfTime, MemoryError):
+            return
+        except Exception as error:  # it must not end the search, or change the exit code
+            message = f"a bug in modelcheck has ended the search with kept messages: {error!r}"
+            logging.getLogger("modelcheck").warning(message)
+            return
+        self._is_out_of_work = searches.is_spent
+        if kept is not None and INTERRUPTION not in kept.outcome.limits:
+            self.result = kept
+
+
+class _MeteredSearches:
+    """Searches variants of a check, within `WORK_OF_ATTEMPT` for all together."""
+
+    def __init__(self, meter: WorkMeter, progress: Progress | None) -> None:
+        self._meter = meter
+        self._progress = progress
+        self._left = WORK_OF_ATTEMPT
+        self.is_spent = False
+
+    def run(self, variant: Check, options: SearchOptions) -> Outcome:
+        """Search a variant. If that takes more than the work that is left, nothing is decided."""
+        outcome = Variants(options, progress=self.report).find_violation(variant)
+        self._left -= self._meter.of(outcome)
+        # On a fast machine, a search can get to its end before a progress report would stop it.
+        self.is_spent |= self._left < 0
+        if self.is_spent:
+            counts = evolve(NOTHING, distinct=outcome.stats.distinct)
+            return broken_off(outcome.check, counts, Stop(StopReason.STATES, counts.distinct))
+        return outcome
+
+    def report(self, so_far: Snapshot) -> bool | None:
+        """Pass on a progress report, and return true if the search must end."""
+        self.is_spent |= self._meter.so_far(so_far) > self._left
+        labelled = evolve(so_far, checking="with messages that stay")
+        return self.is_spent or (self._progress is not None and self._progress(labelled))
+
+
+def _may_replace_search(check: Check, options: CheckOptions) -> bool:
+    """Return false if the check or an option asks for what only the whole search can tell."""
+    expectations = check.expectations
+    return not (
+        expected_failures(expectations)
+        or has_only_scenarios(expectations)
+        or any(isinstance(expectation, ExpectCount) for expectation in expectations)
+        or options.search.keep_going
+        or options.limits.depth is not None
+        or options.vacuity == "error"
+        or options.grow is not None
+    )

@@ -18,6 +18,9 @@ _UNDECIDED = {
     UndecidedReason.DECIDED_BY_RUNS: (
         "the search stopped early, once random runs had decided the check"
     ),
+    UndecidedReason.DECIDED_WITH_KEPT_MESSAGES: (
+        "the search stopped early, once a search in which messages stay had decided the check"
+    ),
     UndecidedReason.NO_VALUE: "it is undefined in some reachable state",
     UndecidedReason.CONSTRAINED: (
         "the constraint cut some runs short, and their later states were not searched"

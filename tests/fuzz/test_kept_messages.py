@@ -12,7 +12,7 @@ from random import Random
 
 import pytest
 
-from modelcheck.core.analysis import kept_messages
+from modelcheck.core.analysis.kept_messages import variant
 from modelcheck.core.analysis.monotonicity import Direction, Monotonicity
 from modelcheck.core.results.outcome import Verdict
 from tests.keeping import said_to_hold
@@ -147,7 +147,7 @@ def test_without_the_condition_some_claim_is_false(
     disabled: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     if disabled == "actions":
-        monkeypatch.setattr(kept_messages._Condition, "allows", lambda *_: True)
+        monkeypatch.setattr(variant._Condition, "allows", lambda *_: True)
     else:
         real = Monotonicity.of
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.core.analysis.kept_messages import carried_over, kept_sets
+from modelcheck.core.analysis.kept_messages.variant import carried_over, kept_sets
 from modelcheck.core.results.expectations import expected_failures
 from tests.keeping import said_to_hold
 from tests.loading import load_once

@@ -84,7 +84,7 @@ def _errors_of_called(called: Function | Effect) -> frozenset[ErrorKind]:
 
 def may_fail(write: Assign | Change) -> bool:
     """Return true if an update may raise a runtime error, ignoring conflicting writes."""
-    return bool(errors_of(write) or _write_errors(write)) or _may_be_missing(write.place)
+    return bool(errors_of(write) or _write_errors(write)) or may_be_missing(write.place)
 
 
 def errors_that_hide_each_other(model: Model) -> set[ErrorKind]:
@@ -104,7 +104,7 @@ def _competing_errors(node: Any) -> Iterator[set[ErrorKind]]:
     loops = not isinstance(node, Action | Obligation) and any(map(is_unordered, binders))
     if loops or (isinstance(node, MapOf) and sorts_in(node.type)):
         yield errors_of(node)
-        if any(_may_be_missing(write.place) for write in _writes(node)):
+        if any(may_be_missing(write.place) for write in _writes(node)):
             yield {"undefined", "two-writes"}
     # Places are checked in the order of their first writes.
     if isinstance(node, Action):
@@ -124,6 +124,11 @@ def _competing_errors(node: Any) -> Iterator[set[ErrorKind]]:
 
 def _writes(part: object) -> Iterator[Assign | Change]:
     return (node for node in walk(part, terms=False) if isinstance(node, Assign | Change))
+
+
+def has_own_errors(node: object) -> bool:
+    """Return true if a node may raise a runtime error although its operands raise none."""
+    return any(_own_errors(node))
 
 
 def _own_errors(node: Any) -> Iterator[ErrorKind]:
@@ -148,7 +153,7 @@ def _may_be_undefined(node: Any) -> bool:
     return isinstance(node, Item | Replace | At | End | Rest | Extreme | The | OperationResult)
 
 
-def _may_be_missing(place: Place) -> bool:
+def may_be_missing(place: Place) -> bool:
     """Return true if a key, position or field on the path to a written place may not exist."""
     type_ = place.variable.type
     for step in place.path:

@@ -68,10 +68,12 @@ class CheckResult(Outcome):
 
     @property
     def reached_limits(self) -> list[str]:
-        """The `limit` guards that have blocked a step, also in the search with kept messages."""
+        """The `limit` guards that have blocked a step, or may have if messages were kept."""
         reached = super().reached_limits
         if self.kept_messages is not None:
             reached += self.kept_messages.outcome.reached_limits
+            if self.kept_messages.excludes_errors:  # a `limit` excuses a state without steps
+                reached += self.kept_messages.unseen_limits
         return [text for text in self.check.model.limits if text in reached]
 
     def _restrictions(self) -> Iterator[str]:
@@ -184,13 +186,18 @@ class SmallerInstances:
 class KeptMessages:
     """What holds in a check that was too large, because it holds if messages are never removed.
 
-    holding   the names of these invariants and step properties; () if it has decided none
-    removals  the statements that were deleted, apart from those of `losses`
-    losses    the names of the faults that only remove messages
-    outcome   the search of that variant. Its other verdicts say nothing about the check
+    holding          the names of these invariants and step properties; () if it has decided none
+    excludes_errors  true if all of them hold, and the check has no deadlock and no runtime error,
+                     except perhaps in one of its `whole_graph_properties`
+    removals         the statements that were deleted, apart from those of `losses`
+    losses           the names of the faults that only remove messages
+    unseen_limits    the `limit` guards that may block a step, although none in that variant
+    outcome          the search of that variant. Its other verdicts say nothing about the check
     """
 
     holding: tuple[str, ...]
+    excludes_errors: bool
     removals: tuple[Change, ...] = field(repr=False)
     losses: tuple[str, ...]
+    unseen_limits: tuple[str, ...]
     outcome: Outcome = field(repr=False)

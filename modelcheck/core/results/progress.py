@@ -17,6 +17,7 @@ from modelcheck.core.model.model import (
     Check,
     Invariant,
     Linearizable,
+    Reachable,
     SequentiallyConsistent,
     StepProperty,
 )
@@ -24,12 +25,24 @@ from modelcheck.core.results.estimate import Estimate
 from modelcheck.core.results.expectations import all_decided, foresees, should_hold
 from modelcheck.core.results.outcome import KINDS, Machines, PropertyKind, PropertyResult, Verdict
 from modelcheck.core.results.reasons import Reason, UndecidedReason
-from modelcheck.support.callbacks import no_items
+from modelcheck.support.callbacks import never, no_items
 from modelcheck.support.lazy_attrs import frozen
 
 _BETWEEN_REPORTS_SECONDS = 0.1
 _LONG_SECONDS = 20
 """A search is long if it has run for this time, and is not expected to end within as much again."""
+
+
+@frozen
+class Decided:
+    """What a search with kept messages has decided while the check's own search goes on.
+
+    holding    the names of the properties that hold
+    only_open  if deadlock and runtime errors are ruled out too, the properties that are left
+    """
+
+    holding: tuple[str, ...]
+    only_open: tuple[str, ...] | None = None
 
 
 @frozen
@@ -48,7 +61,8 @@ class Snapshot:
     seen      the names of all that the finished levels violate, whether expected or not
     sampled   the violations that random runs beside the search have found, with their traces
     disk      the size in bytes of the file of states; 0 while the search is in memory
-    holding   the properties that hold, as a search with kept messages has shown meanwhile
+    goals     the names of the `reachable` properties that the finished levels have not reached
+    decided   what a search with kept messages has shown meanwhile; None if nothing
     """
 
     distinct: int
@@ -66,7 +80,8 @@ class Snapshot:
     seen: tuple[str, ...] = ()
     sampled: tuple[PropertyResult, ...] = ()
     disk: int = 0
-    holding: tuple[str, ...] = ()
+    goals: tuple[str, ...] = ()
+    decided: Decided | None = None
 
     @property
     def is_long(self) -> bool:
@@ -156,8 +171,9 @@ class Watch:
     met         returns the names of the violations that random runs have found, and that the search
                 therefore need not find
     stop_at_failure  end a large search at a violation that the check does not expect
+    needs_only_goals  returns true once everything but the `reachable` properties is known to hold
 
-    `is_decided_by_runs` becomes true when random runs have ended the search.
+    `decided_elsewhere` becomes the reason when random runs or that knowledge have ended the search.
     """
 
     def __init__(
@@ -169,8 +185,10 @@ class Watch:
         until: Sequence[str] = (),
         met: Callable[[], Collection[str]] = no_items,
         stop_at_failure: bool = True,
+        needs_only_goals: Callable[[], bool] = never,
     ) -> None:
-        self.is_decided_by_runs = False
+        self.decided_elsewhere: UndecidedReason | None = None
+        self._needs_only_goals = needs_only_goals
         self._met = met
         self._steps: Callable[[str], int | None] = lambda _: None
         self._check = check
@@ -200,6 +218,8 @@ class Watch:
         reason  why properties are undecided: None after a complete search, `Stopped` at a limit,
                 and otherwise ENDED_EARLY
         """
+        if reason is UndecidedReason.ENDED_EARLY and self._has_nothing_left():
+            return UndecidedReason.DECIDED_WITH_KEPT_MESSAGES
         is_decided = self.is_enough(lambda name: self._steps(name) is not None)
         if reason is UndecidedReason.ENDED_EARLY and self.has_failed() and not is_decided:
             return UndecidedReason.CHECK_FAILED
@@ -212,12 +232,19 @@ class Watch:
 
     def _report(self, so_far: Snapshot) -> bool:
         assert self._progress is not None
-        so_far = evolve(so_far, violated=self._violated, seen=self._seen)
+        so_far = evolve(so_far, violated=self._violated, seen=self._seen, goals=self._open_goals())
         self._ended = self._ended or bool(self._progress(so_far))
         return self._ended
 
+    def _open_goals(self) -> tuple[str, ...]:
+        goals = (prop.name for prop in self._check.model.properties if isinstance(prop, Reachable))
+        return tuple(name for name in goals if self._steps(name) is None)
+
+    def _has_nothing_left(self) -> bool:
+        return self._needs_only_goals() and not self._open_goals()
+
     def report_search(self, so_far: Snapshot) -> bool:
-        """Do as `progress` does, but also end the search once random runs have decided the check.
+        """Do as `progress` does, but also end the search once the check is decided without it.
 
         Only the search itself may get this callback: the work after it must not be interrupted.
         """
@@ -227,10 +254,13 @@ class Watch:
             # A random run need not be a shortest one, so its length is not compared here. Hence
             # `should_hold`, which is true if a violation of any length fails the check.
             has_failed = self._stops_at_failure and any(should_hold(self._check, n) for n in met)
-            self.is_decided_by_runs |= has_failed or all_decided(
+            if has_failed or all_decided(
                 self._check, lambda name: name in met or self._steps(name) is not None
-            )
-        return self.is_decided_by_runs
+            ):
+                self.decided_elsewhere = UndecidedReason.DECIDED_BY_RUNS
+        elif self._has_nothing_left():
+            self.decided_elsewhere = UndecidedReason.DECIDED_WITH_KEPT_MESSAGES
+        return self.decided_elsewhere is not None
 
     def is_over(self, steps: Callable[[str], int | None]) -> bool:
         """Return true if the search can end after the level that it has just finished.
@@ -252,7 +282,7 @@ class Watch:
             for name, kind in self._kinds.items()
             if (away := steps(name)) is not None and not foresees(self._check, name, away)
         )
-        return self.is_enough(lambda name: steps(name) is not None)
+        return self._has_nothing_left() or self.is_enough(lambda name: steps(name) is not None)
 
     def is_enough(self, is_settled: Callable[[str], bool]) -> bool:
         """Return true if the search has found all that it was asked for.

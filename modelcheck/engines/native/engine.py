@@ -153,6 +153,7 @@ class NativeRun:
             until=self.options.until,
             met=self.options.met,
             stop_at_failure=self.options.stop_at_failure,
+            needs_only_goals=self.options.needs_only_goals,
         )
         reports = Reports(self.watch.progress)
         self._so_far = NOTHING
@@ -175,10 +176,10 @@ class NativeRun:
             reason = why_open(self.explored.complete, self.explored.limits)
             # If an unexpected violation has ended the search early, the reason says so.
             self.why_open = self.watch.refined(reason)
-            # Random runs that have decided the check stop the search as an interruption would.
-            if self.watch.is_decided_by_runs and self.explored.limits == (INTERRUPTION,):
+            # A check that was decided in another way stops the search as an interruption would.
+            if self.watch.decided_elsewhere and self.explored.limits == (INTERRUPTION,):
                 self.explored = evolve(self.explored, limits=())  # nothing has been cut short
-                self.why_open = UndecidedReason.DECIDED_BY_RUNS
+                self.why_open = self.watch.decided_elsewhere
             # The limit on states was reached among the initial states.
             if symmetry and self.explored.initial and self.explored.initial.c.limited:
                 raise OrderMatters
@@ -248,8 +249,8 @@ class NativeRun:
         )
         self._opened.callback(search.close)
         explored = search.run(initial, has_failed=self.watch.has_failed)
-        # Nothing is left to resume if random runs have ended the search.
-        if checkpoint is not None and explored.limits and not self.watch.is_decided_by_runs:
+        # Nothing is left to resume if the check was decided in another way.
+        if checkpoint is not None and explored.limits and not self.watch.decided_elsewhere:
             checkpoint.log_saved_levels()
         return explored
 

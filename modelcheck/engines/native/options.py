@@ -13,7 +13,7 @@ from attrs import Factory, field, fields, has
 
 from modelcheck.core.model.settings import as_names
 from modelcheck.engines.native.control_groups import processors
-from modelcheck.support.callbacks import no_items
+from modelcheck.support.callbacks import never, no_items
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.limits import NOT_IN_CACHE_KEY, Limits
 
@@ -52,7 +52,7 @@ class SearchOptions:
 
     limits           how far the search may go
     engine           "native" or "reference". The reference engine uses `limits`, `keep_going`,
-                     `until` and `stop_at_failure`
+                     `until`, `stop_at_failure` and `needs_only_goals`
     keep_going       search every state, even when all expectations of the check are decided
     until            if given, search until each of these properties or errors was seen violated
     stop_at_failure  end a large search at a violation that the check does not expect: see
@@ -78,6 +78,7 @@ class SearchOptions:
     hand_over        the number of states in a level at which the cluster takes over
     hunt             if given, `checking/search.py` makes random runs beside a long native search
     met              returns the names of the violations of those runs that the search need not find
+    needs_only_goals returns true once kept messages have decided all but the `reachable` goals
 
     `checkpoint` and `cluster` need a model whose histories have no numbers yet: see
     `with_new_history`.
@@ -107,6 +108,7 @@ class SearchOptions:
     disk: Path | bool = field(default=False, metadata=NOT_IN_CACHE_KEY)
     hunt: Hunting | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
     met: Callable[[], Collection[str]] = field(default=no_items, metadata=NOT_IN_CACHE_KEY)
+    needs_only_goals: Callable[[], bool] = field(default=never, metadata=NOT_IN_CACHE_KEY)
 
     def cache_key(self) -> str:
         """Return the options that can affect a result, as a key for the verdict cache."""

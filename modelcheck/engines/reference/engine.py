@@ -18,6 +18,7 @@ from modelcheck.core.results.progress import (
 from modelcheck.engines.reference.search import Exploration, explore
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.reference.verdicts import Case, find_in_time
+from modelcheck.support.callbacks import never
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.limits import Limits
 from modelcheck.support.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
@@ -34,6 +35,7 @@ def check(
     deadline: Deadline | None = None,
     *,
     stop_at_failure: bool = True,
+    needs_only_goals: Callable[[], bool] = never,
     interpreter: Callable[[Model], Semantics] = Semantics,
 ) -> Outcome:
     """Run a check with the reference engine, and return its outcome.
@@ -43,10 +45,16 @@ def check(
     until       if given, search until each of these properties or errors was seen violated
     deadline    replaces `limits.seconds`, if the time began to run before this search
     stop_at_failure  end a large search at a violation that the check does not expect
+    needs_only_goals  returns true once everything but the `reachable` properties is known to hold
     interpreter  makes the interpreter of the model
     """
     watch = Watch(
-        check, progress, keep_going=keep_going, until=until, stop_at_failure=stop_at_failure
+        check,
+        progress,
+        keep_going=keep_going,
+        until=until,
+        stop_at_failure=stop_at_failure,
+        needs_only_goals=needs_only_goals,
     )
 
     def is_over(run: Exploration) -> bool:

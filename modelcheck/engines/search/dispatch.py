@@ -86,6 +86,7 @@ def search(
                     options.until,
                     engine_deadline(),
                     stop_at_failure=options.stop_at_failure,
+                    needs_only_goals=options.needs_only_goals,
                     interpreter=interpreter,
                 )
         from modelcheck.engines.search.native import native

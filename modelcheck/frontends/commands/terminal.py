@@ -157,11 +157,11 @@ def progress(label: str, *, is_unlimited: bool = False) -> Iterator[Progress]:
     The callback prints violations as they are found, and on a terminal also a progress line. It
     ends the search when the process is interrupted.
 
-    is_unlimited  true if there is no `--seconds`; a long search then gets one note, which says
-                  what is known to hold, or else what to try
+    is_unlimited  true if there is no `--seconds`; a long search then gets a note on what to try,
+                  and one as soon as some properties are known to hold
     """
     reported: set[str] = set()
-    needs_advice = is_unlimited
+    needs_advice = needs_decided = is_unlimited
 
     def show(line: str) -> None:
         if bar is None:
@@ -170,12 +170,16 @@ def progress(label: str, *, is_unlimited: bool = False) -> Iterator[Progress]:
             bar.write(_fitted(_without_controls(line), sys.stderr), file=sys.stderr)
 
     def advance(so_far: Snapshot) -> bool:
-        nonlocal needs_advice
+        nonlocal needs_advice, needs_decided
         for line in _news(label, so_far, reported):
             show(line)
+        if needs_decided and so_far.decided is not None and not interruption.is_requested():
+            needs_advice = needs_decided = False
+            if (note := _decided_note(so_far)) is not None:
+                show(f"note: {label}: {note}")
         if needs_advice and so_far.is_long and not interruption.is_requested():
             needs_advice = False
-            show(f"note: {label}: {_advice(so_far)}")
+            show(f"note: {label}: {_ADVICE}")
         if bar is not None:
             line = progress_line(label, so_far, bar.ncols or terminal_width())
             bar.set_description_str(line, refresh=False)
@@ -226,12 +230,10 @@ def _logging_to(show: Callable[[str], None], label: str) -> Iterator[None]:
         logger.setLevel(level)
 
 
-def _advice(so_far: Snapshot) -> str:
-    from modelcheck.report.checks.unfinished import holding_clause
+def _decided_note(so_far: Snapshot) -> str | None:
+    from modelcheck.report.checks.unfinished import decided_note
 
-    if so_far.holding:
-        return f"{holding_clause(so_far.holding)}; Ctrl-C shows what is still open"
-    return _ADVICE
+    return decided_note(so_far, "Ctrl-C shows what is still open")
 
 
 def _news(label: str, so_far: Snapshot, reported: set[str]) -> Iterator[str]:

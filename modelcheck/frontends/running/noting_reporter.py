@@ -7,7 +7,7 @@ from contextlib import contextmanager
 
 from modelcheck.core.results.progress import Progress, Snapshot
 from modelcheck.frontends.running.reporter import RunReporter
-from modelcheck.report.checks.unfinished import holding_clause
+from modelcheck.report.checks.unfinished import decided_note
 from modelcheck.support.lazy_attrs import frozen
 
 
@@ -23,8 +23,8 @@ class NotingReporter(RunReporter):
 
         def advance(so_far: Snapshot) -> None:
             nonlocal has_said
-            if so_far.holding and not has_said:
+            if not has_said and (note := decided_note(so_far, "the search continues")):
                 has_said = True
-                self.say(f"note: {label}: {holding_clause(so_far.holding)}; the search continues")
+                self.say(f"note: {label}: {note}")
 
         yield advance

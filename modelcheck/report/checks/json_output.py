@@ -25,7 +25,7 @@ from modelcheck.core.results.check_result import (
 from modelcheck.core.results.expectations import matters
 from modelcheck.core.results.fairness import FairnessNeeded
 from modelcheck.core.results.itf import encode
-from modelcheck.core.results.outcome import AtLimit, Origin, Outcome, PropertyResult
+from modelcheck.core.results.outcome import AtLimit, Origin, Outcome, PropertyResult, Stats
 from modelcheck.core.results.trace import LoopFairness
 from modelcheck.report.checks import modules, summary
 from modelcheck.report.checks.finding_picture import picture_of_finding
@@ -84,7 +84,7 @@ def check(outcome: Outcome, fairness: Iterable[FairnessNeeded] | None = None) ->
         "larger_instances": outcome.larger_instances and _grown(outcome.larger_instances),
         "estimate": _estimate(outcome),
         "smaller_instances": outcome.smaller_instances and _smaller(outcome.smaller_instances),
-        "kept_messages": outcome.kept_messages and _kept(outcome.kept_messages),
+        "kept_messages": outcome.kept_messages and _kept(outcome.kept_messages, stats),
     }
 
 
@@ -297,8 +297,12 @@ def _estimate(outcome: Outcome) -> dict[str, Any] | None:
     return {"distinct": guess.states(outcome.stats.distinct), "early": guess.early}
 
 
-def _kept(kept: KeptMessages) -> dict[str, Any]:
-    return {"holding": list(kept.holding), "distinct": kept.outcome.stats.distinct}
+def _kept(kept: KeptMessages, stats: Stats) -> dict[str, Any]:
+    return {
+        "holding": list(kept.holding),
+        "distinct": kept.outcome.stats.distinct,
+        "gave_verdict": stats.with_kept_messages,
+    }
 
 
 def _smaller(smaller: SmallerInstances) -> dict[str, Any]:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from pathlib import PurePath
 
 from attrs import evolve
@@ -19,7 +20,8 @@ from modelcheck.core.results.check_result import (
 )
 from modelcheck.core.results.estimate import Estimate
 from modelcheck.core.results.expectations import check_expectations, expected_failures
-from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.core.results.outcome import Outcome, Verdict, whole_graph_properties
+from modelcheck.core.results.progress import Snapshot
 from modelcheck.report.checks import summary
 from modelcheck.report.checks.words import few, finding, relevant_results, unexpected_violations
 from modelcheck.report.status import INDENT
@@ -60,26 +62,59 @@ def interruption_line(*, can_keep_messages: bool) -> str:
     return f"{INDENT}help: {steps}, or see {_EXPLAIN}"
 
 
-def holding_clause(names: tuple[str, ...]) -> str:
-    """Say that a search with kept messages has decided these properties."""
-    return f"{listed(names)} {'holds' if len(names) == 1 else 'hold'} at this size"
+def decided_note(so_far: Snapshot, otherwise: str) -> str | None:
+    """Say what kept messages have decided during a search; None if nothing, or everything.
+
+    otherwise  the end of the note, unless it can name all that is still open
+    """
+    decided = so_far.decided
+    if decided is None or decided.only_open == ():
+        return None
+    holding = _holding_clause(decided.holding)
+    if decided.only_open is None:
+        return f"{holding}; {otherwise}"
+    is_open = f"only {listed(decided.only_open)} {'is' if len(decided.only_open) == 1 else 'are'}"
+    remedy = "the search continues" if so_far.goals else _leave_out(decided.only_open)
+    return f"{holding}, and {is_open} still open; {remedy}"
 
 
 def unfinished_lines(first: CheckResult) -> list[str]:
     """Return the lines about the searches that have followed an unfinished one; [] if none has."""
-    lines = []
-    if first.kept_messages is not None:
-        lines += _kept_messages_lines(first, first.kept_messages)
+    if first.stats.with_kept_messages:
+        return []
+    kept = first.kept_messages
+    lines = [] if kept is None else _kept_messages_lines(first, kept)
     if first.smaller_instances is not None:
         lines += _smaller_instances_lines(first, first.smaller_instances)
-    kept = first.kept_messages
-    if kept is not None and kept.holding and not _expected_to_fail(first, kept):
-        lines.append(f"help: {_EXPLAIN} shows how to make this a check that passes")
-    elif kept is not None and not kept.holding:
-        lines.append(f"help: try `modelcheck prove`, or see {_EXPLAIN}")
-    elif kept is not None or first.smaller_instances is not None:
-        lines.append(f"help: {_EXPLAIN} says what to try")
+    if kept is not None or first.smaller_instances is not None:
+        lines.append(f"help: {_next_step(first, kept)}")
     return [INDENT + visible(line) for line in lines]
+
+
+def _next_step(first: Outcome, kept: KeptMessages | None) -> str:
+    if kept is None or _expected_to_fail(first, kept):
+        return f"{_EXPLAIN} says what to try"
+    if kept.excludes_errors:
+        undecided = _undecided(first, kept)
+        is_only_liveness = set(undecided) <= set(whole_graph_properties(first.check.model))
+        return _leave_out(undecided) if is_only_liveness else f"{_EXPLAIN} says what to try"
+    if kept.holding:
+        return f"{_EXPLAIN} shows how to make this a check that passes"
+    return f"try `modelcheck prove`, or see {_EXPLAIN}"
+
+
+def _leave_out(names: Sequence[str]) -> str:
+    them = "it" if len(names) == 1 else "them"
+    return (
+        f"to let this check pass, add `without {', '.join(names)}` to it, "
+        f"and check {them} at a smaller size"
+    )
+
+
+def _holding_clause(names: Sequence[str]) -> str:
+    if not names:
+        return "there is no deadlock or runtime error at this size"
+    return f"{listed(names)} {'holds' if len(names) == 1 else 'hold'} at this size"
 
 
 def _kept_messages_lines(first: Outcome, kept: KeptMessages) -> list[str]:
@@ -89,19 +124,27 @@ def _kept_messages_lines(first: Outcome, kept: KeptMessages) -> list[str]:
     states = plural(kept.outcome.stats.distinct, "state")
     if not kept.holding and kept.outcome.limits:
         return [f"a search in which {variant} did not finish either: at least {states}"]
-    if not kept.holding:
+    if not (kept.holding or kept.excludes_errors):
         return [f"a search in which {variant} decided nothing: its failures may need duplicates"]
-    lines = [f"{holding_clause(kept.holding)}, even if {variant}: {states}"]
+    # The variant's own deadlocks were not looked for, so "even if" would claim too much of them.
+    link = "even if" if kept.holding else "by a search in which"
+    lines = [f"{_holding_clause(kept.holding)}, {link} {variant}: {states}"]
     if refuted := _expected_to_fail(first, kept):
         lines.append(f"  note: the check expects {listed(refuted)} to fail")
     if idle := [name for name in kept.holding if not kept.outcome[name].triggered]:
         lines.append(f"  note: never triggered at this size: {', '.join(idle)}")
-    undecided = dict.fromkeys(
+    undecided = _undecided(first, kept)
+    return [*lines, f"not decided: {', '.join(undecided)}"] if undecided else lines
+
+
+def _undecided(first: Outcome, kept: KeptMessages) -> list[str]:
+    excluded = ("deadlock", *ERROR_KINDS) if kept.excludes_errors else ()
+    names = (
         "runtime errors" if result.kind in ERROR_KINDS else result.name
         for result in relevant_results(first)
-        if result.verdict is Verdict.UNDECIDED and result.name not in kept.holding
+        if result.verdict is Verdict.UNDECIDED and result.name not in (*kept.holding, *excluded)
     )
-    return [*lines, f"not decided: {', '.join(undecided)}"] if undecided else lines
+    return list(dict.fromkeys(names))
 
 
 def _expected_to_fail(first: Outcome, kept: KeptMessages) -> list[str]:

@@ -46,8 +46,12 @@ def always_disabled(
             continue  # a protocol need not use all actions of a module
         if _is_spare_library_action(name, outcomes[0].check, enabled):
             continue
-        certain = all(outcome.complete for outcome in could_enable)
-        if not (certain or any(outcome.complete for outcome in could_enable)):
+        # A search with kept messages has no count for a fault that loses them.
+        whole = [
+            outcome.complete and name in dict(outcome.stats.enabled) for outcome in could_enable
+        ]
+        certain = all(whole)
+        if not (certain or any(whole)):
             continue
         where = "reachable state of any check" if certain else "state that was explored"
         warning = warning_at(

@@ -1,42 +1,6 @@
-"""Builds the variant of a model that never removes messages, if its invariants carry over.
+"""Builds the variant that never removes messages, and finds the properties that carry over.
 
-A receiver that removes its message makes a search store every subset of the messages. The variant
-lacks the `-=` statements of some sets, the *kept sets*. It has more runs, but far fewer states.
-
-**The condition.** In the variant, more messages in the kept sets:
-
-1. can only add choices of parameters, and can only make a `when` or a `limit` true;
-2. can only add to what is written to a kept set;
-3. change nothing else: no `if`, `for`, other update or `constraint`.
-
-An invariant *carries over* if more messages can only make it false, and cannot hide a runtime error
-in it. A step property carries over if it does not read the kept sets.
-
-**The claim.** If a complete search of the variant finds no runtime error, and finds that such a
-property holds, then it holds in the model.
-
-**The argument.** Say that a state t of the variant *covers* a state s of the model if each kept set
-of t includes that of s, and all other variables are equal. Every reachable s is covered by a
-reachable t, by induction on the run. The initial states are the same. Let t cover s, and let the
-model take a step from s to s'.
-
-- By 3, t is within the constraint because s is, so the search has expanded t.
-- By 1, the same action with the same arguments is enabled in t, or else has a runtime error there.
-  The search has found no error, so the variant takes that step, to some t'.
-- By 3, both steps execute the same updates, apart from the removals, and give the other variables
-  the same values. That includes the counters of faults, and the resets of `lose`.
-- Updates are simultaneous, and a set loses elements before it gains any. So a kept set becomes
-  (old - removed) + added in s', and old + added in t'. By 2, t' covers s'. An assignment to a kept
-  set preserves the inclusion for the same reason.
-
-An invariant that is true in t has a value in s, and that cannot be false. A step property has the
-same value for both steps.
-
-A fault that only removes messages is disabled in the variant, so that its counter takes no states.
-Its step is matched by no step at all: t covers s' too. It stays if a step property applies to it.
-
-Nothing else carries over. A message that stays can hide a deadlock, a missed goal or a runtime
-error. A violation or a witness in the variant may need a duplicate that the model cannot deliver.
+The docstring of this package has the conditions 1 to 3, and the argument.
 """
 
 from __future__ import annotations
@@ -94,7 +58,7 @@ def meets_condition(model: Model, kept: frozenset[int]) -> bool:
     """Return true if no step can notice that these sets have more messages than they should."""
     remover = _Remover(kept)
     condition = _Condition(Monotonicity(kept))
-    actions = (remover.action(action) for action in _possible_actions(model))
+    actions = (remover.action(action) for action in possible_actions(model))
     return not (positions_read(model.constraint) & kept) and all(map(condition.allows, actions))
 
 
@@ -130,15 +94,52 @@ def keeping_messages(model: Model, kept: frozenset[int], names: Collection[str])
 
 def removals(model: Model, kept: Collection[int]) -> Iterator[tuple[Action, Change]]:
     """Yield each `-=` on these sets that the model may execute, with its action."""
-    for action in _possible_actions(model):
+    for action in possible_actions(model):
         for update in _updates(action.body):
-            if isinstance(update, Change) and _is_removal(update, kept):
+            if isinstance(update, Change) and is_removal(update, kept):
                 yield action, update
 
 
 def only_loses(action: Action, kept: Collection[int]) -> bool:
     """Return true for a fault that has no other update than removals from these sets."""
-    return action.fault and all(_is_removal(update, kept) for update in _updates(action.body))
+    return action.fault and all(is_removal(update, kept) for update in _updates(action.body))
+
+
+def limits_out_of_sight(model: Model, kept: frozenset[int]) -> tuple[str, ...]:
+    """Return the `limit` guards that may block a step of the model, yet none of the variant."""
+    monotonicity = Monotonicity(kept)
+    found = []
+    for action in possible_actions(model):
+        _, names = monotonicity.of_choices(action.binders, {})
+        for guard in action.guards:
+            if isinstance(guard, Bind):
+                names = {**names, guard.name: monotonicity.of(guard.value, names)}
+            elif isinstance(guard, Guard) and guard.limit:
+                is_same = monotonicity.of(guard.condition, names) is Direction.SAME
+                if only_loses(action, kept) or not is_same:
+                    found.append(guard.limit)
+    return tuple(found)
+
+
+def is_deleted(statement: Statement, kept: Collection[int]) -> bool:
+    """Return true for a removal, and for an `if`, `for` or call that has no other update."""
+    if isinstance(statement, Guard | Bind):
+        return False
+    return all(is_removal(update, kept) for update in _updates([statement]))
+
+
+def is_removal(statement: Statement, kept: Collection[int]) -> bool:
+    """Return true for a `-=` on one of these sets."""
+    match statement:
+        case Change(place, "-="):
+            return place.variable.position in kept
+        case _:
+            return False
+
+
+def possible_actions(model: Model) -> list[Action]:
+    """Return the actions and faults of a model, except the faults with a budget of 0."""
+    return [action for action in model.actions if action.at_most != 0]
 
 
 def _may_hide_an_error(invariant: Invariant, kept: frozenset[int]) -> bool:
@@ -207,20 +208,8 @@ def _has_sets(type_: Type) -> bool:
     return _has_sets(type_.value) if isinstance(type_, Map) else isinstance(type_, Set)
 
 
-def _possible_actions(model: Model) -> list[Action]:
-    return [action for action in model.actions if action.at_most != 0]
-
-
 def _updates(block: Sequence[Statement]) -> list[Update]:
     return [node for node in walk(tuple(block), terms=False) if isinstance(node, Update)]
-
-
-def _is_removal(statement: Statement, kept: Collection[int]) -> bool:
-    match statement:
-        case Change(place, "-="):
-            return place.variable.position in kept
-        case _:
-            return False
 
 
 @define(eq=False)
@@ -236,14 +225,7 @@ class _Remover:
 
     def _block(self, block: Sequence[Statement]) -> tuple[Statement, ...]:
         left = map(self._statement, block)
-        return tuple(
-            statement
-            for statement in left
-            if isinstance(statement, Guard | Bind) or self._has_update(statement)
-        )
-
-    def _has_update(self, statement: Statement) -> bool:
-        return not all(_is_removal(update, self.kept) for update in _updates([statement]))
+        return tuple(statement for statement in left if not is_deleted(statement, self.kept))
 
     def _statement(self, statement: Statement) -> Statement:
         match statement:
