@@ -60,6 +60,13 @@ check main
 """
 """It has 4^5 states, and 3^5 if messages stay."""
 
+LATE_LOSS = """action never
+  when receiver.got == Id and sender.next == 0
+  receiver.total := 1
+fault drop(m in net.msgs)
+  when size(receiver.got) == 4
+"""
+
 HOLDS = "OnlySent holds at this size, even if messages are never removed"
 
 
@@ -77,10 +84,81 @@ def test_the_check_stays_undecided_and_says_what_holds_and_what_is_open() -> Non
     assert first.startswith("UNDECIDED")
     assert others[:4] == [
         f"{HOLDS} (line 15, `faults drop = 0`): 63 states",
-        "not decided: AllArrive, deadlock, runtime errors",
-        "help: `modelcheck explain does-not-finish` shows how to make this a check that passes",
+        "not decided: AllArrive",
+        "help: to let this check pass, add `without AllArrive` to it, and check it at a smaller size",
         "checked only within the limit `sender.next < 5`",
     ]
+
+
+def passed(text: str, states: int, *options: str) -> str:
+    Path("m.model").write_text(text)
+    ran = run("check", "m.model", "--engine", "reference", "--states", str(states), *options)
+    assert ran.code == 0 and "stopped" not in ran.both, ran.both
+    return ran.out
+
+
+def test_the_remedy_for_liveness_makes_the_check_pass() -> None:
+    out = passed(NO_RETRY.replace("  expect", "  without AllArrive\n  expect"), 100)
+    assert "holds: 63 states if messages are never removed" in out
+    assert "checked only within the limit `sender.next < 5`" in out and "not decided" not in out
+
+
+def test_json_marks_a_pass_with_kept_messages() -> None:
+    (said,) = json.loads(passed(OVER_NETWORK, 300, "--format", "json"))["files"][0]["checks"]
+    assert said["kept_messages"] == {"holding": ["Few"], "distinct": 243, "gave_verdict": True}
+    assert (said["verdict"], said["distinct"], said["limits"]) == ("holds", 243, [])
+    assert {prop["verdict"] for prop in said["properties"]} == {"holds"}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("expected", "options"),
+    [
+        ("holds", ["--keep-going"]),
+        ("holds", ["--depth", "100"]),
+        ("holds", ["--vacuity", "error"]),
+        ("holds", ["--grow", "1"]),
+        ("holds, distinct 243", []),
+        ("holds, Few fails", []),
+    ],
+    ids=str,
+)
+def test_what_asks_for_the_whole_search_stays_undecided(expected: str, options: list[str]) -> None:
+    out = undecided(OVER_NETWORK.replace("expect holds", f"expect {expected}"), 300, *options)
+    assert "not decided: deadlock, runtime errors" in out
+
+
+def test_a_goal_that_only_a_duplicate_reaches_leaves_the_check_undecided() -> None:
+    text = NO_RETRY.replace("always possible AllArrive\n  receiver.got == Id", "{goal}").replace(
+        "  receiver.got += m\n",
+        "  receiver.got += m\n  if m in receiver.got\n    receiver.total := 1\n",
+    )
+    out = undecided(text.replace("{goal}", "reachable Twice\n  receiver.total == 1"), 200)
+    assert "not decided: Twice\n" in out and "without Twice" not in out
+    assert "never removed" in passed(
+        text.replace("{goal}", "reachable One\n  sender.next == 1"), 200
+    )
+
+
+def test_a_pass_names_a_limit_that_reads_the_messages() -> None:
+    # The limit blocks a step of the model once a message is lost, but no step of the variant.
+    action = "action ask(m in receiver.got)\n  limit m in net.ready\n  net.send(m)\nstops when"
+    out = passed(OVER_NETWORK.replace("stops when", action), 243 + 1)
+    assert "checked only within the limit `m in net.ready`" in out
+
+
+def test_a_pass_warns_of_an_action_that_is_never_enabled_but_not_of_a_loss() -> None:
+    text = NO_RETRY.replace("always possible AllArrive\n  receiver.got == Id\n", "")
+    text = text.replace("fault drop(m in net.msgs)\n", LATE_LOSS)
+    Path("m.model").write_text(text + "check lossless\n  faults drop = 0\n  expect holds\n")
+    ran = run("check", "m.model", "--engine", "reference", "--states", "64")
+    assert ran.code == 0 and "`never` is not enabled" in ran.both and "`drop`" not in ran.both
+
+
+def test_a_scenario_that_fails_still_fails_the_check() -> None:
+    scenario = "check main\n  expect holds\n  scenario\n    receive(1)\n"
+    Path("m.model").write_text(OVER_NETWORK.replace("check main\n  expect holds\n", scenario))
+    assert run("check", "m.model", "--engine", "reference", "--states", "300").code == 1
 
 
 def test_a_limit_that_only_the_second_search_reaches_is_named() -> None:
@@ -90,14 +168,14 @@ def test_a_limit_that_only_the_second_search_reaches_is_named() -> None:
 
 def test_json_lists_the_properties_and_keeps_their_verdicts() -> None:
     (said,) = json.loads(undecided(NO_RETRY, 100, "--format", "json"))["files"][0]["checks"]
-    assert said["kept_messages"] == {"holding": ["OnlySent"], "distinct": 63}
+    assert said["kept_messages"] == {"holding": ["OnlySent"], "distinct": 63, "gave_verdict": False}
     assert said["verdict"] == "undecided"
     assert "holds" not in {each["verdict"] for each in said["properties"]}
 
 
 def test_both_settings_of_a_network_are_named_and_make_a_check_that_passes() -> None:
     settings = "(`without net.at_most_once`, `faults net.lose = 0`): 243 states"
-    assert settings in undecided(OVER_NETWORK, 300)
+    assert settings in undecided(OVER_NETWORK, 300, "--keep-going")
     options = ("--without", "net.at_most_once", "--faults", "net.lose=0", "--engine", "reference")
     assert "holds: 243 states" in run("check", "m.model", *options).out
 

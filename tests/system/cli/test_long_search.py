@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import signal
 import sys
@@ -14,8 +15,10 @@ from attrs import evolve
 
 from modelcheck.checking import long_search
 from modelcheck.checking.long_search import KeptMessagesAttempt
+from modelcheck.checking.options import CheckOptions
+from modelcheck.core.results import progress
 from modelcheck.core.results.outcome import PropertyResult, Verdict
-from modelcheck.core.results.progress import NOTHING, Snapshot
+from modelcheck.core.results.progress import NOTHING, Decided, Snapshot
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.frontends.commands import terminal
 from modelcheck.support.limits import Limits
@@ -66,31 +69,42 @@ check six
 """
 """The search would take many minutes, and the one with kept messages takes a second."""
 
-LONG = evolve(NOTHING, distinct=1000, depth=5, frontier=100, seconds=21.0)
+WITH_LIVENESS = QUORUM_LOCK.replace(
+    "check six", "always possible Owned\n  exists c in Client: majority(c.grants)\n\ncheck six"
+)
+
+LONG = evolve(NOTHING, distinct=10**6, generated=10**7, depth=5, frontier=100)
 FEW_FAILS = (PropertyResult("Few", "invariant", Verdict.FAILS, 3),)
 
-NOTE = "OneOwner holds at this size; Ctrl-C shows what is still open"
+NOTE = (
+    "OneOwner holds at this size, and only Owned is still open; "
+    "to let this check pass, add `without Owned` to it, and check it at a smaller size"
+)
 REPORTED = "OneOwner holds at this size, even if messages are never removed"
+PASSED = "states if messages are never removed"
 
 
-@pytest.fixture(autouse=True)
-def _no_time_limit(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(long_search, "_SECONDS", 10**6)
+LONG_AFTER_A_WHILE = """
+from modelcheck.checking import long_search
+long_search.WORK_BEFORE_ATTEMPT = 10**6
+"""
 
 
-def make_long(monkeypatch: pytest.MonkeyPatch, least_states: float = 0) -> None:
-    def is_long(so_far: Snapshot) -> bool:
-        return so_far.checking is None and so_far.distinct >= least_states
+def make_long(monkeypatch: pytest.MonkeyPatch, work: float = 1) -> None:
+    monkeypatch.setattr(long_search, "WORK_BEFORE_ATTEMPT", work)
 
-    monkeypatch.setattr(Snapshot, "is_long", property(is_long))
+
+def report_always(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let the engines report their progress at every chance, as on a very slow machine."""
+    monkeypatch.setattr(progress, "_BETWEEN_REPORTS_SECONDS", -1)
 
 
 def interrupt_after(monkeypatch: pytest.MonkeyPatch, owner: object, name: str) -> None:
     """Press Ctrl-C whenever a function has been called."""
     original: Callable[..., object] = getattr(owner, name)
 
-    def interrupting(*arguments: object) -> object:
-        result = original(*arguments)
+    def interrupting(*arguments: object, **named: object) -> object:
+        result = original(*arguments, **named)
         signal.raise_signal(signal.SIGINT)
         return result
 
@@ -102,14 +116,66 @@ def check(text: str, *options: str) -> Ran:
     return run("check", "m.model", *options)
 
 
+@pytest.mark.parametrize("options", [(), ("--seconds", "10000")], ids=str)
+def test_a_long_search_ends_when_nothing_is_open(
+    options: tuple[str, ...], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    make_long(monkeypatch)
+    goal = "reachable Owned\n  exists c in Client: size(c.grants) == 3\n\ncheck six"
+    ran = check(QUORUM_LOCK.replace("check six", goal), "-j2", "--format", "json", *options)
+    (said,) = json.loads(ran.out)["files"][0]["checks"]
+    assert ran.code == 0 and said["kept_messages"]["gave_verdict"] and not said["limits"]
+    # Three requests, three answers and three receipts.
+    assert [prop["steps"] for prop in said["properties"] if prop["name"] == "Owned"] == [9]
+
+
+@pytest.mark.nightly
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux has workers")
+def test_a_long_search_passes_in_a_worker_process() -> None:
+    Path("m.model").write_text(
+        QUORUM_LOCK + "check two\n  Server = 2, Client = 2\n  expect holds\n"
+    )
+    ran = finish(start("check", "m.model", "-j2", before=LONG_AFTER_A_WHILE))
+    assert Path("forked").exists() and ran.code == 0
+    assert ran.out.count(PASSED) == 1 and "stopped" not in ran.both
+
+
+@pytest.mark.parametrize(
+    ("before", "allowed", "line"),
+    [
+        (1, inf, f"holds: 81 {PASSED}"),
+        (inf, inf, "holds: 256 states, depth"),
+        (1, 1, "holds: 256 states, depth"),
+    ],
+)
+@pytest.mark.parametrize("engine", ["reference", "native"])
+def test_work_decides_the_report_and_the_speed_of_the_machine_does_not(
+    before: float, allowed: float, line: str, engine: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    make_long(monkeypatch, before)
+    monkeypatch.setattr(long_search, "WORK_OF_ATTEMPT", allowed)
+    for seconds_between_reports in (-1, inf):
+        monkeypatch.setattr(progress, "_BETWEEN_REPORTS_SECONDS", seconds_between_reports)
+        ran = check(OVER_NETWORK.replace("1..5", "1..4"), "--engine", engine)
+        assert ran.code == 0 and line in ran.out and "note" not in ran.err
+
+
+def test_a_search_goes_on_until_it_has_reached_its_goals(monkeypatch: pytest.MonkeyPatch) -> None:
+    make_long(monkeypatch)
+    report_always(monkeypatch)
+    goal = "reachable Six\n  size(receiver.got) == 6\ncheck main"
+    ran = check(OVER_NETWORK.replace("check main", goal), "--engine", "reference")
+    assert ran.code == 1 and "only Six is still open; the search continues" in ran.err
+
+
 def test_a_note_says_what_holds_and_so_does_the_report_after_ctrl_c(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    make_long(monkeypatch, 100_000)
-    interrupt_after(monkeypatch, terminal, "_advice")
-    ran = check(QUORUM_LOCK, "-j2")
+    make_long(monkeypatch)
+    interrupt_after(monkeypatch, terminal, "_decided_note")
+    ran = check(WITH_LIVENESS, "-j2")
     assert ran.code == 130 and ran.err.count(f"note: six: {NOTE}") == 1
-    assert ran.out.count(REPORTED) == 1 and "not decided: deadlock, runtime errors" in ran.out
+    assert ran.out.count(REPORTED) == 1 and "not decided: Owned\n" in ran.out
     assert "--seconds 60" not in ran.both
 
 
@@ -117,14 +183,9 @@ def test_a_note_says_what_holds_and_so_does_the_report_after_ctrl_c(
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux has workers")
 def test_the_same_in_a_worker_process() -> None:
     Path("m.model").write_text(
-        QUORUM_LOCK + "check two\n  Server = 2, Client = 2\n  expect holds\n"
+        WITH_LIVENESS + "check two\n  Server = 2, Client = 2\n  expect holds\n"
     )
-    before = """
-from modelcheck.checking import long_search
-long_search._SECONDS = 10**6
-long_search.Snapshot.is_long = property(lambda s: s.checking is None and s.distinct > 100_000)
-"""
-    process = start("check", "m.model", "-j2", before=before)
+    process = start("check", "m.model", "-j2", before=LONG_AFTER_A_WHILE)
     assert process.stderr is not None
     note = process.stderr.readline()
     os.killpg(process.pid, signal.SIGINT)
@@ -143,17 +204,20 @@ def test_ctrl_c_during_the_attempt_ends_both_searches(monkeypatch: pytest.Monkey
 
 def test_an_attempt_that_decides_nothing_advises_a_proof(monkeypatch: pytest.MonkeyPatch) -> None:
     make_long(monkeypatch)
-    interrupt_after(monkeypatch, terminal, "_advice")
+    monkeypatch.setattr(Snapshot, "is_long", property(lambda so_far: so_far.checking is None))
+    report_always(monkeypatch)
+    interrupt_after(monkeypatch, long_search, "search_with_kept_messages")
     ran = check(OVER_NETWORK.replace("<= 5", "<= 1"), "--engine", "reference")
     assert "try `modelcheck prove`" in ran.err
     assert "decided nothing" in ran.out and ran.out.count("help: try `modelcheck prove`") == 1
 
 
 @pytest.mark.parametrize("limit", [(), ("--states", "100"), ("--depth", "11")], ids=str)
-def test_a_search_that_ends_by_itself_has_the_same_report(
+def test_a_search_that_the_attempt_cannot_replace_has_the_same_report(
     limit: tuple[str, ...], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    text = OVER_NETWORK.replace("1..5", "1..4")
+    text = OVER_NETWORK.replace("1..5", "1..4").replace("holds", "holds, distinct 256")
+    report_always(monkeypatch)
     make_long(monkeypatch, inf)
     short = check(text, "--engine", "reference", *limit)
     make_long(monkeypatch)
@@ -164,6 +228,7 @@ def test_a_search_that_ends_by_itself_has_the_same_report(
 
 def test_a_bug_in_the_attempt_does_not_change_the_result(monkeypatch: pytest.MonkeyPatch) -> None:
     make_long(monkeypatch)
+    report_always(monkeypatch)
     monkeypatch.delattr("modelcheck.checking.kept_messages.kept_sets")
     ran = check(OVER_NETWORK, "--engine", "reference")
     assert ran.code == 0 and "a bug in modelcheck" in ran.err
@@ -173,22 +238,23 @@ def test_a_bug_in_the_attempt_does_not_change_the_result(monkeypatch: pytest.Mon
     ("so_far", "limits", "holding"),
     [
         pytest.param(LONG, Limits(), ("Few",), id="long"),
-        pytest.param(evolve(LONG, seconds=19.0), Limits(), (), id="short"),
+        pytest.param(evolve(LONG, generated=10**5, seconds=600.0), Limits(), (), id="short"),
         pytest.param(evolve(LONG, frontier=0), Limits(), (), id="ended"),
         pytest.param(evolve(LONG, violated=FEW_FAILS), Limits(), (), id="violated"),
         pytest.param(evolve(LONG, sampled=FEW_FAILS), Limits(), (), id="violated in a random run"),
-        pytest.param(LONG, Limits(seconds=600), (), id="with --seconds"),
+        pytest.param(LONG, Limits(seconds=600), ("Few",), id="with --seconds"),
+        pytest.param(LONG, Limits(seconds=600, depth=99), (), id="with --seconds, and no pass"),
     ],
 )
 def test_when_the_attempt_is_made(
     so_far: Snapshot, limits: Limits, holding: tuple[str, ...]
 ) -> None:
     options = SearchOptions(engine="reference", limits=limits)
-    attempt = KeptMessagesAttempt(load(OVER_NETWORK)["main"], options)
+    attempt = KeptMessagesAttempt(load(OVER_NETWORK)["main"], CheckOptions(search=options))
     reports: list[Snapshot] = []
     attempt.on_progress(reports.append, so_far)
     *meanwhile, last = reports
-    assert last == evolve(so_far, holding=holding)
+    assert last == evolve(so_far, decided=Decided(holding, ()) if holding else None)
     # The progress line goes on during the attempt, and there is no second one.
     assert {report.checking for report in meanwhile} == (
         {"with messages that stay"} if holding else set()

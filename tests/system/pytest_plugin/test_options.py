@@ -60,15 +60,29 @@ def test_a_limit_stops_a_scenario(project: pytest.Pytester, limit: str) -> None:
     result.stdout.fnmatch_lines(["UNDECIDED  huge*"])
 
 
+@pytest.mark.parametrize(
+    ("prop", "notes"),
+    [
+        ("", []),
+        (
+            "always possible All\n  receiver.got == Id\n",
+            [
+                "note: main: Few holds at this size, and only All is still open; to let this "
+                "check pass, add `without All` to it, and check it at a smaller size"
+            ],
+        ),
+    ],
+    ids=["passes", "only liveness is open"],
+)
 def test_a_long_search_says_at_once_what_holds(
-    project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
+    prop: str, notes: list[str], project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(progress, "_LONG_SECONDS", 0)
-    monkeypatch.setattr(long_search, "_SECONDS", 10**6)
-    project.makefile(".model", pings=OVER_NETWORK)
+    monkeypatch.setattr(progress, "_BETWEEN_REPORTS_SECONDS", -1)
+    monkeypatch.setattr(long_search, "WORK_BEFORE_ATTEMPT", 0)
+    project.makefile(".model", pings=OVER_NETWORK.replace("check main", f"{prop}check main"))
     result = project.runpytest_inprocess("pings.model")
     result.assert_outcomes(passed=1)
-    assert result.errlines.count("note: main: Few holds at this size; the search continues") == 1
+    assert [line for line in result.errlines if line.startswith("note: main")] == notes
 
 
 @pytest.mark.nightly
