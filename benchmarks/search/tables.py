@@ -23,9 +23,15 @@ from benchmarks.search.waiting import waiting_cases
 from benchmarks.search.watch import EDITS
 
 INSTANCES = known()
+KEPT = MODELS.with_name("kept_messages")
 STARTERS = sorted(
     each.stem for each in (ROOT / "modelcheck" / "frontends" / "starters").glob("*.model")
 )
+
+
+def attempt(name: str, *arguments: object) -> Case:
+    """Return the case for the cost of the attempt with kept messages in a long search."""
+    return Case(name, (script("benchmarks.search.attempt", *arguments),))
 
 
 def _quick(case: Case) -> Case:
@@ -219,6 +225,17 @@ TABLES = (
         tuple(
             Case(name, (script("benchmarks.search.watch", name),), is_quick=name == "lock")
             for name in EDITS
+        ),
+    ),
+    Table(
+        "attempt",
+        ("before s", "attempt s", "of two minutes", "decided"),
+        (
+            attempt("five", KEPT / "quorum_write.model", "five"),
+            attempt("seven", KEPT / "quorum_write.model", "seven"),
+            attempt("seven-no-symmetry", KEPT / "quorum_write.model", "seven", "--no-symmetry"),
+            attempt("election", KEPT / "election.model", "seven"),
+            attempt("lock", KEPT / "quorum_lock.model", "eight"),
         ),
     ),
     Table(

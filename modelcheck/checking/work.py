@@ -6,7 +6,6 @@ million of them in a second, within a factor of three for most models.
 
 from __future__ import annotations
 
-from contextlib import suppress
 from functools import cached_property
 
 from modelcheck.checking.allowance import stored_states
@@ -28,27 +27,26 @@ class WorkMeter:
 
     def so_far(self, report: Snapshot) -> int:
         """Return the work of a running search."""
-        return self._work(report.generated, report.stored or report.distinct, report.distinct)
+        stored = report.stored or report.distinct
+        return self._work(report.generated, stored, report.distinct, report.words)
 
     def of(self, outcome: Outcome) -> int:
         """Return the work of a search that has ended."""
-        return self._work(outcome.stats.generated, stored_states(outcome), outcome.stats.distinct)
+        stats = outcome.stats
+        words = stats.measured.words if stats.measured else 0
+        return self._work(stats.generated, stored_states(outcome), stats.distinct, words)
 
-    def _work(self, generated: int, stored: int, distinct: int) -> int:
+    def _work(self, generated: int, stored: int, distinct: int, words: int) -> int:
+        if self.options.engine == "reference":
+            return generated * _INTERPRETED_STEP
         # `generated` includes the steps from the states that symmetry reduction has skipped.
         steps = generated * stored // max(1, distinct)
-        return steps and steps * self._cost_of_step
+        # The state after a step is renamed member by member, and is copied and hashed word by word.
+        renamings = self._members if stored < distinct else 1
+        return steps * max(1, words) * renamings
 
     @cached_property
-    def _cost_of_step(self) -> int:
-        """A new state is hashed word by word, and is first renamed member by member."""
-        if self.options.engine == "reference":
-            return _INTERPRETED_STEP
-        from modelcheck.engines.native.layout import Unsupported, layout_of
+    def _members(self) -> int:
         from modelcheck.engines.native.symmetry import symmetry_of
 
-        words = 1
-        with suppress(Unsupported):  # a ghost that the search does not store may be too large
-            words = layout_of(self.model).words
-        members = symmetry_of(self.model).members if self.options.symmetry else 0
-        return words * max(1, members)
+        return max(1, symmetry_of(self.model).members)

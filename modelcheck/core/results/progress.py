@@ -61,6 +61,7 @@ class Snapshot:
     seen      the names of all that the finished levels violate, whether expected or not
     sampled   the violations that random runs beside the search have found, with their traces
     disk      the size in bytes of the file of states; 0 while the search is in memory
+    words     the size of a state in 64-bit words; 0 if unknown
     goals     the names of the `reachable` properties that the finished levels have not reached
     decided   what a search with kept messages has shown meanwhile; None if nothing
     """
@@ -80,6 +81,7 @@ class Snapshot:
     seen: tuple[str, ...] = ()
     sampled: tuple[PropertyResult, ...] = ()
     disk: int = 0
+    words: int = 0
     goals: tuple[str, ...] = ()
     decided: Decided | None = None
 

@@ -101,6 +101,7 @@ class BreadthFirstSearch:
         self._reports = Reports(progress)
         self._deadline = deadline or Deadline(limits.seconds)
         self._fallback = fallback
+        self._words = program.shape.words
         self._tally = LevelTally(program.shape)
         self._memory = MemoryLevelStore(
             program,
@@ -179,7 +180,7 @@ class BreadthFirstSearch:
 
     def _ending(self) -> Stop | None:
         """Report progress; return the reason to stop, if interrupted or out of time."""
-        if self._reports.report(self._store.snapshot):
+        if self._reports.report(lambda: evolve(self._store.snapshot(), words=self._words)):
             return INTERRUPTION
         if self._deadline.has_expired:
             return self._deadline.reason
