@@ -85,7 +85,8 @@ def test_the_check_stays_undecided_and_says_what_holds_and_what_is_open() -> Non
     assert others[:4] == [
         f"{HOLDS} (line 15, `faults drop = 0`): 63 states",
         "not decided: AllArrive",
-        "help: to let this check pass, add `without AllArrive` to it, and check it at a smaller size",
+        "help: to let this check pass, add `without AllArrive` to it, "
+        "and check it at a smaller size",
         "checked only within the limit `sender.next < 5`",
     ]
 

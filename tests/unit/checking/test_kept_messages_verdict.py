@@ -107,8 +107,8 @@ ERRORS = {
     "goal": f"reachable G\n  p.x == 0 or {BAD} > 0\n",
     "goal with messages": f"reachable G\n  1 in net.s or {BAD} > 0\n",
     "invariant that does not carry over": f"invariant I\n  1 in net.s or {BAD} > 0\n",
-    "history": "object Cell\n  state\n    value: 0..2 = 0\n  operation read(): 0..2\n    returns value\n"
-    "linearizable cell: Cell\naction a(o in Node)\n  call cell.read() by o\n",
+    "history": "object Cell\n  state\n    value: 0..2 = 0\n  operation read(): 0..2\n"
+    "    returns value\nlinearizable cell: Cell\naction a(o in Node)\n  call cell.read() by o\n",
 }
 
 DEADLOCKS = {
@@ -139,7 +139,8 @@ DEADLOCKS = {
     # 8: changes
     "ghost": NEXT + "  p.beats := not p.beats\n",
     "ghost local": "process q\n  let flag = false\n  loop\n    action turn\n"
-    "      p.beats := flag\n      let flag = not flag\ninvariant Either\n  p.beats or not p.beats\n",
+    "      p.beats := flag\n      let flag = not flag\n"
+    "invariant Either\n  p.beats or not p.beats\n",
     "same value": NEXT + "  p.n := 1\n",
     "same element": NEXT + "  p.own += 1\n",
     "absent element": NEXT + "  p.own -= 1\n",
