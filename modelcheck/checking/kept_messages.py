@@ -12,6 +12,7 @@ from typing import TypeAlias
 from attrs import evolve
 
 from modelcheck.checking.grow import LEAST_SECONDS_TO_TRY
+from modelcheck.checking.search import with_notes_on_verdicts
 from modelcheck.checking.variants.variants import narrowed_to
 from modelcheck.core.analysis.kept_messages.deadlock import NEVER_STUCK, never_stuck
 from modelcheck.core.analysis.kept_messages.errors import hides_no_error
@@ -28,6 +29,7 @@ from modelcheck.core.model.model import Check, Invariant, Model, Reachable, Step
 from modelcheck.core.results.check_result import CheckResult, KeptMessages
 from modelcheck.core.results.conclude import conclude
 from modelcheck.core.results.expectations import matters
+from modelcheck.core.results.notes import note
 from modelcheck.core.results.outcome import (
     VIOLATED,
     Outcome,
@@ -48,8 +50,8 @@ from modelcheck.support.diagnostics import SpecError
 Search: TypeAlias = Callable[[Check, SearchOptions], Outcome]
 """Searches a check as `Variants.find_violation` does. Raises SpecError."""
 
-_ABOUT_COUNTS = ("at-limit", "within-constraint", "constraint-cuts-nothing")
-"""The ids of the notes that are made anew for the counts of the variant."""
+_MADE_ANEW = ("at-limit", "within-constraint", "constraint-cuts-nothing", "removed-rule")
+"""The ids of the notes that depend on the counts or on the verdicts of a search."""
 
 
 def may_be_decided(outcome: Outcome) -> bool:
@@ -60,8 +62,9 @@ def may_be_decided(outcome: Outcome) -> bool:
 def may_exclude_errors(model: Model) -> bool:
     """Return true if a model meets the conditions for ruling out deadlock and runtime errors."""
     kept = kept_sets(model)
-    # A pipeline is searched by stages, and its notes need the steps of the real search.
-    if not kept or model.pipeline.stages:
+    # The verdict of a sink or a module says that its properties were triggered, perhaps by a
+    # duplicate. Besides, a pipeline is searched by stages.
+    if not kept or model.summaries or model.pipeline.stages:
         return False
     return _has_all_safety(model, carried_over(model, kept)) and hides_no_error(model, kept)
 
@@ -152,9 +155,15 @@ def whole_verdict(first: Outcome, kept: KeptMessages) -> CheckResult | None:
     whole = conclude(first.check, tuple(results), stats, complete=True, limits=(), outside=outside)
     if nothing_to_check(whole) is not None:  # the check's own search would be rejected
         return None
-    whole = with_edge(whole)
-    warnings = (warning for warning in first.warnings if warning.id not in _ABOUT_COUNTS)
-    return evolve(CheckResult.of(whole), warnings=(*whole.warnings, *warnings), kept_messages=kept)
+    whole = with_notes_on_verdicts(with_edge(whole))
+    unseen = (
+        note("at-limit", f"checked only within the limit `{text}`")
+        for text in kept.unseen_limits
+        if text not in whole.reached_limits
+    )
+    earlier = (warning for warning in first.warnings if warning.id not in _MADE_ANEW)
+    warnings = (*whole.warnings, *unseen, *earlier)
+    return evolve(CheckResult.of(whole), warnings=warnings, kept_messages=kept)
 
 
 def _counts(first: Outcome, kept: KeptMessages) -> Stats:

@@ -24,7 +24,7 @@ from modelcheck.checking.work import WorkMeter
 from modelcheck.core.model.model import Check, ExpectCount, has_only_scenarios
 from modelcheck.core.results.check_result import CheckResult, KeptMessages
 from modelcheck.core.results.conclude import broken_off
-from modelcheck.core.results.expectations import expected_failures
+from modelcheck.core.results.expectations import expected_failures, is_listed
 from modelcheck.core.results.outcome import Outcome, whole_graph_properties
 from modelcheck.core.results.progress import NOTHING, Decided, Progress, Snapshot
 from modelcheck.engines.native.options import SearchOptions
@@ -79,7 +79,9 @@ class KeptMessagesAttempt:
             return None
         if not result.excludes_errors:
             return Decided(result.holding)
-        return Decided(result.holding, (*whole_graph_properties(self._check.model), *so_far.goals))
+        only_open = (*whole_graph_properties(self._check.model), *so_far.goals)
+        listed = tuple(name for name in only_open if is_listed(self._check, name))
+        return Decided(result.holding, only_open, listed)
 
     def _is_due(self, work: int) -> bool:
         if work < WORK_BEFORE_ATTEMPT or not has_memory_to_compile():

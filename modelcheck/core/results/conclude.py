@@ -48,7 +48,10 @@ def conclude(
     outside  the number of states that the constraint cut off
     """
     as_expected, unmet = check_expectations(check, results, stats, complete=complete)
-    warnings = tuple(_warnings(check.model, results, outside, complete=complete))
+    if stats.with_kept_messages and outside:  # the model itself may have no such state
+        warnings = tuple(_warnings(check.model, results, 0, complete=False))
+    else:
+        warnings = tuple(_warnings(check.model, results, outside, complete=complete))
     return Outcome(check, stats, complete, limits, results, as_expected, unmet, warnings, outside)
 
 

@@ -39,10 +39,12 @@ class Decided:
 
     holding    the names of the properties that hold
     only_open  if deadlock and runtime errors are ruled out too, the properties that are left
+    listed     those of them for which the check has an expectation of its own
     """
 
     holding: tuple[str, ...]
     only_open: tuple[str, ...] | None = None
+    listed: tuple[str, ...] = ()
 
 
 @frozen

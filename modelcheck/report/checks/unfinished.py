@@ -10,7 +10,8 @@ from pathlib import PurePath
 
 from attrs import evolve
 
-from modelcheck.core.model.model import ERROR_KINDS, Check, ExpectScenario
+from modelcheck.core.analysis.possible_errors import errors_of
+from modelcheck.core.model.model import ERROR_KINDS, Check, ExpectScenario, Model, Refinement
 from modelcheck.core.model.statements import Change
 from modelcheck.core.results.check_result import (
     CheckResult,
@@ -19,7 +20,7 @@ from modelcheck.core.results.check_result import (
     SmallerInstances,
 )
 from modelcheck.core.results.estimate import Estimate
-from modelcheck.core.results.expectations import check_expectations, expected_failures
+from modelcheck.core.results.expectations import check_expectations, expected_failures, is_listed
 from modelcheck.core.results.outcome import Outcome, Verdict, whole_graph_properties
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.report.checks import summary
@@ -74,7 +75,9 @@ def decided_note(so_far: Snapshot, otherwise: str) -> str | None:
     if decided.only_open is None:
         return f"{holding}; {otherwise}"
     is_open = f"only {listed(decided.only_open)} {'is' if len(decided.only_open) == 1 else 'are'}"
-    remedy = "the search continues" if so_far.goals else _leave_out(decided.only_open)
+    remedy = _leave_out(decided.only_open, decided.listed)
+    if so_far.goals:
+        remedy = "the search continues"
     return f"{holding}, and {is_open} still open; {remedy}"
 
 
@@ -96,24 +99,27 @@ def _next_step(first: Outcome, kept: KeptMessages | None) -> str:
         return f"{_EXPLAIN} says what to try"
     if kept.excludes_errors:
         undecided = _undecided(first, kept)
-        is_only_liveness = set(undecided) <= set(whole_graph_properties(first.check.model))
-        return _leave_out(undecided) if is_only_liveness else f"{_EXPLAIN} says what to try"
+        if set(undecided) <= set(whole_graph_properties(first.check.model)):
+            expected = [name for name in undecided if is_listed(first.check, name)]
+            return _leave_out(undecided, expected)
+        return f"{_EXPLAIN} says what to try"
     if kept.holding:
         return f"{_EXPLAIN} shows how to make this a check that passes"
     return f"try `modelcheck prove`, or see {_EXPLAIN}"
 
 
-def _leave_out(names: Sequence[str]) -> str:
+def _leave_out(names: Sequence[str], expected: Sequence[str]) -> str:
+    """Name the remedy. A check cannot leave out a property for which it expects a verdict."""
+    edits = [f"add `without {', '.join(names)}` to it"]
+    if expected:
+        edits.append(f"write `holds` in place of `{', '.join(f'{n} holds' for n in expected)}`")
     them = "it" if len(names) == 1 else "them"
-    return (
-        f"to let this check pass, add `without {', '.join(names)}` to it, "
-        f"and check {them} at a smaller size"
-    )
+    return f"to let this check pass, {', '.join(edits)}, and check {them} at a smaller size"
 
 
 def _holding_clause(names: Sequence[str]) -> str:
     if not names:
-        return "there is no deadlock or runtime error at this size"
+        return "there is no deadlock at this size"
     return f"{listed(names)} {'holds' if len(names) == 1 else 'hold'} at this size"
 
 
@@ -125,7 +131,10 @@ def _kept_messages_lines(first: Outcome, kept: KeptMessages) -> list[str]:
     if not kept.holding and kept.outcome.limits:
         return [f"a search in which {variant} did not finish either: at least {states}"]
     if not (kept.holding or kept.excludes_errors):
-        return [f"a search in which {variant} decided nothing: its failures may need duplicates"]
+        why = "its failures may need duplicates"
+        if not any(result.kind in ("invariant", "step") for result in first.results):
+            why = "it cannot rule out a deadlock or a runtime error"
+        return [f"a search in which {variant} decided nothing: {why}"]
     # The variant's own deadlocks were not looked for, so "even if" would claim too much of them.
     link = "even if" if kept.holding else "by a search in which"
     lines = [f"{_holding_clause(kept.holding)}, {link} {variant}: {states}"]
@@ -134,7 +143,15 @@ def _kept_messages_lines(first: Outcome, kept: KeptMessages) -> list[str]:
     if idle := [name for name in kept.holding if not kept.outcome[name].triggered]:
         lines.append(f"  note: never triggered at this size: {', '.join(idle)}")
     undecided = _undecided(first, kept)
+    if kept.excludes_errors and (unsafe := _may_have_errors(first.check.model)):
+        undecided.append(f"runtime errors in {listed(unsafe)}")
     return [*lines, f"not decided: {', '.join(undecided)}"] if undecided else lines
+
+
+def _may_have_errors(model: Model) -> list[str]:
+    """Return the properties that kept messages do not evaluate, if they may be undefined."""
+    props = map(model.property, whole_graph_properties(model))
+    return [prop.name for prop in props if isinstance(prop, Refinement) or errors_of(prop)]
 
 
 def _undecided(first: Outcome, kept: KeptMessages) -> list[str]:

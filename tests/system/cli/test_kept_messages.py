@@ -162,6 +162,65 @@ def test_a_scenario_that_fails_still_fails_the_check() -> None:
     assert run("check", "m.model", "--engine", "reference", "--states", "300").code == 1
 
 
+TAKING = """protocol Taking
+state
+  server
+    up: bool = true
+    log: seq of 1..2 up to 1 = []
+  channel net
+    msgs: set of 1..6 = {1, 2, 3, 4, 5, 6}
+let is_up = (alive: server.up)
+action take(m in net.msgs)
+  when is_up
+  net.msgs -= m
+  server.log := [1]
+stops when true
+"""
+"""It has 64 states, and 2 if messages stay."""
+
+HOLDS_CHECK = "check c\n  expect holds\n"
+
+
+def test_the_errors_in_an_open_property_stay_open() -> None:
+    out = undecided(f"{TAKING}always possible Logged\n  first(server.log) == 1\n{HOLDS_CHECK}", 20)
+    assert "not decided: Logged, runtime errors in Logged" in out and "no deadlock at" in out
+
+
+def test_the_remedy_also_drops_the_expectation_of_the_property() -> None:
+    text = f"{TAKING}always possible Up\n  server.up\ncheck c\n  expect Up holds\n"
+    assert "add `without Up` to it, write `holds` in place of `Up holds`," in undecided(text, 20)
+    passed(text.replace("expect Up holds", "without Up\n  expect holds"), 20)
+
+
+def test_a_pass_says_that_a_removed_rule_changes_a_property() -> None:
+    out = passed(f"{TAKING}invariant Up\n  is_up\n{HOLDS_CHECK}  without alive\n", 20)
+    assert out.count("`without alive` also changes `Up`") == 1
+
+
+def test_a_fault_without_updates_is_no_loss() -> None:
+    text = f"{TAKING}fault crash\n  fatal: server.up := false\n{HOLDS_CHECK}  without fatal\n"
+    assert "is not enabled" not in passed(text, 20)
+
+
+def test_files_name_the_unseen_limit_and_do_not_take_the_counts_for_those_of_the_model() -> None:
+    text = f"{TAKING}action tick\n  limit 1 in net.msgs\n  server.log := [1]\n{HOLDS_CHECK}"
+    passed(text, 20, "--junit", "j.xml", "--markdown", "m.md", "--tla", "tla")
+    assert all("within the limit" in Path(name).read_text() for name in ("j.xml", "m.md"))
+    assert "counts the same" not in Path("tla/m_c.tla").read_text()
+
+
+def test_a_pass_does_not_count_the_states_of_the_variant_outside_the_constraint() -> None:
+    again = "action again(m in net.msgs)\n  when len(server.log) == 1\n  server.up := false\n"
+    out = passed(f"{TAKING}{again}{HOLDS_CHECK}  constraint server.up\n", 20)
+    assert "only states within the constraint" in out and "excluded" not in out
+
+
+def test_a_module_with_a_summary_needs_the_whole_search() -> None:
+    module = 'template Box\n  summary "is fine"\n  state\n    box\n      full: bool = false\n'
+    module += "  invariant Empty\n    not box.full\nuse Box as store\n"
+    assert "deadlock" in undecided(TAKING + module + HOLDS_CHECK, 20)
+
+
 def test_a_limit_that_only_the_second_search_reaches_is_named() -> None:
     text = NO_RETRY.replace("< 5\n", "< 5\n  limit size(receiver.got) < 4\n")
     assert "`size(receiver.got) < 4`" in undecided(text, 100)

@@ -20,7 +20,8 @@ that of s, and all other variables are equal. Every reachable s is covered by a 
 induction on the run. The initial states are the same. Let t cover s, and let the model take a step
 from s to s'.
 
-- By 3, t is within the constraint because s is, so the search has expanded t.
+- By 3, t is within the constraint because s is, so the search has expanded t. A state just outside
+  it is covered too, and the search checks the properties in both.
 - By 1, the same action with the same arguments is enabled in t, or else has a runtime error there.
   The search has found no error, so the variant takes that step, to some t'.
 - By 3, both steps execute the same updates, apart from the removals, and give the other variables
@@ -44,10 +45,12 @@ carries over if it does not read the kept sets, so that it has the same value fo
 An error in s is also one in t, unless t skips that code or computes other values. So we require:
 
 4. Code that reads a kept set cannot fail, or t evaluates it whenever s does, with equal operands.
-   If a local name depends on a kept set, no expression of its action can fail.
+   If a `let` line or a pattern in an action or its effects reads a kept set, no expression of that
+   action can fail. A parameter, as in `m in net.msgs`, has the same value in s and t.
 5. What the variant deletes cannot fail: removals, the statements around them, and losses.
 6. An assignment to a kept set conflicts with no removal, and with no write that depends on
-   messages.
+   messages: it is the action's only write to that set and is executed at most once, or else the
+   action removes nothing from the set, and its updates read no kept set.
 7. Every invariant and step property carries over and holds. The variant evaluates the `reachable`
    goals too, and they meet 4. There is no history of calls, since the variant keeps none.
 
@@ -63,17 +66,19 @@ conditions are tested on the very model that is searched, each time that it is b
 The variant's own test for deadlock shows nothing, because a message that stays keeps its receiver
 enabled. Instead, suppose that s *rests*: all its steps are faults or stuttering steps.
 
-Only *plain* actions count: those that are not faults, and whose updates and local names read no
-kept set. Call a message of t *resent* if a plain action sends it with a step that is enabled
-without any message. By 1, that step is enabled in s. It changes nothing there, so s has the message
-already. Hence the messages of s lie between the resent ones and those of t.
+Only *plain* actions count: those that are not faults, and whose updates, `let` lines and patterns
+read no kept set. Call a message of t *resent* if a plain action sends it with a step that is
+enabled without any message. By 1, that step is enabled in s. It changes nothing there, so s has the
+message already. Hence the messages of s lie between the resent ones and those of t.
 
 By 1 again, each step of a plain action that the resent messages enable is enabled in s, with the
 same writes. So s does not rest after all if such a step
 
-8. changes a variable that is neither a ghost nor a kept set,
+8. changes a variable that is no kept set and no ghost, and has no ghost locals,
 9. sends a message that t lacks, or
-10. removes a resent message, and does not send it again.
+10. removes a resent message, and does not send it again. By 6, it does not assign that set.
+
+Case 8 need not recognise every change. It ignores bags, and places in a record or a sequence.
 
 A state that rests is no deadlock if a `limit` holds an action back, or if `stops when` is true. We
 know that of s if

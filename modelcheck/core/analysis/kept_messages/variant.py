@@ -101,8 +101,9 @@ def removals(model: Model, kept: Collection[int]) -> Iterator[tuple[Action, Chan
 
 
 def only_loses(action: Action, kept: Collection[int]) -> bool:
-    """Return true for a fault that has no other update than removals from these sets."""
-    return action.fault and all(is_removal(update, kept) for update in _updates(action.body))
+    """Return true for a fault that removes messages from these sets, and does nothing else."""
+    updates = _updates(action.body)
+    return action.fault and bool(updates) and all(is_removal(update, kept) for update in updates)
 
 
 def limits_out_of_sight(model: Model, kept: frozenset[int]) -> tuple[str, ...]:
@@ -118,7 +119,7 @@ def limits_out_of_sight(model: Model, kept: frozenset[int]) -> tuple[str, ...]:
                 is_same = monotonicity.of(guard.condition, names) is Direction.SAME
                 if only_loses(action, kept) or not is_same:
                     found.append(guard.limit)
-    return tuple(found)
+    return tuple(dict.fromkeys(found))
 
 
 def is_deleted(statement: Statement, kept: Collection[int]) -> bool:
