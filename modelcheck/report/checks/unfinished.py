@@ -99,7 +99,7 @@ def _next_step(first: Outcome, kept: KeptMessages | None) -> str:
         return f"{_EXPLAIN} says what to try"
     if kept.excludes_errors:
         undecided = _undecided(first, kept)
-        if set(undecided) <= set(whole_graph_properties(first.check.model)):
+        if undecided and set(undecided) <= set(whole_graph_properties(first.check.model)):
             expected = [name for name in undecided if is_listed(first.check, name)]
             return _leave_out(undecided, expected)
         return f"{_EXPLAIN} says what to try"
