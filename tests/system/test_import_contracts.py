@@ -44,6 +44,7 @@ PLANTED = {
     "exports": (".", ".engines.native.jit"),
     "public-names": ("frontends.commands.list", "modelcheck"),
     "lemmas": ("engines.proving.prove", ".engines.proving.lemmas.search"),
+    "decision": ("engines.proving.decision", ".engines.proving.table"),
     "tla": ("checking.search", ".engines.tla.export"),
     "warnings": ("report.status", ".report.lint.lint"),
     "cache": ("report.status", ".support.cache"),

@@ -1,4 +1,4 @@
-"""Proves liveness by a ranking function (`by rank`), and explains a failed proof.
+"""Explains a failed proof of liveness by a ranking function (`by rank`).
 
 Where a condition is not proved, the search says whether the property is false in a small instance.
 If not, the solver gives a state that fails the condition. The reference engine confirms that, and
@@ -7,12 +7,10 @@ looks for a reachable state that fails it too.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from itertools import starmap
+from collections.abc import Iterable
 
 from attrs import evolve
 
-from modelcheck.core.model.model import Invariant
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.rank import RankObligation
 from modelcheck.core.results.proof import Counterexample, GoalResult, ProofVerdict, Reach
@@ -30,7 +28,6 @@ from modelcheck.engines.reference.shortest import shortest_path, trace_of
 from modelcheck.engines.reference.targets import Targets, TraceTarget
 from modelcheck.engines.solver.counterexample import scopes
 from modelcheck.engines.solver.engine import open_result
-from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.instances import searchable
 from modelcheck.engines.solver.rank.prover import STUCK, Example, Prover
 from modelcheck.engines.solver.task import Task
@@ -40,30 +37,25 @@ _REFERENCE_STATES = 3_000
 """The reference engine searches this many states faster than the model can be compiled."""
 
 
-def by_rank(task: Task, lemmas: GoalResult, known: Sequence[Invariant]) -> GoalResult:
-    """Prove the liveness goals of a proof line by ranking functions, given its proved lemmas.
+def explained_failure(
+    result: GoalResult, prover: Prover, failed: RankObligation | str
+) -> GoalResult:
+    """Add to the result of a proof step a run that violates its goal, or else a counterexample.
+
+    failed  the condition that is not proved, or a message if the solver could not be asked
 
     Raises AssertionError if the reference engine does not confirm the solver's counterexample.
     """
-    result = lemmas
-    assumed = tuple(dict.fromkeys((*known, *lemmas.argument.lemmas)))
-    for ranking in lemmas.argument.rankings:
-        prover = Prover(task, ranking, assumed)
-        try:
-            failed: RankObligation | str | None = prover.failed_condition()
-        except Unsupported as unsupported:
-            failed = unsupported.reason
-        result = evolve(result, queries=(*result.queries, *starmap(task.proved, prover.proved())))
-        if failed is not None:
-            task.on_progress(f"{ranking.name}: searching small instances")
-            violated = _violated(task, ranking.name, scopes(task.proof, task.instances))
-            if violated is None and isinstance(failed, RankObligation):
-                # The solver's counterexample may need an instance that is not among the small ones.
-                violated = _violated(task, ranking.name, _instance_of(prover.example(failed)))
-            if violated is not None:
-                return evolve(result, verdict=ProofVerdict.VIOLATED, counterexamples=(violated,))
-            return _explained(result, prover, failed)
-    return result
+    task = prover.task
+    name = prover.ranking.name
+    task.on_progress(f"{name}: searching small instances")
+    violated = _violated(task, name, scopes(task.proof, task.instances))
+    if violated is None and isinstance(failed, RankObligation):
+        # The solver's counterexample may need an instance that is not among the small ones.
+        violated = _violated(task, name, _instance_of(prover.example(failed)))
+    if violated is not None:
+        return evolve(result, verdict=ProofVerdict.VIOLATED, counterexamples=(violated,))
+    return _explained(result, prover, failed)
 
 
 def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
@@ -76,10 +68,7 @@ def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
 
 
 def _explained(result: GoalResult, prover: Prover, failed: RankObligation | str) -> GoalResult:
-    """Add to the result why the proof has failed, with a counterexample if one is found.
-
-    failed  the condition that is not proved, or a message if the solver could not be asked
-    """
+    """Add to the result why the proof has failed, with a counterexample if one is found."""
     if isinstance(failed, str):
         return evolve(result, verdict=ProofVerdict.UNKNOWN, reason=failed)
     (query, answer) = prover.answers[failed]

@@ -1,4 +1,6 @@
-"""Runs the queries of one entry of a `proof` block by induction, and keeps a table of the answers.
+"""Chooses the order and the work for the queries of one proof step, and explains the open ones.
+
+Only `Obligations` (`decision.py`) can record that a query is proved.
 
 There is a query for each line (conjunct) of a goal or lemma, in the initial states and for each
 action. One that is not proved is *open*. An open query may also be:
@@ -8,7 +10,7 @@ action. One that is not proved is *open*. An open query may also be:
     false    a run from an initial state violates its line
 
 The solver proves a true query quickly or not at all, and seldom shows that one is false. A small
-instance shows that at once. So the work is done in rounds, and `prove.py` reports the table as soon
+instance shows that at once. So the work is done in rounds, and the table is reported as soon
 as the second has shown that the proof fails:
 
 1. `SolverEffort.LITTLE`: every query is asked with little work.
@@ -31,10 +33,12 @@ from math import inf
 
 from attrs import Factory, evolve, field
 
+from modelcheck.core.model.model import Invariant
 from modelcheck.core.model.proof import Argument
 from modelcheck.core.model.terms import Term
 from modelcheck.core.results.proof import Counterexample, GoalResult, ProofVerdict, QueryResult
 from modelcheck.core.results.query_subject import BaseCase, InductiveStep, Subject
+from modelcheck.engines.proving.decision import Obligations
 from modelcheck.engines.proving.hints import StrategyHints
 from modelcheck.engines.proving.relevance import variables_that_matter
 from modelcheck.engines.proving.solver_trace import Disagreement, replayed
@@ -48,7 +52,6 @@ from modelcheck.engines.solver.counterexample import (
 )
 from modelcheck.engines.solver.engine import open_result
 from modelcheck.engines.solver.formulas.symbols import Unsupported
-from modelcheck.engines.solver.induction import Induction
 from modelcheck.engines.solver.memory import Memory
 from modelcheck.engines.solver.needed_lines import reduced
 from modelcheck.engines.solver.queries import (
@@ -58,8 +61,6 @@ from modelcheck.engines.solver.queries import (
     ProofOptions,
     Query,
     SolverEffort,
-    ask,
-    ask_all,
 )
 from modelcheck.engines.solver.steps import SLOTS
 from modelcheck.engines.solver.task import Task
@@ -80,26 +81,20 @@ class Table:
 
     The rounds raise OutOfTime at the deadline, and pass on what `Violations` raises.
 
-    argument     the line as it is written. That of `induction` lacks the known lemmas
-    open_queries the queries that are not proved, with the solver's last answer
-    broken       those of them that have a counterexample to induction
+    argument     the proof step as it is written. That of the induction lacks the known lemmas
+    broken       the open queries that have a counterexample to induction
     """
 
     task: Task
     argument: Argument
-    induction: Induction
+    obligations: Obligations
     violations: Violations
     hints: StrategyHints
-    proved: list[QueryResult] = Factory(list)
-    open_queries: dict[Query, Answer] = Factory(dict)
     broken: dict[Query, tuple[Example, Counterexample]] = Factory(dict)
+    _answers: dict[Query, Answer] = field(factory=dict, init=False)
     _asking: Subject | None = field(default=BaseCase(), init=False)
     """The subject of the latest query of the first round; None once all have been asked."""
     _unsupported: str | None = field(default=None, init=False)
-    _done: set[tuple[str, int]] = field(factory=set, init=False)
-    """The lines that follow from others, and so need no induction."""
-    _derived: set[str] = field(factory=set, init=False)
-    """The invariants that were derived from the other goals and lemmas of this table."""
     _tried: set[tuple[str, SolverEffort]] = field(factory=set, init=False)
     _searched: set[Query] = field(factory=set, init=False)
     """The open queries for which the search of the small instances has found nothing."""
@@ -111,13 +106,14 @@ class Table:
     _rounds: set[SolverEffort] = field(factory=set, init=False)
 
     def __attrs_post_init__(self) -> None:
-        self._listed = Examples(self.induction, self.task.instances, SLOTS)
-        self._exact = Examples(self.induction, self.task.instances)
+        self._listed = Examples(self.obligations.induction, self.task.instances, SLOTS)
+        self._exact = Examples(self.obligations.induction, self.task.instances)
 
     @property
-    def is_proved(self) -> bool:
-        """True if every query was asked and proved."""
-        return self._asking is None and not self.open_queries
+    def open_queries(self) -> dict[Query, Answer]:
+        """The queries that were asked and are not proved, with the solver's last answer."""
+        answers = () if self._unsupported is not None else self._answers.items()
+        return {query: answer for query, answer in answers if self.obligations.is_pending(query)}
 
     @property
     def fails(self) -> bool:
@@ -125,16 +121,15 @@ class Table:
         return bool(self.broken) or any(map(self._is_false, self.open_queries))
 
     def result(self) -> GoalResult:
-        """Return what the solver has shown so far. A line `by rank` needs more than this table."""
+        """Return what is known so far about a proof step that is not proved."""
         if self._unsupported is not None:
             return GoalResult(self.argument, ProofVerdict.UNKNOWN, (), reason=self._unsupported)
         steps = [met for query, (_, met) in self.broken.items() if not self._is_false(query)]
         verdict = ProofVerdict.NOT_INDUCTIVE if steps else ProofVerdict.UNKNOWN
-        if self.is_proved and not self.argument.rankings:
-            verdict = ProofVerdict.PROVED
         rest = (self._open_result(query, answer) for query, answer in self.open_queries.items())
         met = tuple(evolve(step, reach=self.violations.reach(step)) for step in steps)
-        return GoalResult(self.argument, verdict, (*self.proved, *rest), met, self._unasked())
+        queries = (*self.obligations.proved, *rest)
+        return GoalResult(self.argument, verdict, queries, met, self._unasked())
 
     def _open_result(self, query: Query, answer: Answer) -> QueryResult:
         # Before the round `REST`, the solver's reason would sound more final than it is.
@@ -161,17 +156,14 @@ class Table:
         goals = {goal.name for goal in self.argument.goals}
         try:
             self._try_consequences()
-            # The queries are built lazily, so the lines that `_derive` adds to `_done` get no more.
-            every = self.induction.queries(self._done)
-            for is_goal, queries in groupby(every, lambda query: query.name in goals):
+            for is_goal, queries in groupby(self.obligations.queries(), lambda q: q.name in goals):
                 if is_goal:
                     for query in queries:
                         self._ask_about_goal(query)
                 else:
                     list(self._unproved(queries, self._options_for(SolverEffort.LITTLE)))
         except Unsupported as unsupported:
-            self._unsupported = unsupported.reason
-            self.open_queries.clear()  # later rounds would meet the same construct
+            self._unsupported = unsupported.reason  # later rounds would meet the same construct
         else:
             self.task.options.check_time()
             self._asking = None
@@ -181,10 +173,7 @@ class Table:
         if self._is_proved_with(query, SolverEffort.LEAST):
             return
         options = self._options_for(SolverEffort.LITTLE)
-        if any(
-            invariant.name == query.name and invariant.lemma
-            for invariant in self.induction.invariants
-        ):
+        if any(invariant.lemma for invariant in self._invariants(query.name)):
             options = evolve(options, work=_SHORTCUT_WORK)  # lemmas seldom follow from earlier ones
         self._derive_from_known(query.name, {query.line}, options)
         if query in self.open_queries and not self._is_proved_with(query, SolverEffort.LITTLE):
@@ -253,15 +242,15 @@ class Table:
         first line that does not follow, and a failure is not repeated after an edit of those lines.
         """
         memory = self.task.options.memory or Memory()
-        premises = tuple(invariant.name for invariant in self.induction.known)
-        for invariant in self.induction.invariants:
-            for query in self.induction.consequence_queries([invariant]):
+        premises = tuple(invariant.name for invariant in self.obligations.induction.known)
+        options = evolve(self._options_for(SolverEffort.LEAST), threads=1)
+        for invariant in self.obligations.induction.invariants:
+            for query in self.obligations.consequences([invariant]):
                 # The last assertion says that the line fails, so it identifies the line's formula.
                 attempt = premises, memory.addresses(query.assertions[-1:])
                 if attempt in memory.done:
                     break
-                answer = ask(query, self._options_for(SolverEffort.LEAST))
-                self._keep_consequence(query, answer)
+                ((_, answer),) = self.obligations.ask([query], options)
                 if answer.status != "unsat":
                     if answer.reason != TIME_UP:
                         memory.done.add(attempt)
@@ -271,21 +260,17 @@ class Table:
 
     def _unproved(self, queries: Iterable[Query], options: ProofOptions) -> Iterator[Query]:
         """Ask the queries, record the answers, and yield the queries that are still open."""
-        with closing(ask_all(queries, options)) as answers:
+        with closing(self.obligations.ask(queries, options)) as answers:
             for query, answer in answers:
                 if self._asking is not None:
                     self._asking = query.about
-                if (query.name, query.line) in self._done:
-                    continue
-                if answer.status == "unsat":
-                    self._keep(query, answer)
-                else:
-                    self.hints.record(query, answer)
-                    self.open_queries[query] = answer
+                self.hints.record(query, answer)
+                if answer.status != "unsat":
+                    self._answers[query] = answer
                 self.task.options.check_time()
-                counts = f"{len(self.proved)} queries proved, {len(self.open_queries)} open"
-                self.task.on_progress(f"{counts}, at {query.about}")
-                if query in self.open_queries:
+                proved = f"{len(self.obligations.proved)} queries proved"
+                self.task.on_progress(f"{proved}, {len(self.open_queries)} open, at {query.about}")
+                if answer.status != "unsat":
                     yield query
 
     def _is_proved_with_needed_lines(self, query: Query) -> bool:
@@ -293,14 +278,9 @@ class Table:
         if (smaller := reduced(query, self._listed, self.task.options)) is None:
             return False
         self._needs[query] = smaller.lines
-        answer = ask(smaller.query, evolve(self.task.options, effort=SolverEffort.BOUNDED))
-        # Any other answer may be due to a missing hypothesis. No hint is recorded, because it would
-        # be tried on the whole query.
-        if answer.status != "unsat":
-            return False
-        del self.open_queries[query]
-        self.proved.append(self.task.proved(smaller.query, answer))
-        return True
+        options = evolve(self.task.options, effort=SolverEffort.BOUNDED)
+        self.obligations.ask_without(query, smaller.left_out, options)
+        return not self.obligations.is_pending(query)
 
     def _is_proved_with(self, query: Query, effort: SolverEffort) -> bool:
         return not list(self._unproved([query], evolve(self._options_for(effort), threads=1)))
@@ -308,18 +288,9 @@ class Table:
     def _options_for(self, effort: SolverEffort) -> ProofOptions:
         return evolve(self.task.options, effort=effort, hint=self.hints.strategy_for)
 
-    def _keep(self, query: Query, answer: Answer) -> None:
-        self.hints.record(query, answer)
-        self.open_queries.pop(query, None)
-        self.proved.append(self.task.proved(query, answer))
-
-    def _keep_consequence(self, query: Query, answer: Answer) -> None:
-        """If a line follows from other invariants, record that in place of its open queries."""
-        if answer.status == "unsat":
-            self._keep(query, answer)
-            self._done.add((query.name, query.line))
-            for open_query in [q for q in self.open_queries if (q.name, q.line) in self._done]:
-                del self.open_queries[open_query]
+    def _invariants(self, name: str) -> list[Invariant]:
+        """List the goal or lemma of this name; [] if it is no invariant."""
+        return [claim for claim in self.obligations.induction.invariants if claim.name == name]
 
     def _derive(self, name: str, effort: SolverEffort) -> None:
         """Try to derive the undecided lines of an invariant from other invariants."""
@@ -333,28 +304,16 @@ class Table:
             options = evolve(options, effort=SolverEffort.USUAL)
         self._derive_from_known(name, {query.line for query in own}, options)
         if any(query in self.open_queries for query in own):
-            self._derive_from_lemmas(name, options)
+            for query, answer in self.obligations.derive(name, options):
+                self.hints.record(query, answer)
 
     def _derive_from_known(self, name: str, lines: set[int], options: ProofOptions) -> None:
         """Try to derive these lines of an invariant from earlier proof lines."""
-        invariants = [
-            invariant for invariant in self.induction.invariants if invariant.name == name
-        ]
-        queries = (q for q in self.induction.consequence_queries(invariants) if q.line in lines)
-        for query, answer in ask_all(queries, options):
-            self._keep_consequence(query, answer)
-
-    def _derive_from_lemmas(self, name: str, options: ProofOptions) -> None:
-        """Try to derive all lines of an invariant from the other goals and lemmas of this table."""
-        answered = []
-        for query in self.induction.derivation_queries(name, self._derived):
-            answer = ask(query, options)
-            if answer.status != "unsat":
-                return
-            answered.append((query, answer))
-        for query, answer in answered:
-            self._keep_consequence(query, answer)
-            self._derived.add(name)
+        every = self.obligations.consequences(self._invariants(name))
+        queries = (query for query in every if query.line in lines)
+        for query, answer in self.obligations.ask(queries, options):
+            if answer.status == "unsat":
+                self.hints.record(query, answer)
 
     # --- counterexamples ---
 

@@ -114,8 +114,7 @@ class Violations:
         self._has_tested = True
         if example is not None:
             self._search(dict(example.sizes), {}, None, instance=example.proof)
-        checks = self.checks if self.task.options.suggest else ()
-        if check := next((check for check in checks if self.task.instances(check.sizes)), None):
+        if check := next((c for c in self.checks if self.task.instances(c.sizes)), None):
             self._search(check.sizes, check.budgets, _FIRST)
         else:
             # Without a suitable check, take the last of the small instances, if there is any.

@@ -28,9 +28,9 @@ _CHECK_WORK = 1_000_000
 
 
 class Reduced(NamedTuple):
-    """A query without the hypotheses that no instance needs, and the lines that it still has."""
+    """The indices of a query's assertions that no instance needs, and the lines that are needed."""
 
-    query: Query
+    left_out: set[int]
     lines: tuple[Term, ...]
 
 
@@ -62,9 +62,7 @@ def reduced(query: Query, examples: Examples, options: ProofOptions) -> Reduced 
         return None
     lines = examples.induction.assumed_lines
     left_out = {at for at, line in _numbered(general, lines).items() if line not in needed}
-    assertions = enumerate(general.query.assertions)
-    kept = tuple(assertion for at, assertion in assertions if at not in left_out)
-    return Reduced(evolve(query, assertions=kept), tuple(lines[line] for line in sorted(needed)))
+    return Reduced(left_out, tuple(lines[line] for line in sorted(needed)))
 
 
 def _numbered(situation: Situation, lines: Sequence[Term]) -> dict[int, int]:

@@ -9,7 +9,7 @@ from unittest.mock import patch
 from modelcheck.core.model.proof import Argument
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.proof import GoalResult, ProofResult, ProofVerdict
-from modelcheck.engines.proving import non_vacuity, prove, rank, table, violations
+from modelcheck.engines.proving import explanation, non_vacuity, prove, rank, table, violations
 from modelcheck.engines.solver import engine, queries, strategies
 from modelcheck.engines.solver.counterexample import Examples
 from modelcheck.engines.solver.queries import ProofOptions
@@ -51,7 +51,7 @@ def verdicts_only(file: File, drawn: Drawn) -> ProofResult:
 def with_inference(file: File, drawn: Drawn) -> ProofResult:
     """Make a short search for lemmas for each line `by inference`, even if it is inductive."""
     options = ProofOptions(suggest=False, self_check=False, inference_work=250_000)
-    with patch.object(prove._Run, "_without_inference", lambda *_: None):
+    with patch.object(prove._Run, "_is_proved_without_inference", lambda *_: False):
         return _prove(file, drawn, options)
 
 
@@ -86,10 +86,11 @@ def _without_instances() -> Iterator[None]:
             patch.dict(GROUPS, dict.fromkeys(GROUPS, ()), cheap=_STRATEGIES[:3], quick=_STRATEGIES)
         )
         stack.enter_context(patch.object(queries, "SHARED", _SHARED))
-        for module in (prove, rank, prover, non_vacuity, violations):
+        for module in (explanation, rank, prover, non_vacuity, violations):
             stack.enter_context(patch.object(module, "scopes", lambda *_, **__: iter(())))
         for module in (engine, prover, table):
             stack.enter_context(patch.object(module, "solvers_sizes", lambda *_: None))
+        stack.enter_context(patch.object(table, "reduced", lambda *_: None))
         for method in ("small", "find"):
             stack.enter_context(patch.object(Examples, method, lambda *_: None))
         yield

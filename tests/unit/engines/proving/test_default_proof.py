@@ -10,7 +10,7 @@ import pytest
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
-from modelcheck.engines.proving import prove
+from modelcheck.engines.proving import explanation, prove
 from modelcheck.engines.solver.queries import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.report.proofs import default_proof
@@ -54,7 +54,8 @@ def proved(text: str, settings: Settings | None = None) -> ProofResult:
 def chosen(text: str, settings: Settings | None = None) -> Proof:
     """The default proof, which is not run."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(prove._Run, "carry_out", lambda *_: None)
+        patch.setattr(prove._Run, "try_every_step", lambda *_: None)
+        patch.setattr(explanation.Explanation, "explain_failure", lambda *_: None)
         return proved(text, settings).proof
 
 

@@ -33,7 +33,9 @@ KEPT = "\nproof Kept\n  for any Node, MAX\n  FenceNeverFalls by induction using 
 def files(monkeypatch: pytest.MonkeyPatch, here: Path) -> None:
     """A proof that goes through and one that lacks a lemma; no lemma is found."""
     Path("tokens.model").write_text(TOKENS + KEPT + PROOF, "utf-8")
-    monkeypatch.setattr("modelcheck.engines.proving.prove.suggest_lemma", lambda *_: (None, False))
+    monkeypatch.setattr(
+        "modelcheck.engines.proving.explanation.suggest_lemma", lambda *_: (None, False)
+    )
 
 
 def prove(*arguments: str) -> tuple[int, str]:
@@ -53,7 +55,7 @@ def test_the_counterexample_is_printed_before_a_lemma_is_looked_for(
         print("LOOKING")
         return None, False
 
-    monkeypatch.setattr("modelcheck.engines.proving.prove.suggest_lemma", look)
+    monkeypatch.setattr("modelcheck.engines.proving.explanation.suggest_lemma", look)
     before, after = prove("tokens.model")[1].split("LOOKING")
     assert "is not preserved by write(n1)" in before and "not preserved by  write" in before
     assert "the search found no run" in after and "not inductive" not in after
@@ -85,7 +87,7 @@ def test_a_violation_in_a_larger_instance_follows_the_counterexample() -> None:
 
 @pytest.mark.slow
 def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.engines.proving.prove.suggest_lemma", interrupt)
+    monkeypatch.setattr("modelcheck.engines.proving.explanation.suggest_lemma", interrupt)
     code, shown = prove("tokens.model")
     assert code == 130 and shown.startswith("PASS  Kept  FenceNeverFalls proved")
     assert shown.count("is not preserved by write(n1)") == 1
@@ -97,7 +99,7 @@ def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "place", ["engines.proving.prove.suggest_lemma", "frontends.commands.prove.run_proofs"]
+    "place", ["engines.proving.explanation.suggest_lemma", "frontends.commands.prove.run_proofs"]
 )
 def test_an_interruption_of_a_native_call_is_no_bug(
     place: str, monkeypatch: pytest.MonkeyPatch

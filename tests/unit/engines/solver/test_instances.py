@@ -185,7 +185,7 @@ def test_no_lemma_is_looked_for_once_a_check_breaks_the_goal(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(
-        "modelcheck.engines.proving.prove.suggest_lemma", lambda *_: pytest.fail("asked")
+        "modelcheck.engines.proving.explanation.suggest_lemma", lambda *_: pytest.fail("asked")
     )
     (proved,) = run_proofs(opened(f"{LATE}\ncheck five\n  MAX = 5\n  expect holds\n"))
     assert proved.verdict is ProofVerdict.VIOLATED

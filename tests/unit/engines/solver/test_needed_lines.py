@@ -5,10 +5,11 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from attrs import evolve
 
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.core.results.query_subject import InductiveStep
-from modelcheck.engines.proving import table
+from modelcheck.engines.proving import decision
 from modelcheck.engines.solver import needed_lines, queries
 from modelcheck.engines.solver.counterexample import Examples
 from modelcheck.engines.solver.induction import Induction
@@ -59,9 +60,10 @@ def test_the_needed_lines_include_one_that_only_three_nodes_need() -> None:
     whole, smaller = reduced_step("not v.b")
     assert smaller is not None
     assert [line.span and line.span.text for line in smaller.lines] == ["not v.a", "not v.b"]
-    kept = {assertion.get_id() for assertion in smaller.query.assertions}
-    assert kept < {assertion.get_id() for assertion in whole.assertions}
-    assert ask(smaller.query, ProofOptions()).status == "unsat"
+    kept = (formula for at, formula in enumerate(whole.assertions) if at not in smaller.left_out)
+    query = evolve(whole, assertions=tuple(kept))
+    assert "noise" in whole.text() and "noise" not in query.text()
+    assert ask(query, ProofOptions()).status == "unsat"
 
 
 def test_a_query_with_a_counterexample_is_not_reduced() -> None:
@@ -77,7 +79,7 @@ def swamped_solver(monkeypatch: pytest.MonkeyPatch) -> None:
         return Answer("unknown", 0, "it gave up") if is_swamped else ask(query, *more)
 
     monkeypatch.setattr(queries, "ask", giving_up)
-    monkeypatch.setattr(table, "ask", giving_up)
+    monkeypatch.setattr(decision, "ask", giving_up)
 
 
 def verdict() -> ProofVerdict:

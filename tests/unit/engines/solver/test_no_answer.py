@@ -8,7 +8,7 @@ import pytest
 
 from modelcheck import describe
 from modelcheck.core.results.query_subject import InductiveStep
-from modelcheck.engines.proving import prove, table
+from modelcheck.engines.proving import decision, explanation, table
 from modelcheck.engines.solver import queries
 from modelcheck.engines.solver.queries import Answer, ProofOptions, Query
 from modelcheck.frontends.running.proofs import run_proofs
@@ -49,8 +49,8 @@ def no_answer_for_one_action(monkeypatch: pytest.MonkeyPatch) -> None:
         return Answer("unknown", 0, "it gave up") if is_stuck else ask(query, *more)
 
     monkeypatch.setattr(queries, "ask", giving_up)
-    monkeypatch.setattr(table, "ask", giving_up)
-    monkeypatch.setattr(prove._Run, "_search_larger_instances", lambda *_: None)
+    monkeypatch.setattr(decision, "ask", giving_up)
+    monkeypatch.setattr(explanation.Explanation, "_search_larger_instances", lambda *_: None)
 
 
 def report(goal: str, mark: str = "len(v.log)", options: ProofOptions | None = None) -> str:

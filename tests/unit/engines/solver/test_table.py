@@ -154,9 +154,12 @@ def test_a_pair_without_an_answer_is_told_apart(monkeypatch: pytest.MonkeyPatch)
     early: list[ProofResult] = []
     monkeypatch.setattr(queries, "ask", giving_up)
     monkeypatch.setattr(
-        "modelcheck.engines.proving.prove._Run._search_larger_instances", lambda *_: None
+        "modelcheck.engines.proving.explanation.Explanation._search_larger_instances",
+        lambda *_: None,
     )
-    monkeypatch.setattr("modelcheck.engines.proving.prove.suggest_lemma", lambda *_: (None, False))
+    monkeypatch.setattr(
+        "modelcheck.engines.proving.explanation.suggest_lemma", lambda *_: (None, False)
+    )
     (final,) = run_proofs(copies("v.source >= -1"), early=keep)
     assert rows(early[0])[1::2] == [
         "not preserved by copy_a, copy_both",
@@ -193,7 +196,8 @@ def test_a_suggestion_that_is_cut_off_says_so_and_names_inference(
 ) -> None:
     monkeypatch.setattr(lemmas, "LEAST_SUGGESTION_WORK", 100)
     monkeypatch.setattr(
-        "modelcheck.engines.proving.prove._Run._search_larger_instances", lambda *_: None
+        "modelcheck.engines.proving.explanation.Explanation._search_larger_instances",
+        lambda *_: None,
     )
     (result,) = run_proofs(tokens())
     shown = " ".join(describe(result).split())
@@ -214,7 +218,7 @@ def test_a_table_that_took_more_work_allows_a_longer_search_for_a_suggestion(
         return suggest(*others, work + 10**9)  # type: ignore[call-arg]
 
     monkeypatch.setattr(lemmas, "LEAST_SUGGESTION_WORK", 100)
-    monkeypatch.setattr("modelcheck.engines.proving.prove.suggest_lemma", after_a_hard_table)
+    monkeypatch.setattr("modelcheck.engines.proving.explanation.suggest_lemma", after_a_hard_table)
     (result,) = run_proofs(tokens())
     assert table_work[0] > 0
     assert "add this lemma" in describe(result)

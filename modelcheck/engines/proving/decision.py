@@ -1,0 +1,359 @@
+"""Decides when a proof is `proved`: by which queries, under which assumptions, in which order.
+
+A proof is `proved` if all of this has happened:
+
+1. Some instance meets the axioms and can take a step, so the claim is not vacuous.
+2. Each proof step is proved, in the order of the file. By induction, that means that Z3 has found
+   every query of `solver/induction.py` unsatisfiable. A proof step assumes only the invariants of
+   the proof steps before it, and the lemmas of modules and limits, which are proved the same way.
+3. A last, implicit proof step has ruled out runtime errors. The others treat a step with an error
+   as disabled, which is right in every run up to its first error. So this is not circular.
+4. The self-check has found no violation in small instances.
+
+The other modules of this package choose what to try and with how much work, and explain failures.
+They call this one, and never hand it an answer: it asks the solver itself. The only exception is
+the argument of an election (`lemmas/quorum/prove.py`), which proves its goals in another model.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Container, Generator, Iterable, Iterator
+from contextlib import closing
+from itertools import starmap
+
+from attrs import Factory, evolve
+
+from modelcheck.core.model.model import Invariant
+from modelcheck.core.model.proof import Argument, CheckModels, Goal
+from modelcheck.core.model.rank import RankObligation
+from modelcheck.core.model.size_conditions import SizeCondition
+from modelcheck.core.results.proof import GoalResult, ProofResult, ProofVerdict, QueryResult
+from modelcheck.engines.proving.non_vacuity import live_instance
+from modelcheck.engines.proving.self_check import self_check
+from modelcheck.engines.solver import engine
+from modelcheck.engines.solver.assumed_sizes import assumed_sizes
+from modelcheck.engines.solver.formulas.symbols import Unsupported
+from modelcheck.engines.solver.induction import Induction
+from modelcheck.engines.solver.queries import (
+    Answer,
+    ProofOptions,
+    Query,
+    SolverEffort,
+    ask,
+    ask_all,
+    ask_by_cases,
+    ask_cheaply,
+)
+from modelcheck.engines.solver.rank.prover import Prover
+from modelcheck.engines.solver.task import Task
+from modelcheck.support.lazy_attrs import define
+
+_IN_SELF_CHECK = (
+    "during the self-check; the solver has proved every line, but a proof is accepted only after "
+    "it has been compared with searches of small instances"
+)
+
+
+@define(eq=False)
+class Obligations:
+    """The queries of one proof step by induction, which a caller may ask in any order and often.
+
+    A query is *pending* from when it is built until it is proved or its conjunct is *derived*: a
+    conjunct that follows from other invariants in every state needs no induction.
+    """
+
+    _task: Task
+    induction: Induction
+    proved: list[QueryResult]
+    _pending: set[Query] = Factory(set)
+    _has_all_queries: bool = False
+    _consequences: set[Query] = Factory(set)
+    _derived_conjuncts: set[tuple[str, int]] = Factory(set)
+    _derived_invariants: set[str] = Factory(set)
+
+    @property
+    def is_proved(self) -> bool:
+        """True if every query has been built, and none is pending."""
+        return self._has_all_queries and not self._pending
+
+    def is_pending(self, query: Query) -> bool:
+        """Return true if the proof step still needs this query."""
+        return query in self._pending
+
+    def queries(self) -> Iterator[Query]:
+        """Build the queries lazily, so that a conjunct which is derived meanwhile gets no more."""
+        for query in self.induction.queries(self._derived_conjuncts):
+            self._pending.add(query)
+            yield query
+        self._has_all_queries = True
+
+    def consequences(self, invariants: Iterable[Invariant]) -> Iterator[Query]:
+        """Build for each conjunct the query that derives it from the earlier proof steps."""
+        for query in self.induction.consequence_queries(tuple(invariants)):
+            self._consequences.add(query)
+            yield query
+
+    def ask(
+        self, queries: Iterable[Query], options: ProofOptions
+    ) -> Generator[tuple[Query, Answer], None, None]:
+        """Ask `queries` or `consequences`. Yield each that was still needed, with its answer."""
+        with closing(ask_all(queries, options)) as answers:
+            for query, answer in answers:
+                if query in self._pending or query in self._consequences:
+                    if answer.status == "unsat":
+                        self._record(query, answer, derives=query in self._consequences)
+                    yield query, answer
+
+    def ask_without(self, query: Query, left_out: Container[int], options: ProofOptions) -> None:
+        """Ask a query without the assertions at these indices. That can only make it harder."""
+        kept = (formula for at, formula in enumerate(query.assertions) if at not in left_out)
+        smaller = evolve(query, assertions=tuple(kept))
+        if (answer := ask(smaller, options)).status == "unsat":
+            self._pending.remove(query)
+            self.proved.append(self._task.proved(smaller, answer))
+
+    def derive(self, name: str, options: ProofOptions) -> list[tuple[Query, Answer]]:
+        """Derive a whole invariant from the others of this proof step; [] if that fails."""
+        answered = []
+        # An invariant that was derived before is not assumed, or two could prove each other.
+        for query in self.induction.derivation_queries(name, self._derived_invariants):
+            if (answer := ask(query, options)).status != "unsat":
+                return []
+            answered.append((query, answer))
+        for query, answer in answered:
+            self._record(query, answer, derives=True)
+            self._derived_invariants.add(name)
+        return answered
+
+    def _record(self, query: Query, answer: Answer, *, derives: bool) -> None:
+        self.proved.append(self._task.proved(query, answer))
+        self._pending.discard(query)
+        if derives:
+            conjunct = query.name, query.line
+            self._derived_conjuncts.add(conjunct)
+            self._pending = {q for q in self._pending if (q.name, q.line) != conjunct}
+
+
+@define(eq=False)
+class Decision:
+    """What is proved so far. Its methods try the current proof step, and `advance` ends that.
+
+    number    that of the current proof step, from 0. The last one rules out runtime errors
+    known     the declared invariants that it assumes
+    inferred  the lemmas that inference has found. Finite instances lack them, so a proof step
+              whose `obligations` get counterexamples does not assume them
+    _assumed  the obligations of the proof steps that later ones assume, whether or not proved
+    _built_in  the proved lemmas of modules and limits; None until they have been tried
+    """
+
+    _task: Task
+    number: int = 0
+    known: tuple[Invariant, ...] = ()
+    inferred: tuple[Invariant, ...] = ()
+    _results: dict[int, GoalResult] = Factory(dict)
+    _obligations: dict[int, Obligations] = Factory(dict)
+    _assumed: dict[int, Obligations] = Factory(dict)
+    _built_in: list[GoalResult] | None = None
+    _alive: dict[str, int] | None = None
+    _sizes: tuple[SizeCondition, ...] = ()
+    _initial_values: GoalResult | None = None
+    _has_begun_self_check: bool = False
+    _is_concluded: bool = False
+
+    @property
+    def _steps(self) -> tuple[Argument, ...]:
+        return (*self._task.proof.arguments, self._task.proof.runtime_errors)
+
+    @property
+    def assumes_an_open_step(self) -> bool:
+        """True if the current proof step can be no more than `conditional` at present."""
+        return not all(obligations.is_proved for obligations in self._assumed.values())
+
+    def find_live_instance(self) -> None:
+        """Look for an instance that shows that the claim is not vacuous."""
+        self._alive = live_instance(self._task)
+
+    def prove_built_in_lemmas(self) -> bool:
+        """Try the lemmas of modules and limits, once. Return true if more is known afterwards.
+
+        They are proved anew for each protocol, because a protocol can write a module's variables.
+        The proof goes on without one that is false or hard: it may not be needed.
+        """
+        # No verdict of these lemmas is `conditional`, so they must assume only what is proved.
+        if self._built_in is not None or self.assumes_an_open_step:
+            return False
+        self._built_in = []
+        task = evolve(self._task, options=evolve(self._task.options, effort=SolverEffort.USUAL))
+        for step in (*task.proof.module_lemmas, *task.proof.limit_lemmas):
+            task.on_progress(f"proving {', '.join(step.names)}")
+            # The lemma of a limit is only a guess, and not worth a long attempt.
+            solve = ask_by_cases if step in task.proof.module_lemmas else ask_cheaply
+            if (result := engine.try_induction(task, step, self.known, solve)) is not None:
+                self._built_in.append(result)
+                self.known = _with(self.known, step.goals)
+            else:
+                task.options.check_time()
+        return bool(self._built_in)
+
+    def prove_initial_values(self) -> bool:
+        """Prove that the initial values fit their types, which the last proof step needs."""
+        # Degenerate sizes, such as N = 0 for `1..N`, are excluded, and the result says so.
+        self._sizes = assumed_sizes(self._task.proof, self._task.options)
+        self._initial_values = engine.prove_initial_values(self._task, self._sizes)
+        return self._initial_values.is_proved
+
+    def obligations(self) -> Obligations:
+        """Begin an induction whose queries the caller may go on asking after `advance`."""
+        induction = self._task.induction(self._steps[self.number], self.known)
+        self._obligations[self.number] = Obligations(self._task, induction, self._earlier_queries())
+        return self._obligations[self.number]
+
+    def try_induction(self, solve: Callable[[Query, ProofOptions], Answer] = ask_cheaply) -> bool:
+        """Try an induction that ends at the first query that is not proved."""
+        assumed = _with(self.known, self.inferred)
+        result = engine.try_induction(self._task, self._steps[self.number], assumed, solve)
+        return result is not None and self._accept(result)
+
+    def confirm_inference(self, claimed: GoalResult) -> bool:
+        """Accept a result of inference if an induction with its lemma succeeds here too.
+
+        That costs little, because the solver's memory has the answers.
+        """
+        step = self._steps[self.number]
+        elected = [g for g in step.claims if claimed.quorum and g.name in claimed.quorum.goals]
+        assumed = _with(self.known, (*self.inferred, *elected))
+        lemmas = () if claimed.lemma is None else (claimed.lemma,)
+        goals = tuple(goal for goal in step.claims if goal not in (*assumed, *elected))
+        task = evolve(self._task, certificate=None)  # inference has written these queries
+        if engine.try_induction(task, Argument(goals, lemmas, "induction"), assumed, ask) is None:
+            return False
+        self.inferred = _with(self.inferred, lemmas)
+        return self._accept(evolve(claimed, verdict=ProofVerdict.PROVED))
+
+    def _accept(self, result: GoalResult) -> bool:
+        # An induction covers only the lemmas of a proof step `by rank`.
+        assert not self._steps[self.number].rankings
+        queries = (*self._earlier_queries(), *result.queries)
+        self._results[self.number] = evolve(result, queries=queries)
+        return True
+
+    def _earlier_queries(self) -> list[QueryResult]:
+        """List the queries about the initial values, which the last proof step reports."""
+        return [] if self._initial_values is None else list(self._initial_values.queries)
+
+    def prove_rankings(self) -> tuple[Prover, RankObligation | str] | None:
+        """Prove liveness by the ranking functions, whose lemmas must have been proved.
+
+        Return None on success. Otherwise return the condition that is not proved, or a message.
+        """
+        step = self._steps[self.number]
+        obligations = self._obligations[self.number]
+        assert obligations.is_proved
+        queries = tuple(obligations.proved)
+        for ranking in step.rankings:
+            prover = Prover(self._task, ranking, _with(self.known, step.lemmas))
+            try:
+                failed: RankObligation | str | None = prover.failed_condition()
+            except Unsupported as unsupported:
+                failed = unsupported.reason
+            queries += tuple(starmap(self._task.proved, prover.proved()))
+            if failed is not None:
+                self._results[self.number] = GoalResult(step, ProofVerdict.UNKNOWN, queries)
+                return prover, failed
+        self._results[self.number] = GoalResult(step, ProofVerdict.PROVED, queries)
+        return None
+
+    def advance(self, *, assume_open: bool) -> None:
+        """Go on to the next proof step, which assumes the invariants of this one if it is proved.
+
+        assume_open  assume them even if their obligations are not yet proved. Later proof steps
+                     are then `conditional` for as long as that is so
+        """
+        obligations = self._obligations.get(self.number)
+        if obligations is not None and (obligations.is_proved or assume_open):
+            self._assumed[self.number] = obligations
+        if self.number in self._assumed or self._result_of(self.number).is_proved:
+            self.known = _with(self.known, self._steps[self.number].claims)
+        self.number += 1
+
+    def conclude(self, check_models: CheckModels) -> bool:
+        """Make the self-check if everything else is proved; return whether it was.
+
+        Raises Disagreement if a search contradicts the solver.
+        """
+        if self._alive is None or not all(result.is_proved for result in self.step_results()):
+            return False
+        if self._task.options.self_check:
+            self._has_begun_self_check = True
+            built_in = [name for result in self._built_in or () for name in result.argument.names]
+            self_check(self._task, self._alive, check_models, built_in)
+        # The self-check ends early at the deadline.
+        self._is_concluded = not self._task.options.deadline.has_expired
+        return True
+
+    def _result_of(self, number: int) -> GoalResult:
+        step = self._steps[number]
+        untried = GoalResult(step, ProofVerdict.UNKNOWN, ())
+        initial_values = self._initial_values or untried
+        if number == len(self._steps) - 1 and not initial_values.is_proved:
+            return initial_values
+        obligations = self._obligations.get(number)
+        if obligations is not None and obligations.is_proved and not step.rankings:
+            return GoalResult(step, ProofVerdict.PROVED, tuple(obligations.proved))
+        return self._results.get(number, untried)
+
+    def step_results(self) -> Iterator[GoalResult]:
+        """Yield the result of each proof step, as if runtime errors were ruled out."""
+        is_conditional = False
+        for number in range(len(self._steps)):
+            result = self._result_of(number)
+            # Where no step can have a runtime error, nothing is asked, and so nothing is assumed.
+            is_trivial = number == len(self._steps) - 1 and not result.queries
+            yield _conditional(result) if is_conditional and not is_trivial else result
+            is_conditional |= number in self._assumed and not self._assumed[number].is_proved
+
+    def result(
+        self, explain: Callable[[int, GoalResult], GoalResult], stopped: str | None
+    ) -> ProofResult:
+        """Return the result so far.
+
+        explain  adds to the result of a proof step. It is ignored if it reports a success
+        stopped  the reason if the proof has ended early
+        """
+        results = []
+        for number, decided in enumerate(self.step_results()):
+            explained = explain(number, decided)
+            is_success = explained.verdict in (ProofVerdict.PROVED, ProofVerdict.CONDITIONAL)
+            results.append(decided if is_success else explained)
+        *written, errors = results
+        built_in = self._built_in or []
+        proved_steps = [result.argument for result in built_in]
+        tried = () if self._built_in is None else self._task.proof.module_lemmas
+        if not errors.is_proved:  # the others cover only the steps that have no runtime error
+            written = [*map(_conditional, written)]
+            built_in = [*map(_conditional, built_in)]
+        if stopped is not None and self._has_begun_self_check:
+            stopped = f"{stopped} {_IN_SELF_CHECK}"
+        result = ProofResult(
+            self._task.proof,
+            goal_results=tuple(written),
+            runtime_errors=errors,
+            alive=None if self._alive is None else self._task.proof.shown(self._alive),
+            stopped=stopped,
+            size_conditions=self._sizes,
+            module_results=tuple(built_in),
+            unproved_module_lines=tuple(step for step in tried if step not in proved_steps),
+        )
+        if result.verdict is ProofVerdict.PROVED and not self._is_concluded:
+            return evolve(result, stopped="the self-check has not been made")
+        return result
+
+
+def _with(known: tuple[Invariant, ...], proved: Iterable[Goal]) -> tuple[Invariant, ...]:
+    """Return `known` followed by the invariants among `proved` that it lacks."""
+    new = (goal for goal in proved if isinstance(goal, Invariant) and goal not in known)
+    return (*known, *new)
+
+
+def _conditional(result: GoalResult) -> GoalResult:
+    return evolve(result, verdict=ProofVerdict.CONDITIONAL) if result.is_proved else result
