@@ -11,12 +11,14 @@ searched. The proof's own instance is searched too where that model cannot stand
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import chain
 
 from attrs import evolve
 
 from modelcheck.core.analysis.fingerprint import digest
 from modelcheck.core.model.model import Model, is_lemma
 from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, CheckModels, Instances, Proof
+from modelcheck.core.model.visit import dependencies
 from modelcheck.core.results.outcome import Outcome, PropertyResult
 from modelcheck.engines.proving.proof_search import (
     first_finding,
@@ -26,7 +28,8 @@ from modelcheck.engines.proving.proof_search import (
 )
 from modelcheck.engines.proving.solver_trace import Disagreement
 from modelcheck.engines.solver import engine
-from modelcheck.engines.solver.counterexample import SMALL, scopes
+from modelcheck.engines.solver.counterexample import LARGEST, SMALL, scopes
+from modelcheck.engines.solver.instances import searchable
 from modelcheck.engines.solver.memory import Memory
 from modelcheck.engines.solver.queries import ProofOptions
 from modelcheck.engines.solver.task import Task
@@ -44,8 +47,8 @@ def self_check(
     alive          the sizes of an instance that is known to have an initial state
     module_lemmas  the names of those that were proved although no line names them
 
-    Cost: one short query, and searches of the smallest instance and of the one of size 2. Returns
-    early at the deadline of the options.
+    Cost: one short query, and searches of the smallest instance, of the one of size 2, and of one
+    with three members. Returns early at the deadline of the options.
 
     If `--watch` has done this before and only lemmas were edited since, the searches would show
     nothing new about the goals. The lemmas then get one search that needs no compilation.
@@ -60,7 +63,8 @@ def self_check(
     subject = _subject(proof) if memory.is_kept else None
     smallest = list(_smallest(proof, task.instances))
     is_repeated = subject in memory.done
-    for sizes, instance in smallest[-1:] if is_repeated else smallest:
+    larger = () if is_repeated else _with_three_members(task, smallest)
+    for sizes, instance in smallest[-1:] if is_repeated else chain(smallest, larger):
         claims = [*_claim_names(instance), *module_lemmas]
         if is_repeated:
             lemmas = [name for name in claims if is_lemma(instance.model.property(name))]
@@ -105,8 +109,7 @@ def _violations(
             and _stands_in_for(checked, instance)
         )
     if not is_covered:
-        searchable = [name for name in claims if is_searchable(instance, name)]
-        names = [NO_RUNTIME_ERRORS.name, *searchable]
+        names = [NO_RUNTIME_ERRORS.name, *(n for n in claims if is_searchable(instance, n))]
         yield from _finding(search_instance(instance, names, options, BUDGET), names)
 
 
@@ -135,6 +138,21 @@ def _smallest(proof: Proof, instances: Instances) -> Iterator[tuple[dict[str, in
         yield alike[0]
         if len(alike) > 1:
             yield alike[-1]
+
+
+def _with_three_members(
+    task: Task, smallest: Sequence[tuple[dict[str, int], Proof]]
+) -> Iterator[tuple[dict[str, int], Proof]]:
+    """Yield the last of the smallest instances with three members in each sort and group.
+
+    Of two members, a majority is all of them. So a bug in an election or a quorum needs three.
+    """
+    proof = task.proof
+    groups = dependencies(tuple(owner.key for owner in proof.model.owners if owner.key is not None))
+    for sizes, _ in smallest[-1:]:
+        members = {name: LARGEST for name in (*proof.sorts, *groups) if sizes.get(name) == SMALL}
+        if members and (whole := task.instances(sizes | members)) and (ready := searchable(whole)):
+            yield sizes | members, ready
 
 
 def _claim_names(instance: Proof) -> list[str]:

@@ -189,3 +189,36 @@ def test_the_command_exits_with_70_and_saves_a_reproducer(
     (saved,) = tmp_path.glob("modelcheck-bug-planted-*")
     assert (saved / "planted.model").read_text("utf-8") == text
     assert (saved / "command.txt").read_text("utf-8") == "modelcheck prove planted.model Any\n"
+
+
+FORGETFUL_ELECTION = """\
+protocol Election
+{nodes}
+state
+  each Node
+    volatile voted_for: Node? = none
+    volatile votes: set of Node = {{}}
+action vote(voter in Node, candidate in Node)
+  when voter.voted_for == none
+  voter.voted_for := candidate
+  candidate.votes += voter
+fault crash(n in Node)
+  lose n
+invariant OneLeader
+  forall a in Node, b in Node: majority(a.votes) and majority(b.votes) implies a == b
+proof Any
+  for any {size}
+  OneLeader by induction
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("nodes", "size"), [("sort Node", "Node"), ("param N: int\ntype Node = 1..N", "N")]
+)
+def test_a_violation_that_needs_three_members_is_noticed(
+    nodes: str, size: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(induction.Induction, "situation", lambda *_: None)  # no step is examined
+    text = FORGETFUL_ELECTION.format(nodes=nodes, size=size)
+    assert_only_the_self_check_notices(text, f"`OneLeader` fails in the instance {size} = 3")

@@ -1,0 +1,26 @@
+"""A solver that ignores every step proves no broken variant of the two guarantees."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+
+import pytest
+
+from modelcheck.engines.proving.solver_trace import Disagreement
+from modelcheck.engines.solver.induction import Induction
+from modelcheck.frontends.running.proofs import run_proofs
+from tests.corpus import ROOT
+from tests.loading import load_once
+from tests.unit.engines.solver.proof_checks import broken_variants
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("name", ["fencing/tas_epoch", "exactly_once/two_phase_sink"])
+def test_a_search_contradicts_it(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Induction, "situation", lambda *_: None)
+    path = ROOT / "protocols" / f"{name}.model"
+    variants = broken_variants(path)
+    assert variants
+    for variant in variants:
+        with suppress(Disagreement):
+            assert not run_proofs(load_once(path), variant.proof, settings=variant.switches)
