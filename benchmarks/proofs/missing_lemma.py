@@ -56,7 +56,7 @@ def measure(path: Path, lemma: str) -> Measurement:
     except _TableIsReady as ready:
         (result,) = ready.args
     findings(result)
-    answers = [query.answer for line in result.lines for query in line.queries]
+    answers = [query.answer for line in result.steps for query in line.queries]
     return Measurement(
         time.process_time() - started,
         result.verdict is ProofVerdict.PROVED,

@@ -44,7 +44,7 @@ def test_a_proof_is_violated_exactly_if_some_instance_is(name: str) -> None:
         return
     assert result.verdict is ProofVerdict.VIOLATED
     assert ProofVerdict.PROVED not in [each.verdict for each in result.goal_results]
-    (met,) = [each.counterexample for each in result.lines if each.counterexample]
+    (met,) = [each.counterexample for each in result.steps if each.counterexample]
     assert dict(met.instance) == VIOLATED_IN[name]
     run = run_of(met)
     assert run is not None and replay(met.model, run) is None

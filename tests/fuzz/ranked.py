@@ -84,7 +84,7 @@ def judged(seed: int) -> bool | None:
     """
     file = load(drawn(seed))
     proof = open_proof(file.resolved, "Any")
-    (ranking,) = proof.arguments[0].rankings
+    (ranking,) = proof.steps[0].rankings
     prover = Prover(Task(proof, instances(file.resolved, "Any"), ProofOptions()), ranking, ())
     if prover.failed_condition() is not None:
         return None

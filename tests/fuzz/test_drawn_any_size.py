@@ -104,7 +104,7 @@ def is_decided(seed: int) -> bool | None:
     system = System(proof.model, strict=False)
     state = system.state("s")
     (step,) = system.steps(state)
-    holds = system.holds(proof.arguments[0].goals[0].parts, step.after)
+    holds = system.holds(proof.steps[0].goals[0].parts, step.after)
     run = [system.typed(state), system.holds(proof.axioms[0].parts, state), step.taken]
     run += [system.initial(state)[0], *system.space.facts()]
     right, wrong = (

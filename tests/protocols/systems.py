@@ -286,7 +286,7 @@ def _proofs(model: str, properties: tuple[str, ...]) -> list[Proof]:
     return [
         proof
         for proof in _opened(model).values()
-        if set(properties) <= {name for line in proof.arguments for name in line.names}
+        if set(properties) <= {name for line in proof.steps for name in line.names}
     ]
 
 

@@ -26,7 +26,7 @@ SYSTEMS = {
 def proved_goals(file: str, proof: str) -> set[str]:
     (result,) = modelcheck.prove(file, proof)
     assert result.verdict is ProofVerdict.PROVED, str(result)
-    return {name for line in result.goal_results for name in line.argument.names}
+    return {name for line in result.goal_results for name in line.proof_step.names}
 
 
 def test_one_leader_per_epoch_is_proved_for_any_size() -> None:

@@ -94,7 +94,7 @@ def edited(edit: tuple[str, str] | None) -> File:
 def induction_of(name: str, proof: Proof) -> Induction:
     """The line of the proof that has this goal or lemma, assuming all earlier lines."""
     known: list[Invariant] = []
-    for line in proof.arguments:
+    for line in proof.steps:
         proved = (*line.goals, *line.lemmas)
         if name in [each.name for each in proved]:
             return Induction(proof, line, tuple(known))

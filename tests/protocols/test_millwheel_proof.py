@@ -58,6 +58,6 @@ def test_a_false_existential_lemma_is_not_proved_without_the_facts_about_sizes()
     )
     counting = proof.model.property("ExactlyOnce.OneEffect")
     assert isinstance(counting, Invariant)
-    queries = Induction(proof, proof.arguments[2], (counting,)).queries()
+    queries = Induction(proof, proof.steps[2], (counting,)).queries()
     (query,) = (each for each in queries if str(each.about) == "commit")
     assert ask(query, ProofOptions(seconds=1.0)).status != "unsat"

@@ -25,7 +25,7 @@ def assert_proved(name: str, folder: Path = FILES[0].parent, /, **settings: str)
     file = modelcheck.load(folder / f"{name}.model")
     (result,) = run_proofs(file, settings=settings)
     assert result, modelcheck.describe(result)
-    proved = [lemma for line in result.module_results for lemma in line.argument.names]
+    proved = [lemma for line in result.module_results for lemma in line.proof_step.names]
     assert proved == file.resolved.proof_table.template_lemmas
 
 

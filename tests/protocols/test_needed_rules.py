@@ -85,13 +85,13 @@ def test_the_proof_of_a_broken_variant_is_violated(name: str, check: str) -> Non
     (result,) = run_proofs(file, proof.name, settings=switches)
 
     assert result.verdict is ProofVerdict.VIOLATED
-    assert not any(each.queries for each in result.lines), "the solver was not needed"
-    runs = {met.name: met for each in result.lines if (met := each.counterexample)}
+    assert not any(each.queries for each in result.steps), "the solver was not needed"
+    runs = {met.name: met for each in result.steps if (met := each.counterexample)}
     assert expected_failures(file, check) & set(runs)
     for met in runs.values():
         assert replay(met.model, met.trace) is None
         if met.name in EXACTLY_ONCE:
-            line = met.model.property(met.name).parts[met.line]  # type: ignore[union-attr]
+            line = met.model.property(met.name).parts[met.conjunct]  # type: ignore[union-attr]
             assert not Semantics(met.model).evaluate(line, met.trace.states[-1])
 
 
@@ -125,7 +125,7 @@ def test_the_solver_needs_each_rule_of_zab(rule: str) -> None:
     without = as_overrides(Settings(rules={rule: False})).settings
     proof = open_proof(shipped_protocol(ZAB).resolved, "AnySize", without)
     known: list[Invariant] = []
-    for argument in proof.arguments:
+    for argument in proof.steps:
         induction = Induction(proof, argument, tuple(known))
         if any(each.name == lemma for each in induction.invariants):
             break
@@ -144,5 +144,5 @@ def test_the_proof_of_zab_is_violated_if_a_leader_selects_any_history() -> None:
     (result,) = run_proofs(shipped_protocol(ZAB), "AnySize", settings=without)
 
     assert result.verdict is ProofVerdict.VIOLATED
-    runs = {met.name: met for each in result.lines for met in each.counterexamples}
+    runs = {met.name: met for each in result.steps for met in each.counterexamples}
     assert replay(runs["NoCommittedLoss"].model, runs["NoCommittedLoss"].trace) is None

@@ -113,9 +113,9 @@ def test_covered_rows_become_visible_even_if_the_job_gets_no_further(model: str)
 def test_a_proof_by_rank_needs_each_fair_mark(model: str) -> None:
     """Fairness serves to prove one query: that some fair step decreases the rank."""
     proof = open_proof(shipped_protocol(model).resolved, "Progress")
-    (number,) = (i for i, each in enumerate(proof.arguments) if each.rankings)
-    line = proof.arguments[number]
-    earlier = (e for each in proof.arguments[: number + 1] for e in (*each.goals, *each.lemmas))
+    (number,) = (i for i, each in enumerate(proof.steps) if each.rankings)
+    line = proof.steps[number]
+    earlier = (e for each in proof.steps[: number + 1] for e in (*each.goals, *each.lemmas))
     known = [each for each in earlier if isinstance(each, Invariant)]
     conditions = Conditions(proof, line.rankings[0], known)
     conditions.lowering = {each.name for each in proof.model.actions if each.fairness}

@@ -110,7 +110,7 @@ def test_the_examples_that_the_guides_name_use_their_method(
 ) -> None:
     path = path_of(file)
     opened = [open_proof(load_once(path).resolved, name) for name in declared.proofs(path)]
-    lines = [line for proof in opened for line in proof.arguments if goal in line.names]
+    lines = [line for proof in opened for line in proof.steps if goal in line.names]
     assert [line.method for line in lines] == [method]
 
 
@@ -142,11 +142,11 @@ def test_raft_with_a_volatile_vote_is_not_proved() -> None:
     resolved = load_once(RAFT).resolved
     without = as_overrides(Settings(rules={"saves_vote": False})).settings
     proof = open_proof(resolved, "AnySize", without)
-    first, *_ = proof.arguments
+    first, *_ = proof.steps
     assert "OnePerTerm" in first.names
     sized = instances(resolved, "AnySize", without)
     models = check_models(resolved, proof, without)
-    result = prove(evolve(proof, arguments=(first,)), sized, models, SETTINGS)
+    result = prove(evolve(proof, steps=(first,)), sized, models, SETTINGS)
     assert result.goal_results[0].counterexamples
     proof_checks.judge(result)
 

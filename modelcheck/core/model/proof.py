@@ -1,4 +1,4 @@
-"""The goals and arguments of a `proof` block. Its results are in `core/results/proof.py`.
+"""The goals and steps of a `proof` block. Its results are in `core/results/proof.py`.
 
 A proof is about every size at once, so its model is *open*: a sort that it
 generalises has no size, a number that it generalises is left a `Parameter`
@@ -42,26 +42,26 @@ NO_RUNTIME_ERRORS = NoRuntimeErrors()
 Goal: TypeAlias = Invariant | StepProperty | NoRuntimeErrors
 
 
-def line_count(goal: Goal) -> int:
-    """Return the number of lines of a goal. Each line is proved by queries of its own."""
+def conjunct_count(goal: Goal) -> int:
+    """Return the number of conjuncts of a goal. Each conjunct is proved by queries of its own."""
     return 1 if isinstance(goal, NoRuntimeErrors) else len(goal.parts)
 
 
 @frozen
 class Axiom(Documented):
-    """An assumption about the parameters of a proof. `parts` are its lines."""
+    """An assumption about the parameters of a proof. `parts` are its conjuncts."""
 
     name: str
     parts: tuple[Term, ...] = field(repr=False)
 
 
 @frozen
-class Argument(Spanned):
-    """One line of a `proof` block: goals and lemmas that are proved together by one method.
+class ProofStep(Spanned):
+    """One entry of a `proof` block: goals and lemmas that are proved together by one method.
 
     An example: `FenceNeverFalls by induction using TokenBelowGranted`.
 
-    lemmas    in the order in which they are named; what an earlier argument has proved is assumed
+    lemmas    in the order in which they are named; what an earlier proof step has proved is assumed
     k         the number of consecutive steps of k-induction; 1 for other methods
     rankings  the ranking functions of `by rank`, which has no other goals and first proves its
               lemmas by induction
@@ -75,17 +75,17 @@ class Argument(Spanned):
 
     @property
     def names(self) -> tuple[str, ...]:
-        """The names of the properties that this argument proves, including liveness."""
+        """The names of the properties that this proof step proves, including liveness."""
         ranked = dict.fromkeys(ranking.name for ranking in self.rankings)
         return (*(goal.name for goal in self.goals), *ranked)
 
     @property
     def claims(self) -> tuple[Goal, ...]:
-        """The goals and the lemmas: all that this argument proves by induction."""
+        """The goals and the lemmas: all that this proof step proves by induction."""
         return (*self.goals, *self.lemmas)
 
-    def without(self, known: Container[Invariant]) -> Argument:
-        """Return the argument without the lemmas that are already proved."""
+    def without(self, known: Container[Invariant]) -> ProofStep:
+        """Return the proof step without the lemmas that are already proved."""
         return evolve(self, lemmas=tuple(lemma for lemma in self.lemmas if lemma not in known))
 
 
@@ -113,10 +113,10 @@ class Proof(Documented):
     capacities  of a finite instance: the bounds that it gives to the types that have none. They
               make it smaller than the real instance, and exceeding one is no runtime error
     resized   gives the same instance with other capacities, or None if the file rejects those
-    module_lemmas  for each module with lemmas that the written lines do not all name, a line that
-              proves them. Nothing is assumed unless it succeeds
-    limit_lemmas  a line for each bound that a `limit` suggests, if some line is proved by hand.
-              These too are assumed only if they succeed
+    module_lemmas  for each module with lemmas that the written proof steps do not all name, a proof
+              step that proves them. Nothing is assumed unless it succeeds
+    limit_lemmas  a proof step for each bound that a `limit` suggests, if some proof step is proved
+              by hand. These too are assumed only if they succeed
     chosen    if the file has no `proof` block: how this proof was chosen
     uncovered  the properties that no proof of the file has as a goal or lemma
     """
@@ -126,7 +126,7 @@ class Proof(Documented):
     settings: Settings
     model: Model = field(repr=False)
     axioms: tuple[Axiom, ...] = field(repr=False)
-    arguments: tuple[Argument, ...] = field(repr=False)
+    steps: tuple[ProofStep, ...] = field(repr=False)
     fixed: tuple[int, ...] = ()
     sorts: tuple[str, ...] = ()
     fixed_sorts: tuple[str, ...] = ()
@@ -145,8 +145,8 @@ class Proof(Documented):
     defaults: Settings = Settings()
     size_conditions: tuple[SizeCondition, ...] = field(default=(), repr=False)
     nonempty_ranges: tuple[SizeCondition, ...] = field(default=(), repr=False)
-    module_lemmas: tuple[Argument, ...] = field(default=(), repr=False)
-    limit_lemmas: tuple[Argument, ...] = field(default=(), repr=False)
+    module_lemmas: tuple[ProofStep, ...] = field(default=(), repr=False)
+    limit_lemmas: tuple[ProofStep, ...] = field(default=(), repr=False)
     chosen: ChosenScope | None = None
     uncovered: tuple[str, ...] = ()
 
@@ -163,28 +163,28 @@ class Proof(Documented):
         with any value of that counter, 0 included, so a positive budget rules out no step. Only
         k-induction and ranks can tell that a fault stops.
         """
-        counts_faults = any(argument.k > 1 or argument.rankings for argument in self.arguments)
+        counts_faults = any(step.k > 1 or step.rankings for step in self.steps)
         return tuple(
             action for action in self.model.counters if counts_faults or action.at_most == 0
         )
 
     @property
-    def runtime_errors(self) -> Argument:
-        """The implicit last argument of the proof, which shows the absence of runtime errors.
+    def runtime_errors(self) -> ProofStep:
+        """The implicit last proof step, which shows the absence of runtime errors.
 
-        It may assume everything that the written lines prove.
+        It may assume everything that the written proof steps prove.
 
-        A step with an error leads nowhere, so the written lines may be proved as if such steps
-        were disabled. This line then shows that no reachable state has one.
+        A step with an error leads nowhere, so the written proof steps may treat it as
+        disabled. This one then shows that no reachable state has one.
         """
-        k = max((argument.k for argument in self.arguments), default=1)
+        k = max((step.k for step in self.steps), default=1)
         method: Method = "induction" if k == 1 else "k-induction"
-        return Argument((NO_RUNTIME_ERRORS,), (), method, k, span=self.span)
+        return ProofStep((NO_RUNTIME_ERRORS,), (), method, k, span=self.span)
 
     @property
     def goal_names(self) -> tuple[str, ...]:
-        """The invariants and step properties that the lines prove, except for lemmas."""
-        goals = (goal for argument in self.arguments for goal in argument.goals)
+        """The invariants and step properties that the proof steps prove, except for lemmas."""
+        goals = (goal for step in self.steps for goal in step.goals)
         names = (goal.name for goal in goals if not is_lemma(goal))
         return tuple(dict.fromkeys(names))
 

@@ -100,15 +100,15 @@ class Demand:
 
 @frozen
 class Ranking(Spanned):
-    """One line of a liveness property with the ranking function that is to prove it.
+    """One conjunct of a liveness property with the ranking function that is to prove it.
 
     parts    the components of the lexicographic ranking function, most significant first; they may
-             read the names that the line binds. `span` is their location
+             read the names that the conjunct binds. `span` is their location
     lasting  the expression after `while`, if there is one
     """
 
     name: str
-    line: int
+    conjunct: int
     obligation: Obligation
     parts: tuple[Term, ...]
     lasting: Term | None = None

@@ -1,9 +1,13 @@
-"""The results of a proof: the verdict of each line, solver queries, and counterexamples.
+"""The results of a proof: the verdict of each proof step, solver queries, and counterexamples.
 
-Two things have *lines*. A line of a proof is one argument, such as `A by induction using L`, and
-has a `GoalResult`. A line of a goal or lemma is one of its conjuncts, and a field `line` is the
-index of one. A *pair* is such a conjunct with an action that must preserve it, and is *open* until
-that is proved. An *instance* gives values to the sizes and parameters that the proof generalises.
+    proof step  one entry of a `proof` block, such as `A by induction using L`. A *step* without
+                that qualifier is a transition of the model
+    conjunct    one line of a goal or lemma. A field `conjunct` is its index
+    query       asks the solver whether a conjunct can fail initially, or after one action. It is
+                *open* until the solver has shown that it cannot
+    instance    gives values to the sizes and parameters that the proof generalises
+
+Messages call both a proof step and a conjunct a line, and say which line of the file it is.
 """
 
 from __future__ import annotations
@@ -16,7 +20,7 @@ from attrs import field
 
 from modelcheck.core.model.failure import Failure
 from modelcheck.core.model.model import Invariant, Model, StepProperty
-from modelcheck.core.model.proof import Argument, Goal, Proof
+from modelcheck.core.model.proof import Goal, Proof, ProofStep
 from modelcheck.core.model.proof_scope import ChosenScope
 from modelcheck.core.model.settings import value_text
 from modelcheck.core.model.size_conditions import SizeCondition
@@ -35,7 +39,7 @@ from modelcheck.support.lazy_attrs import frozen
 
 
 class ProofVerdict(Enum):
-    """The verdict for a proof or for one of its lines. Only PROVED is success."""
+    """The verdict for a proof or for one of its proof steps. Only PROVED is success."""
 
     PROVED = "proved"
     VIOLATED = "violated"
@@ -44,10 +48,10 @@ class ProofVerdict(Enum):
     """A state that the goals and lemmas allow, and a step from it that breaks one of them."""
     UNKNOWN = "unknown"
     CONDITIONAL = "conditional"
-    """For a line only: it is proved, but assumes another line that is not.
+    """For a proof step only: it is proved, but assumes another that is not.
 
-    Every line assumes the absence of runtime errors. If a failure is to be explained, it also
-    assumes the lines above it that have failed, so that only its own open pairs are reported.
+    Every proof step assumes the absence of runtime errors. If a failure is to be explained, it also
+    assumes the earlier ones that have failed, so that only its own open queries are reported.
     """
 
 
@@ -57,17 +61,18 @@ class QueryResult:
 
     about   the states or steps that the query covers
     name    the goal or lemma that must hold afterwards
-    line    the index of its line, from 0
+    conjunct  its index in that goal or lemma, from 0
     answer  "proved" (no counterexample exists), "counterexample" or "unknown"
     reason  why the answer is "unknown"
 
     For an "unknown", `was_searched` says that small instances were searched and no counterexample
-    was found. `needs` has the lines of goals and lemmas from which it follows in those instances.
+    was found. `needs` has the conjuncts of goals and lemmas from which it follows in those
+    instances.
     """
 
     about: Subject
     name: str
-    line: int
+    conjunct: int
     answer: Literal["proved", "counterexample", "unknown"]
     seconds: float = field(default=0.0, eq=False)
     reason: str | None = None
@@ -88,8 +93,9 @@ class Suggestion:
     """A proved lemma that is suggested to the user to exclude a counterexample to induction.
 
     text    a `lemma` declaration that can be pasted into the file
-    proves  true if the proof line succeeds with it; otherwise it only excludes the first state
-    conditional  true if its proof assumes earlier lines that are not proved, so it may be false
+    proves  true if the proof step succeeds with it; otherwise it only excludes the first state
+    conditional  true if its proof assumes earlier proof steps that are not proved, so it may be
+                 false
     """
 
     text: str
@@ -106,7 +112,7 @@ class Counterexample:
     trace             for an invariant: states that satisfy goals and lemmas, the last one excepted;
                       if it begins in an initial state and `initial` is set, it is a run
     name              the goal or lemma that fails
-    line              which of its lines, from 0
+    conjunct          which of its conjuncts, from 0
     reach             whether the first state is reachable in this instance
     witness           for a ranking function: a run to the first state, followed by the trace
     failed_condition  for a ranking function: the condition that the trace fails
@@ -119,7 +125,7 @@ class Counterexample:
     model: Model = field(repr=False)
     trace: Trace = field(repr=False)
     name: str
-    line: int
+    conjunct: int
     initial: bool
     reach: Reach
     witness: Trace | None = field(default=None, repr=False)
@@ -135,10 +141,10 @@ class Counterexample:
 
     @property
     def part(self) -> Term:
-        """The expression of the line that fails. Only for an invariant or a `step` property."""
+        """The expression of the conjunct that fails. Only for an invariant or a `step` property."""
         claim = self.model.property(self.name)
         assert isinstance(claim, Invariant | StepProperty)
-        return claim.parts[self.line]
+        return claim.parts[self.conjunct]
 
 
 @frozen
@@ -169,7 +175,7 @@ class OpenGoal:
     """A goal for which the lemmas that inference has proved are not enough.
 
     claim   a goal, a lemma of the file, or the lemma that inference has left unproved
-    line    which of its lines, from 0
+    conjunct  which of its conjuncts, from 0
     action  the action that is not known to preserve it; None for the initial states
     step    None if the query for any size is not proved, but no small instance has a counterexample
 
@@ -177,7 +183,7 @@ class OpenGoal:
     """
 
     claim: Goal
-    line: int
+    conjunct: int
     action: str | None
     step: Counterexample | None
     is_inferred: bool = False
@@ -218,12 +224,13 @@ class QuorumArgument:
 
 
 @frozen
-class GoalResult:
-    """The result of one line of a proof, such as `A, B by induction using L`.
+class StepResult:
+    """The result of one proof step, such as `A, B by induction using L`.
 
-    queries          the solver queries that were asked: one for each pair of a line of a goal or
-                     lemma and an action that can change it. Those that are proved come first
-    counterexamples  a run for each line that is false, then a step for each other pair that has one
+    queries          the solver queries that were asked: one for each conjunct of a goal or
+                     lemma and each action that can change it. Those that are proved come first
+    counterexamples  a run for each conjunct that is false, then a step for each other query that
+                     has one
     unasked          the actions, or the initial states, whose queries were not all asked because
                      the proof was stopped
     lemma            for `inference`: the lemma that it found; `lemma_text` is its declaration
@@ -231,12 +238,12 @@ class GoalResult:
     rejected         for the absence of runtime errors: an initial value that does not fit its type
     partial          for `inference`: what it has achieved if it has failed
     quorum           for `inference`: the argument of an election, if that has proved some goal
-    suggestion       for the first line that is not inductive: a lemma that helps
+    suggestion       for the first proof step that is not inductive: a lemma that helps
     suggestion_cut_off  true if the search for that lemma ended at its limit without one that
-                     completes the line
+                     completes the proof step
     """
 
-    argument: Argument
+    proof_step: ProofStep
     verdict: ProofVerdict
     queries: tuple[QueryResult, ...]
     counterexamples: tuple[Counterexample, ...] = ()
@@ -268,12 +275,12 @@ class GoalResult:
 
 @frozen(repr=False)
 class ProofResult(PublicResult):
-    """The result of a whole proof, successful or not, with the result of each of its lines.
+    """The result of a whole proof, successful or not, with the result of each proof step.
 
     It passes, and is true, only if its verdict is PROVED and it has no gap that is not waived.
 
-    goal_results    the results of the written lines
-    runtime_errors  the result of the implicit last line, `Proof.runtime_errors`
+    goal_results    the results of the written proof steps
+    runtime_errors  the result of the implicit last proof step, `Proof.runtime_errors`
     alive           the smallest instance in which the axioms hold and a step can be taken; None if
                     none was found, and then the proof is not `proved`
     stopped         what ended the work early, as a message: a timeout, an interruption, or a
@@ -282,36 +289,37 @@ class ProofResult(PublicResult):
                     is among the counterexamples
     size_conditions  what the types and initial values require of the open parameters, as far as it
                     does not follow from the axioms
-    module_results  the lines of `Proof.module_lemmas` and `Proof.limit_lemmas` that are proved
-    unproved_module_lines  those of modules that were tried in vain. No other line assumes them
+    module_results  the proof steps of `Proof.module_lemmas` and `Proof.limit_lemmas` that are
+                    proved
+    unproved_module_steps  those of modules that were tried in vain. Nothing assumes them
     failing_checks  a gap for each check that the proof does not cover, and in which a goal fails
     unfinished_checks  the other checks that it does not cover, unless their search was complete
     waivers         the names of the gaps that the user accepts
     """
 
     proof: Proof
-    goal_results: tuple[GoalResult, ...]
-    runtime_errors: GoalResult
+    goal_results: tuple[StepResult, ...]
+    runtime_errors: StepResult
     alive: tuple[tuple[str, str], ...] | None
     seconds: float = field(default=0.0, eq=False)
     stopped: str | None = None
     searched: tuple[Searched, ...] = ()
     size_conditions: tuple[SizeCondition, ...] = ()
-    module_results: tuple[GoalResult, ...] = ()
-    unproved_module_lines: tuple[Argument, ...] = ()
+    module_results: tuple[StepResult, ...] = ()
+    unproved_module_steps: tuple[ProofStep, ...] = ()
     waivers: tuple[str, ...] = ()
     failing_checks: tuple[Gap, ...] = ()
     unfinished_checks: tuple[str, ...] = ()
 
     @property
-    def lines(self) -> tuple[GoalResult, ...]:
-        """The results of all lines: first those of modules, and last that of runtime errors."""
+    def steps(self) -> tuple[StepResult, ...]:
+        """The results of all proof steps, from those of modules to that of runtime errors."""
         return (*self.module_results, *self.goal_results, self.runtime_errors)
 
     @property
     def verdict(self) -> ProofVerdict:
-        """The worst verdict of the lines. A vacuous or unfinished proof is at best unknown."""
-        verdicts = {line.verdict for line in self.lines}
+        """The worst verdict of a proof step. A vacuous or unfinished proof is at best unknown."""
+        verdicts = {result.verdict for result in self.steps}
         for failed in (ProofVerdict.VIOLATED, ProofVerdict.NOT_INDUCTIVE):
             if failed in verdicts:
                 return failed

@@ -48,7 +48,7 @@ class InductiveStep:
 class Consequence:
     """Query subject: the states that satisfy the invariants proved earlier in the proof.
 
-    of_lemmas  whether they also satisfy the other goals and lemmas of the same line of the proof
+    of_lemmas  whether they also satisfy the other goals and lemmas of the same proof step
     """
 
     of_lemmas: bool = False

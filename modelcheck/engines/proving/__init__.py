@@ -1,10 +1,9 @@
 """Runs a proof or a bounded check: combines the solver with searches of finite instances.
 
-Start at `prove.py`, or at `bounded.py` for a bounded check. `lemmas/` infers lemmas, `rank.py`
-proves liveness, and `self_check.py` compares a finished proof with searches.
+Start at `decision.py`, which alone says when a proof is `proved`, with `non_vacuity.py` and
+`self_check.py`. `prove.py` and `table.py` choose what to try, and `lemmas/` infers lemmas.
+`explanation.py` and what it imports explain a failure. `bounded.py` runs a bounded check.
 
-A *line* of a proof is one entry of its `proof` block, such as `Safe by induction using Lemma`. Its
-*table* has a solver query for each *pair* of an action and a conjunct of a goal or lemma. These
-conjuncts are the lines of that goal or lemma. An *instance* is a `Proof` whose open sizes have
-values.
+The terms *proof step*, *conjunct*, *query* and *instance* are defined in `core/results/proof.py`.
+A *table* has the queries of one proof step, with what is known about each.
 """

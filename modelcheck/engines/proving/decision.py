@@ -24,10 +24,10 @@ from itertools import starmap
 from attrs import Factory, evolve
 
 from modelcheck.core.model.model import Invariant
-from modelcheck.core.model.proof import Argument, CheckModels, Goal
+from modelcheck.core.model.proof import CheckModels, Goal, ProofStep
 from modelcheck.core.model.rank import RankObligation
 from modelcheck.core.model.size_conditions import SizeCondition
-from modelcheck.core.results.proof import GoalResult, ProofResult, ProofVerdict, QueryResult
+from modelcheck.core.results.proof import ProofResult, ProofVerdict, QueryResult, StepResult
 from modelcheck.engines.proving.non_vacuity import live_instance
 from modelcheck.engines.proving.self_check import self_check
 from modelcheck.engines.solver import engine
@@ -129,9 +129,9 @@ class Obligations:
         self.proved.append(self._task.proved(query, answer))
         self._pending.discard(query)
         if derives:
-            conjunct = query.name, query.line
+            conjunct = query.name, query.conjunct
             self._derived_conjuncts.add(conjunct)
-            self._pending = {q for q in self._pending if (q.name, q.line) != conjunct}
+            self._pending = {q for q in self._pending if (q.name, q.conjunct) != conjunct}
 
 
 @define(eq=False)
@@ -150,19 +150,19 @@ class Decision:
     number: int = 0
     known: tuple[Invariant, ...] = ()
     inferred: tuple[Invariant, ...] = ()
-    _results: dict[int, GoalResult] = Factory(dict)
+    _results: dict[int, StepResult] = Factory(dict)
     _obligations: dict[int, Obligations] = Factory(dict)
     _assumed: dict[int, Obligations] = Factory(dict)
-    _built_in: list[GoalResult] | None = None
+    _built_in: list[StepResult] | None = None
     _alive: dict[str, int] | None = None
     _sizes: tuple[SizeCondition, ...] = ()
-    _initial_values: GoalResult | None = None
+    _initial_values: StepResult | None = None
     _has_begun_self_check: bool = False
     _is_concluded: bool = False
 
     @property
-    def _steps(self) -> tuple[Argument, ...]:
-        return (*self._task.proof.arguments, self._task.proof.runtime_errors)
+    def _steps(self) -> tuple[ProofStep, ...]:
+        return (*self._task.proof.steps, self._task.proof.runtime_errors)
 
     @property
     def assumes_an_open_step(self) -> bool:
@@ -214,7 +214,7 @@ class Decision:
         result = engine.try_induction(self._task, self._steps[self.number], assumed, solve)
         return result is not None and self._accept(result)
 
-    def confirm_inference(self, claimed: GoalResult) -> bool:
+    def confirm_inference(self, claimed: StepResult) -> bool:
         """Accept a result of inference if an induction with its lemma succeeds here too.
 
         That costs little, because the solver's memory has the answers.
@@ -225,12 +225,12 @@ class Decision:
         lemmas = () if claimed.lemma is None else (claimed.lemma,)
         goals = tuple(goal for goal in step.claims if goal not in (*assumed, *elected))
         task = evolve(self._task, certificate=None)  # inference has written these queries
-        if engine.try_induction(task, Argument(goals, lemmas, "induction"), assumed, ask) is None:
+        if engine.try_induction(task, ProofStep(goals, lemmas, "induction"), assumed, ask) is None:
             return False
         self.inferred = _with(self.inferred, lemmas)
         return self._accept(evolve(claimed, verdict=ProofVerdict.PROVED))
 
-    def _accept(self, result: GoalResult) -> bool:
+    def _accept(self, result: StepResult) -> bool:
         # An induction covers only the lemmas of a proof step `by rank`.
         assert not self._steps[self.number].rankings
         queries = (*self._earlier_queries(), *result.queries)
@@ -258,9 +258,9 @@ class Decision:
                 failed = unsupported.reason
             queries += tuple(starmap(self._task.proved, prover.proved()))
             if failed is not None:
-                self._results[self.number] = GoalResult(step, ProofVerdict.UNKNOWN, queries)
+                self._results[self.number] = StepResult(step, ProofVerdict.UNKNOWN, queries)
                 return prover, failed
-        self._results[self.number] = GoalResult(step, ProofVerdict.PROVED, queries)
+        self._results[self.number] = StepResult(step, ProofVerdict.PROVED, queries)
         return None
 
     def advance(self, *, assume_open: bool) -> None:
@@ -285,24 +285,24 @@ class Decision:
             return False
         if self._task.options.self_check:
             self._has_begun_self_check = True
-            built_in = [name for result in self._built_in or () for name in result.argument.names]
+            built_in = [name for result in self._built_in or () for name in result.proof_step.names]
             self_check(self._task, self._alive, check_models, built_in)
         # The self-check ends early at the deadline.
         self._is_concluded = not self._task.options.deadline.has_expired
         return True
 
-    def _result_of(self, number: int) -> GoalResult:
+    def _result_of(self, number: int) -> StepResult:
         step = self._steps[number]
-        untried = GoalResult(step, ProofVerdict.UNKNOWN, ())
+        untried = StepResult(step, ProofVerdict.UNKNOWN, ())
         initial_values = self._initial_values or untried
         if number == len(self._steps) - 1 and not initial_values.is_proved:
             return initial_values
         obligations = self._obligations.get(number)
         if obligations is not None and obligations.is_proved and not step.rankings:
-            return GoalResult(step, ProofVerdict.PROVED, tuple(obligations.proved))
+            return StepResult(step, ProofVerdict.PROVED, tuple(obligations.proved))
         return self._results.get(number, untried)
 
-    def step_results(self) -> Iterator[GoalResult]:
+    def step_results(self) -> Iterator[StepResult]:
         """Yield the result of each proof step, as if runtime errors were ruled out."""
         is_conditional = False
         for number in range(len(self._steps)):
@@ -313,7 +313,7 @@ class Decision:
             is_conditional |= number in self._assumed and not self._assumed[number].is_proved
 
     def result(
-        self, explain: Callable[[int, GoalResult], GoalResult], stopped: str | None
+        self, explain: Callable[[int, StepResult], StepResult], stopped: str | None
     ) -> ProofResult:
         """Return the result so far.
 
@@ -327,7 +327,7 @@ class Decision:
             results.append(decided if is_success else explained)
         *written, errors = results
         built_in = self._built_in or []
-        proved_steps = [result.argument for result in built_in]
+        proved_steps = [result.proof_step for result in built_in]
         tried = () if self._built_in is None else self._task.proof.module_lemmas
         if not errors.is_proved:  # the others cover only the steps that have no runtime error
             written = [*map(_conditional, written)]
@@ -342,7 +342,7 @@ class Decision:
             stopped=stopped,
             size_conditions=self._sizes,
             module_results=tuple(built_in),
-            unproved_module_lines=tuple(step for step in tried if step not in proved_steps),
+            unproved_module_steps=tuple(step for step in tried if step not in proved_steps),
         )
         if result.verdict is ProofVerdict.PROVED and not self._is_concluded:
             return evolve(result, stopped="the self-check has not been made")
@@ -355,5 +355,5 @@ def _with(known: tuple[Invariant, ...], proved: Iterable[Goal]) -> tuple[Invaria
     return (*known, *new)
 
 
-def _conditional(result: GoalResult) -> GoalResult:
+def _conditional(result: StepResult) -> StepResult:
     return evolve(result, verdict=ProofVerdict.CONDITIONAL) if result.is_proved else result

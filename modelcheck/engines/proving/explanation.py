@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterable, Mapping
 from attrs import Factory, evolve
 
 from modelcheck.core.model.rank import RankObligation
-from modelcheck.core.results.proof import GoalResult, ProofResult, ProofVerdict
+from modelcheck.core.results.proof import ProofResult, ProofVerdict, StepResult
 from modelcheck.engines.proving.decision import Decision
 from modelcheck.engines.proving.lemmas import suggest_lemma
 from modelcheck.engines.proving.rank import explained_failure
@@ -33,7 +33,7 @@ from modelcheck.support.lazy_attrs import define
 class Explanation:
     """All that is known about the proof steps that are not proved, by their numbers.
 
-    solver_work  that of each call of Z3 so far, in Z3's units
+    solver_work  the work that each call of Z3 has taken so far, in Z3's units
     failures     the results of other methods than induction, and of a table with a suggestion
     """
 
@@ -42,7 +42,7 @@ class Explanation:
     violations: Violations
     solver_work: list[int]
     tables: dict[int, Table] = Factory(dict)
-    failures: dict[int, GoalResult] = Factory(dict)
+    failures: dict[int, StepResult] = Factory(dict)
     started: float = Factory(time.monotonic)
 
     def result(self, stopped: str | None = None) -> ProofResult:
@@ -51,22 +51,28 @@ class Explanation:
         seconds = time.monotonic() - self.started
         return evolve(result, seconds=seconds, searched=tuple(self.violations.searched))
 
-    def _explained(self, number: int, result: GoalResult) -> GoalResult:
+    def _explained(self, number: int, result: StepResult) -> StepResult:
         """Add to a result its counterexamples, and the runs that violate it, goals first."""
         table = self.tables.get(number)
         if result.verdict is ProofVerdict.UNKNOWN:
             result = self.failures.get(number) or (result if table is None else table.result())
         # The induction lacks the lemmas of earlier proof steps, which report their own runs.
-        claims = (result if table is None else table.obligations.induction).argument.claims
-        found = sorted(self.violations.found.values(), key=lambda run: run.line)
+        claims = (result if table is None else table.obligations.induction).proof_step.claims
+        found = sorted(self.violations.found.values(), key=lambda run: run.conjunct)
         runs = [run for claim in claims for run in found if run.name == claim.name]
         if not runs:
             return result
         # A run replaces the counterexamples to induction of the same conjunct.
-        steps = (s for s in result.counterexamples if (s.name, s.line) not in self.violations.found)
+        steps = (
+            s for s in result.counterexamples if (s.name, s.conjunct) not in self.violations.found
+        )
         counterexamples = (*runs, *steps)
-        return GoalResult(
-            result.argument, ProofVerdict.VIOLATED, result.queries, counterexamples, result.unasked
+        return StepResult(
+            result.proof_step,
+            ProofVerdict.VIOLATED,
+            result.queries,
+            counterexamples,
+            result.unasked,
         )
 
     def check_agreement(self) -> None:
@@ -81,7 +87,7 @@ class Explanation:
         result = list(self.decision.step_results())[self.decision.number]
         self.failures[self.decision.number] = explained_failure(result, prover, failed)
 
-    def explain_inference(self, result: GoalResult, violated_at: Mapping[str, int] | None) -> None:
+    def explain_inference(self, result: StepResult, violated_at: Mapping[str, int] | None) -> None:
         """Look for a false goal, which spares the later proof steps their searches for lemmas.
 
         violated_at  the sizes at which inference has seen a run violate a claim, if it has
@@ -99,7 +105,7 @@ class Explanation:
                 early(self.result())
             for table in tables:
                 table.go_on(SolverEffort.REST)
-        if not tables and all(map(_is_settled, self.result().lines)):
+        if not tables and all(map(_is_settled, self.result().steps)):
             return
         self._search_small_instances()
         is_completed = self.task.options.suggest and not self.violations.found and self._suggest()
@@ -145,7 +151,7 @@ class Explanation:
         table = self.tables[number]
         known = table.obligations.induction.known
         work = sum(self.solver_work)
-        found, is_cut_off = suggest_lemma(self.task, table.argument, known, example, work)
+        found, is_cut_off = suggest_lemma(self.task, table.proof_step, known, example, work)
         # The lemma's proof assumes what the proof step does, and that includes open ones.
         earlier = (table.obligations for at, table in self.tables.items() if at < number)
         if found is not None and not all(obligations.is_proved for obligations in earlier):
@@ -156,6 +162,6 @@ class Explanation:
         return found is not None and found.proves
 
 
-def _is_settled(result: GoalResult) -> bool:
+def _is_settled(result: StepResult) -> bool:
     """Return true if searches can add nothing to a proof step. One `by rank` makes its own."""
-    return result.verdict is not ProofVerdict.UNKNOWN or bool(result.argument.rankings)
+    return result.verdict is not ProofVerdict.UNKNOWN or bool(result.proof_step.rankings)

@@ -45,4 +45,4 @@ class StrategyHints:
 
 
 def _label(query: Query) -> str:
-    return f"{query.about}: {query.name} {query.line}"
+    return f"{query.about}: {query.name} {query.conjunct}"

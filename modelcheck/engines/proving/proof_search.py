@@ -168,9 +168,9 @@ def as_counterexample(
     prop = model.property(result.name)
     assert isinstance(prop, Invariant | StepProperty | Liveness)
     parts = prop.obligations if isinstance(prop, Liveness) else prop.parts
-    line = next((i for i, part in enumerate(parts) if part is result.part), 0)
+    conjunct = next((i for i, part in enumerate(parts) if part is result.part), 0)
     counterexample = Counterexample(
-        instance, model, result.trace, result.name, line, initial=True, reach=Reach.REACHABLE
+        instance, model, result.trace, result.name, conjunct, initial=True, reach=Reach.REACHABLE
     )
     return evolve(counterexample, result=result) if isinstance(prop, Liveness) else counterexample
 

@@ -20,7 +20,7 @@ from ctypes import ArgumentError
 from attrs import evolve
 
 from modelcheck.core.model.model import Invariant
-from modelcheck.core.model.proof import Argument, CheckModels, CheckScope, Instances, Proof
+from modelcheck.core.model.proof import CheckModels, CheckScope, Instances, Proof, ProofStep
 from modelcheck.core.results.proof import Interrupted, ProofResult
 from modelcheck.engines.proving.decision import Decision
 from modelcheck.engines.proving.explanation import Explanation
@@ -103,7 +103,7 @@ class _Run:
         # If a check expects a goal to fail, a search may end the proof before the solver starts.
         self.explanation.violations.search_expected()
         self.decision.find_live_instance()
-        for step in self.task.proof.arguments:
+        for step in self.task.proof.steps:
             self.task.options.check_time()
             if step.method == "inference":
                 self._try_inference(step)
@@ -117,14 +117,14 @@ class _Run:
         self.task.options.check_time()
         self.explanation.check_agreement()
 
-    def _try_induction(self, step: Argument) -> None:
+    def _try_induction(self, step: ProofStep) -> None:
         self.decision.prove_built_in_lemmas()
         table = self._fill_table(step)
         may_rank = step.rankings and self._assumptions_are_proved() and table.obligations.is_proved
         if may_rank and (failure := self.decision.prove_rankings()) is not None:
             self.explanation.explain_ranking(*failure)
 
-    def _fill_table(self, step: Argument) -> Table:
+    def _fill_table(self, step: ProofStep) -> Table:
         """Create the table of the current proof step, and ask each query with little work."""
         violations = self.explanation.violations
         table = Table(self.task, step, self.decision.obligations(), violations, self.hints)
@@ -151,7 +151,7 @@ class _Run:
         self._retry_open_queries()
         return not self.decision.assumes_an_open_step
 
-    def _try_inference(self, step: Argument) -> None:
+    def _try_inference(self, step: ProofStep) -> None:
         if not self._assumptions_are_proved() or self._is_proved_without_inference():
             return
         assumed = (*self.decision.known, *self.decision.inferred)
@@ -171,7 +171,7 @@ class _Run:
 
     def _rule_out_runtime_errors(self) -> None:
         decision = self.decision
-        written = self.task.proof.arguments
+        written = self.task.proof.steps
         # Lemmas are inferred here only if the file asks for that in some other proof step.
         may_infer = any(s.method == "inference" for s in written) and self._assumptions_are_proved()
         invariants = (c for step in written for c in step.claims if isinstance(c, Invariant))

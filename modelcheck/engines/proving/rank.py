@@ -13,7 +13,7 @@ from attrs import evolve
 
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.rank import RankObligation
-from modelcheck.core.results.proof import Counterexample, GoalResult, ProofVerdict, Reach
+from modelcheck.core.results.proof import Counterexample, ProofVerdict, Reach, StepResult
 from modelcheck.core.results.trace import Step, Trace
 from modelcheck.engines.proving.proof_search import (
     as_counterexample,
@@ -38,8 +38,8 @@ _REFERENCE_STATES = 3_000
 
 
 def explained_failure(
-    result: GoalResult, prover: Prover, failed: RankObligation | str
-) -> GoalResult:
+    result: StepResult, prover: Prover, failed: RankObligation | str
+) -> StepResult:
     """Add to the result of a proof step a run that violates its goal, or else a counterexample.
 
     failed  the condition that is not proved, or a message if the solver could not be asked
@@ -67,7 +67,7 @@ def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
 # --- a condition that fails --------------------------------------------------------------
 
 
-def _explained(result: GoalResult, prover: Prover, failed: RankObligation | str) -> GoalResult:
+def _explained(result: StepResult, prover: Prover, failed: RankObligation | str) -> StepResult:
     """Add to the result why the proof has failed, with a counterexample if one is found."""
     if isinstance(failed, str):
         return evolve(result, verdict=ProofVerdict.UNKNOWN, reason=failed)
@@ -104,8 +104,10 @@ def _confirmed(
     state = example.state
     deadline = prover.task.options.deadline
     breach = checker.breach(condition, state)
-    lines = (line for invariant in example.assumed for line in invariant.parts)
-    assert all(semantics.evaluate(line, state) for line in lines), "a lemma holds for the solver"
+    conjuncts = (conjunct for invariant in example.assumed for conjunct in invariant.parts)
+    assert all(semantics.evaluate(conjunct, state) for conjunct in conjuncts), (
+        "a lemma holds for the solver"
+    )
     assert breach is not None, f"the rank of `{ranking.name}` fails for the solver only"
     run = explore(semantics, Limits(states=_REFERENCE_STATES), lambda _: False, deadline=deadline)
     # `capacities` are bounds that only this instance has, so they may hide reachable states.
@@ -131,7 +133,7 @@ def _confirmed(
         instance.model,
         trace,
         ranking.name,
-        ranking.line,
+        ranking.conjunct,
         initial=False,
         reach=reach,
         witness=path and _ended(path, breach),

@@ -1,8 +1,8 @@
 """Cuts a counterexample to induction down to the variables that matter.
 
 The solver gives every variable some value, and most of them are noise. A variable matters if the
-broken line reads it, or if another value of it disables the step or changes what the step does to
-the line. This is finer than the static slice, which has all that a module's guards read.
+broken conjunct reads it, or if another value of it disables the step or changes what the step does
+to the conjunct. This is finer than the static slice, which has all that a module's guards read.
 """
 
 from __future__ import annotations
@@ -31,23 +31,26 @@ def variables_that_matter(counterexample: Counterexample) -> tuple[Variable, ...
     """Return the variables that explain a counterexample to induction; () if it needs all."""
     if len(counterexample.trace.steps) != 1:
         return ()
-    line = None if counterexample.failure else counterexample.part
+    conjunct = None if counterexample.failure else counterexample.part
     return variables_of_step(
-        counterexample.model, counterexample.trace.states[0], counterexample.trace.steps[0], line
+        counterexample.model,
+        counterexample.trace.states[0],
+        counterexample.trace.steps[0],
+        conjunct,
     )
 
 
 def variables_of_step(
-    model: Model, before: State, step: Step, line: object, reachable: Iterable[State] = ()
+    model: Model, before: State, step: Step, conjunct: object, reachable: Iterable[State] = ()
 ) -> tuple[Variable, ...]:
-    """Return the variables that a line reads, and those that decide what the step does to them.
+    """Return the variables that a conjunct reads, and those that decide what the step does to them.
 
     reachable  some states, whose values are tried besides initial and random ones
 
     Cost: the interpreter takes the step about ten times for each variable that its action reads.
     """
     semantics = Semantics(model)
-    read = sorted(positions_read(line))
+    read = sorted(positions_read(conjunct))
     select = selector(step.action, step.arguments)
 
     def effect(state: State) -> object:

@@ -40,12 +40,12 @@ BUDGET = Limits(states=10_000)
 
 
 def self_check(
-    task: Task, alive: Mapping[str, int], check_models: CheckModels, module_lemmas: Sequence[str]
+    task: Task, alive: Mapping[str, int], check_models: CheckModels, built_in: Sequence[str]
 ) -> None:
-    """Raise Disagreement if a small instance contradicts a proof whose lines all went through.
+    """Raise Disagreement if a small instance contradicts a proof whose steps all went through.
 
-    alive          the sizes of an instance that is known to have an initial state
-    module_lemmas  the names of those that were proved although no line names them
+    alive     the sizes of an instance that is known to have an initial state
+    built_in  the names of the proved lemmas of modules and limits, which no proof step names
 
     Cost: one short query, and searches of the smallest instance, of the one of size 2, and of one
     with three members. Returns early at the deadline of the options.
@@ -65,7 +65,7 @@ def self_check(
     is_repeated = subject in memory.done
     larger = () if is_repeated else _with_three_members(task, smallest)
     for sizes, instance in smallest[-1:] if is_repeated else chain(smallest, larger):
-        claims = [*_claim_names(instance), *module_lemmas]
+        claims = [*_claim_names(instance), *built_in]
         if is_repeated:
             lemmas = [name for name in claims if is_lemma(instance.model.property(name))]
             # With None for the limits, only the reference engine searches.
@@ -158,8 +158,8 @@ def _with_three_members(
 def _claim_names(instance: Proof) -> list[str]:
     """The names of all goals and lemmas."""
     names: list[str] = []
-    for argument in instance.arguments:
-        names += [*argument.names, *(lemma.name for lemma in argument.lemmas)]
+    for step in instance.steps:
+        names += [*step.names, *(lemma.name for lemma in step.lemmas)]
     return list(dict.fromkeys(names))
 
 

@@ -38,7 +38,7 @@ def replayed(proof: Proof, example: Example) -> Counterexample:
         example.proof.model,
         Trace(example.states, steps),
         example.name,
-        example.line,
+        example.conjunct,
         initial=example.initial,
         reach=Reach.REACHABLE if example.initial else Reach.UNKNOWN,
     )
@@ -62,8 +62,8 @@ def _with_violation(
         assert last.after is not None
         trace = Trace((*trace.states, last.after), (*trace.steps, last.step))
     prop = semantics.model.property(example.name)
-    line = first_false_line(semantics, prop, trace.states, last)
-    if line is None or line > example.line:
+    conjunct = first_false_conjunct(semantics, prop, trace.states, last)
+    if conjunct is None or conjunct > example.conjunct:
         raise Disagreement(f"`{example.name}` is violated for the solver only")
     return evolve(start, trace=trace)
 
@@ -117,10 +117,10 @@ def _last_step(semantics: Semantics, example: Example) -> ActionInstance:
     raise Disagreement(f"`{example.action}` is possible for the solver only")
 
 
-def first_false_line(
+def first_false_conjunct(
     semantics: Semantics, prop: Property, states: Sequence[State], last: ActionInstance | None
 ) -> int | None:
-    """Return the index of a property's first line that fails in the last state or step, if any."""
+    """Return the index of the first conjunct that fails in the last state or step, if any."""
     assert isinstance(prop, Invariant | StepProperty)
     frames = [Frame(states[-1], {})]
     if isinstance(prop, StepProperty):

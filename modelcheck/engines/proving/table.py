@@ -2,12 +2,12 @@
 
 Only `Obligations` (`decision.py`) can record that a query is proved.
 
-There is a query for each line (conjunct) of a goal or lemma, in the initial states and for each
+There is a query for each conjunct of a goal or lemma, in the initial states and for each
 action. One that is not proved is *open*. An open query may also be:
 
     refuted  the solver has a counterexample for any size, which may be spurious
     broken   a finite instance has a counterexample to induction, which may be unreachable
-    false    a run from an initial state violates its line
+    false    a run from an initial state violates its conjunct
 
 The solver proves a true query quickly or not at all, and seldom shows that one is false. A small
 instance shows that at once. So the work is done in rounds, and the table is reported as soon
@@ -34,9 +34,9 @@ from math import inf
 from attrs import Factory, evolve, field
 
 from modelcheck.core.model.model import Invariant
-from modelcheck.core.model.proof import Argument
+from modelcheck.core.model.proof import ProofStep
 from modelcheck.core.model.terms import Term
-from modelcheck.core.results.proof import Counterexample, GoalResult, ProofVerdict, QueryResult
+from modelcheck.core.results.proof import Counterexample, ProofVerdict, QueryResult, StepResult
 from modelcheck.core.results.query_subject import BaseCase, InductiveStep, Subject
 from modelcheck.engines.proving.decision import Obligations
 from modelcheck.engines.proving.hints import StrategyHints
@@ -53,7 +53,7 @@ from modelcheck.engines.solver.counterexample import (
 from modelcheck.engines.solver.engine import open_result
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.needed_lines import reduced
+from modelcheck.engines.solver.needed_conjuncts import reduced
 from modelcheck.engines.solver.queries import (
     STALLED,
     TIME_UP,
@@ -70,23 +70,23 @@ _GLANCE_WORK = BRIEF_WORK // 15
 """The work for small instances before the solver gets more: all of them only in a small model."""
 
 _SHORTCUT_WORK = 300_000
-"""Z3's work for an early attempt to derive a line of a `lemma` from earlier proof lines."""
+"""Z3's work for an early attempt to derive a conjunct of a `lemma` from earlier proof steps."""
 
 _SHORT_TRY = "the solver has had only a short try"
 
 
 @define(eq=False)
 class Table:
-    """The queries of one line of a proof, with what is known about each at any time.
+    """The queries of one proof step, with what is known about each at any time.
 
     The rounds raise OutOfTime at the deadline, and pass on what `Violations` raises.
 
-    argument     the proof step as it is written. That of the induction lacks the known lemmas
+    proof_step   the proof step as it is written. That of the induction lacks the known lemmas
     broken       the open queries that have a counterexample to induction
     """
 
     task: Task
-    argument: Argument
+    proof_step: ProofStep
     obligations: Obligations
     violations: Violations
     hints: StrategyHints
@@ -99,7 +99,7 @@ class Table:
     _searched: set[Query] = field(factory=set, init=False)
     """The open queries for which the search of the small instances has found nothing."""
     _needs: dict[Query, tuple[Term, ...]] = field(factory=dict, init=False)
-    """For a query without an answer: the lines of invariants that prove it in finite instances."""
+    """For a query without an answer: the conjuncts from which it follows in finite instances."""
     _listed: Examples = field(init=False)
     """Finds counterexamples quickly, by giving large sets only a few elements."""
     _exact: Examples = field(init=False)
@@ -117,19 +117,19 @@ class Table:
 
     @property
     def fails(self) -> bool:
-        """True if the line is known not to go through, however much time the solver gets."""
+        """True if the proof step is known not to go through, however much time the solver gets."""
         return bool(self.broken) or any(map(self._is_false, self.open_queries))
 
-    def result(self) -> GoalResult:
+    def result(self) -> StepResult:
         """Return what is known so far about a proof step that is not proved."""
         if self._unsupported is not None:
-            return GoalResult(self.argument, ProofVerdict.UNKNOWN, (), reason=self._unsupported)
+            return StepResult(self.proof_step, ProofVerdict.UNKNOWN, (), reason=self._unsupported)
         steps = [met for query, (_, met) in self.broken.items() if not self._is_false(query)]
         verdict = ProofVerdict.NOT_INDUCTIVE if steps else ProofVerdict.UNKNOWN
         rest = (self._open_result(query, answer) for query, answer in self.open_queries.items())
         met = tuple(evolve(step, reach=self.violations.reach(step)) for step in steps)
         queries = (*self.obligations.proved, *rest)
-        return GoalResult(self.argument, verdict, queries, met, self._unasked())
+        return StepResult(self.proof_step, verdict, queries, met, self._unasked())
 
     def _open_result(self, query: Query, answer: Answer) -> QueryResult:
         # Before the round `REST`, the solver's reason would sound more final than it is.
@@ -153,7 +153,7 @@ class Table:
 
     def fill(self) -> None:
         """Ask every query with little work."""
-        goals = {goal.name for goal in self.argument.goals}
+        goals = {goal.name for goal in self.proof_step.goals}
         try:
             self._try_consequences()
             for is_goal, queries in groupby(self.obligations.queries(), lambda q: q.name in goals):
@@ -175,14 +175,14 @@ class Table:
         options = self._options_for(SolverEffort.LITTLE)
         if any(invariant.lemma for invariant in self._invariants(query.name)):
             options = evolve(options, work=_SHORTCUT_WORK)  # lemmas seldom follow from earlier ones
-        self._derive_from_known(query.name, {query.line}, options)
+        self._derive_from_known(query.name, {query.conjunct}, options)
         if query in self.open_queries and not self._is_proved_with(query, SolverEffort.LITTLE):
             self._derive(query.name, SolverEffort.LITTLE)
 
     def go_on(self, effort: SolverEffort, proof_fails: bool = False) -> None:
         """Do the round that has this effort, unless it is done.
 
-        proof_fails  whether another line is known to fail
+        proof_fails  whether another proof step is known to fail
         """
         if effort not in self._rounds:
             self._rounds.add(effort)
@@ -222,7 +222,7 @@ class Table:
         for query in self._undecided():
             if self._is_refuted(query):
                 self._find_example(query, inf)
-            elif not self._is_proved_with_needed_lines(query):
+            elif not self._is_proved_with_needed_conjuncts(query):
                 self._find_example(query, BRIEF_WORK)
         for query in self._unproved(self._unanswered(), self._options_for(SolverEffort.REST)):
             self.violations.search_briefly()  # this is how the solver answers for a false goal
@@ -236,17 +236,18 @@ class Table:
             self._derive(query.name, SolverEffort.ALL)
 
     def _try_consequences(self) -> None:
-        """Try briefly to derive each line from earlier proof lines, which saves its induction.
+        """Try briefly to derive each conjunct from earlier proof steps, which saves its induction.
 
         That seldom succeeds. So only the shared solver is asked, an invariant is given up at its
-        first line that does not follow, and a failure is not repeated after an edit of those lines.
+        first conjunct that does not follow, and a failure is not repeated after those steps are
+        edited.
         """
         memory = self.task.options.memory or Memory()
         premises = tuple(invariant.name for invariant in self.obligations.induction.known)
         options = evolve(self._options_for(SolverEffort.LEAST), threads=1)
         for invariant in self.obligations.induction.invariants:
             for query in self.obligations.consequences([invariant]):
-                # The last assertion says that the line fails, so it identifies the line's formula.
+                # The last assertion says that the conjunct fails, so it identifies the formula.
                 attempt = premises, memory.addresses(query.assertions[-1:])
                 if attempt in memory.done:
                     break
@@ -273,11 +274,11 @@ class Table:
                 if answer.status != "unsat":
                     yield query
 
-    def _is_proved_with_needed_lines(self, query: Query) -> bool:
+    def _is_proved_with_needed_conjuncts(self, query: Query) -> bool:
         """Ask a query with only the hypotheses that finite instances need."""
         if (smaller := reduced(query, self._listed, self.task.options)) is None:
             return False
-        self._needs[query] = smaller.lines
+        self._needs[query] = smaller.conjuncts
         options = evolve(self.task.options, effort=SolverEffort.BOUNDED)
         self.obligations.ask_without(query, smaller.left_out, options)
         return not self.obligations.is_pending(query)
@@ -293,7 +294,7 @@ class Table:
         return [claim for claim in self.obligations.induction.invariants if claim.name == name]
 
     def _derive(self, name: str, effort: SolverEffort) -> None:
-        """Try to derive the undecided lines of an invariant from other invariants."""
+        """Try to derive the undecided conjuncts of an invariant from other invariants."""
         own = [query for query in self.open_queries if query.name == name]
         if (name, effort) in self._tried or any(q in self.broken or self._is_false(q) for q in own):
             return
@@ -302,15 +303,15 @@ class Table:
         if effort is SolverEffort.REST:
             # The first strategies may not have been tried on these queries.
             options = evolve(options, effort=SolverEffort.USUAL)
-        self._derive_from_known(name, {query.line for query in own}, options)
+        self._derive_from_known(name, {query.conjunct for query in own}, options)
         if any(query in self.open_queries for query in own):
             for query, answer in self.obligations.derive(name, options):
                 self.hints.record(query, answer)
 
-    def _derive_from_known(self, name: str, lines: set[int], options: ProofOptions) -> None:
-        """Try to derive these lines of an invariant from earlier proof lines."""
+    def _derive_from_known(self, name: str, conjuncts: set[int], options: ProofOptions) -> None:
+        """Try to derive these conjuncts of an invariant from earlier proof steps."""
         every = self.obligations.consequences(self._invariants(name))
-        queries = (query for query in every if query.line in lines)
+        queries = (query for query in every if query.conjunct in conjuncts)
         for query, answer in self.obligations.ask(queries, options):
             if answer.status == "unsat":
                 self.hints.record(query, answer)
@@ -322,7 +323,7 @@ class Table:
         self.task.on_progress(f"looking for a counterexample to {query.name} ({query.about})")
         try:
             return self._record(query, self._listed.small(query, self.task.options, work))
-        except Disagreement:  # a listed set may be too short for a value that a line computes
+        except Disagreement:  # a listed set may be too short for a value that a conjunct computes
             return False
 
     def _find_example(self, query: Query, work: float) -> bool:
@@ -335,7 +336,7 @@ class Table:
         if example is None:
             return False
         confirmed = replayed(self.task.proof, example)
-        # An example that begins in an initial state is a real run, so its line is false.
+        # An example that begins in an initial state is a real run, so its conjunct is false.
         if confirmed.initial:
             self.violations.add([confirmed])
         else:
@@ -356,7 +357,7 @@ class Table:
         return self.open_queries[query].status == "sat"
 
     def _is_false(self, query: Query) -> bool:
-        return (query.name, query.line) in self.violations.found
+        return (query.name, query.conjunct) in self.violations.found
 
     def _undecided(self) -> Iterator[Query]:
         """Yield the open queries that have no counterexample by the time that it is their turn."""

@@ -1,16 +1,16 @@
 """Searches finite instances of a proof for runs that violate its goals and lemmas.
 
-The solver can only say that a line is not inductive. A search says whether it is false, which no
-further lemma would mend. Each search tests all goals, all lines of all lemmas and the absence of
-runtime errors at once, because compiling the model costs more than a small search.
+The solver can only say that a conjunct is not inductive. A search says whether it is false, which
+no further lemma would mend. Each search tests all goals, all conjuncts of all lemmas and the
+absence of runtime errors at once, because compiling the model costs more than a small search.
 
 A check contributes nothing but its sizes and fault budgets. What is searched is an instance of the
 proof itself, with its options, axioms and limits, and budgets are only ever lowered. So every run
 that the search finds is a run that the proof claims to cover.
 
-For example, a proof of the goal `Safe` with a lemma `Inv` of two lines searches `Node = 2` for
+For example, a proof of the goal `Safe` with a lemma `Inv` of two conjuncts searches `Node = 2` for
 violations of `Safe`, `Inv#0` and `Inv#1`. A run that violates the last becomes `found["Inv", 1]`,
-and later searches leave that line out.
+and later searches leave that conjunct out.
 """
 
 from __future__ import annotations
@@ -47,8 +47,8 @@ _FIRST = Limits(states=30_000, seconds=LIMITS.seconds)
 
 _Sizes = Mapping[str, int]
 _Budgets = Mapping[str, int | None]
-_Lines = Mapping[str, tuple[str, int | None]]
-"""For each property of a search: the goal or lemma that it tests, and which line, if only one."""
+_Conjuncts = Mapping[str, tuple[str, int | None]]
+"""For each property of a search: the goal or lemma that it tests, and its conjunct or None."""
 
 
 class FalseGoal(Exception):
@@ -66,7 +66,7 @@ class Violations:
     fails. `search_instances` and `search_checks` cost more, and explain a proof that has failed.
 
     checks    the sizes and budgets of the file's checks, the most promising first
-    found     a run for each false line, by the name of its goal or lemma and its index
+    found     a run for each false conjunct, by the name of its goal or lemma and its index
     searched  the instances in which all goals and lemmas were tested
     """
 
@@ -82,16 +82,16 @@ class Violations:
         return {name for name, _ in self.found}
 
     def add(self, runs: Iterable[Counterexample]) -> None:
-        """Record runs from initial states. For each line, the first one is kept."""
+        """Record runs from initial states. For each conjunct, the first one is kept."""
         for run in runs:
-            self.found.setdefault((run.name, run.line), run)
+            self.found.setdefault((run.name, run.conjunct), run)
         if self.task.options.suggest and self._false_names.intersection(self.task.proof.goal_names):
             raise FalseGoal
 
     def reach(self, step: Counterexample) -> Reach:
-        """Say whether a counterexample to induction, about a line that is not false, is reachable.
+        """Say whether a counterexample to induction is reachable. Its conjunct is not false.
 
-        If it were, a complete search of its instance would have found the line false.
+        If it were, a complete search of its instance would have found the conjunct false.
         """
         is_excluded = any(s.complete and s.instance == step.instance for s in self.searched)
         return Reach.NOT_IN_SCOPE if is_excluded else Reach.UNKNOWN
@@ -186,8 +186,8 @@ class Violations:
             return bool(interruptions)
 
         model = model_to_search(instance, budgets)
-        tested, lines = self._by_line(model, only)
-        names = [*lines] if only else [*lines, NO_RUNTIME_ERRORS.name]
+        tested, conjuncts = self._by_conjunct(model, only)
+        names = [*conjuncts] if only else [*conjuncts, NO_RUNTIME_ERRORS.name]
         symmetry = not instance.sampled
         outcome = search_model(tested, names, self.task.options, limits, advance, symmetry=symmetry)
         if outcome is not None and outcome.stats.distinct and not only:
@@ -204,36 +204,36 @@ class Violations:
                 self._finished.append(key)
         try:
             if outcome is not None:
-                self.add(_runs(shown_sizes, model, outcome, names, lines, self._false_names))
+                self.add(_runs(shown_sizes, model, outcome, names, conjuncts, self._false_names))
         finally:
             if interruptions:
                 raise interruptions[0]
         return outcome
 
-    def _by_line(self, model: Model, only: Sequence[str]) -> tuple[Model, _Lines]:
-        """Make each line of a lemma a property, because a search reports one run for each.
+    def _by_conjunct(self, model: Model, only: Sequence[str]) -> tuple[Model, _Conjuncts]:
+        """Make each conjunct of a lemma a property, because a search reports one run for each.
 
         Returns the model to search, and what its properties stand for. A goal stays whole, and a
-        line that is known to be false is left out.
+        conjunct that is known to be false is left out.
         """
-        claims = (claim.name for line in self.task.proof.arguments for claim in line.claims)
+        claims = (claim.name for step in self.task.proof.steps for claim in step.claims)
         properties: list[Invariant | StepProperty] = []
-        lines: dict[str, tuple[str, int | None]] = {}
+        conjuncts: dict[str, tuple[str, int | None]] = {}
         for name in only or dict.fromkeys(claims):
             claim = model.property(name)
             assert isinstance(claim, Invariant | StepProperty)
             if name in self.task.proof.goal_names:
                 properties.append(claim)
-                lines[name] = name, None
+                conjuncts[name] = name, None
                 continue
             for index, part in enumerate(claim.parts):
                 if (name, index) not in self.found:
                     properties.append(evolve(claim, name=f"{name}#{index}", parts=(part,)))
-                    lines[properties[-1].name] = name, index
+                    conjuncts[properties[-1].name] = name, index
         # A `Claim` is something else: a property such as `linearizable`. It stays because the state
         # has a history of calls only with it.
         of_history = (prop for prop in model.properties if isinstance(prop, Claim))
-        return evolve(model, properties=(*properties, *of_history)), lines
+        return evolve(model, properties=(*properties, *of_history)), conjuncts
 
 
 def _runs(
@@ -241,26 +241,28 @@ def _runs(
     model: Model,
     outcome: Outcome,
     names: Sequence[str],
-    lines: _Lines,
+    conjuncts: _Conjuncts,
     false: set[str],
 ) -> Iterator[Counterexample]:
     """Yield the violations of an outcome, in terms of the model whose lemmas are not split.
 
-    false  the goals and lemmas that have a false line; this function adds to them
+    false  the goals and lemmas that have a false conjunct; this function adds to them
     """
     for result in filter(None, (first_finding(outcome, [name]) for name in names)):
         run = as_counterexample(shown_sizes, outcome.check.model, result)
-        name, line = lines.get(run.name, (run.name, None))
+        name, conjunct = conjuncts.get(run.name, (run.name, None))
         false.add(name)
-        yield evolve(run, model=model, name=name, line=run.line if line is None else line)
+        yield evolve(
+            run, model=model, name=name, conjunct=run.conjunct if conjunct is None else conjunct
+        )
     # A goal or lemma also fails where it cannot be evaluated, as `first(log)` for an empty log. The
     # search reports that as a runtime error whose `reason` names the property.
     for error in (outcome[kind] for kind in ERROR_KINDS):
-        if not isinstance(error.reason, Where) or error.reason.name not in lines:
+        if not isinstance(error.reason, Where) or error.reason.name not in conjuncts:
             continue
-        name, line = lines[error.reason.name]
-        # A line may rely on the lines above it to be defined. An inferred bound exists only in this
-        # instance, so to exceed one is no error of the protocol.
+        name, conjunct = conjuncts[error.reason.name]
+        # A conjunct may rely on the conjuncts above it to be defined. An inferred bound exists only
+        # in this instance, so to exceed one is no error of the protocol.
         is_real = name not in false and error.failure and not error.failure.exceeds_inferred_bound
         if is_real and error.trace is not None:
             met = Counterexample(
@@ -268,7 +270,7 @@ def _runs(
                 model,
                 error.trace,
                 name,
-                line or 0,
+                conjunct or 0,
                 initial=True,
                 reach=Reach.REACHABLE,
             )

@@ -3,8 +3,7 @@
 `formulas/` encodes a model. `induction.py`, `bounded.py` and `rank/` build queries from that, and
 `queries.py` asks them. `counterexample.py` repeats a failed query in finite instances.
 
-    argument  one entry of a `proof` block, such as `Safe by induction using Lemma`
-    line      one conjunct of a goal or lemma
-    open      a sort or parameter for all of whose values the proof is to hold. The model has an
-              open set or map as a variable that never changes
+`core/results/proof.py` defines *proof step*, *conjunct* and *query*. A sort or parameter is *open*
+if the proof is to hold for all its values. The model has an open set or map as a variable that
+never changes.
 """

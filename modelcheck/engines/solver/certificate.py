@@ -38,7 +38,9 @@ class Certificate:
 
     def add(self, query: Query, answer: Literal["unsat", "sat"]) -> None:
         """Write one query as an SMT-LIB file with its expected answer. Raises OSError."""
-        words = f"{query.about} {query.name} {query.line + 1}" if query.name else str(query.about)
+        words = (
+            f"{query.about} {query.name} {query.conjunct + 1}" if query.name else str(query.about)
+        )
         name = f"{len(self.files) + 1:03}-{_plain(words)}.smt2"
         text = f"; {words}\n(set-logic ALL)\n(set-info :status {answer})\n{_body(query)}"
         self._write(name, text)
@@ -47,7 +49,7 @@ class Certificate:
                 "file": name,
                 "about": str(query.about),
                 "name": query.name,
-                "line": query.line + 1,
+                "line": query.conjunct + 1,
                 "answer": answer,
                 "quantifiers": has_quantifier(query.assertions),
             }

@@ -75,15 +75,16 @@ class Example:
 
     sizes   the sizes and values of the generalised sorts and parameters
     proof   the instance
-    states  consecutive states, up to the one that violates the line or starts the violating step
+    states  consecutive states, up to the one that violates the conjunct or starts the violating
+            step
     initial  whether the first of them is an initial state, so that they are a run
-    action  the action whose step violates the line; None if the last state violates it
+    action  the action whose step violates the conjunct; None if the last state violates it
     """
 
     sizes: tuple[tuple[str, int], ...]
     proof: Proof
     name: str
-    line: int
+    conjunct: int
     states: tuple[State, ...]
     initial: bool
     action: str | None = None
@@ -224,14 +225,14 @@ class Examples:
     def situations(
         self, query: Query, options: ProofOptions, work: float
     ) -> Iterator[tuple[tuple[Term, ...], Situation]]:
-        """Yield the `assumed_lines` and the query of each instance that the work suffices for."""
+        """Yield the `assumed_conjuncts` and the query of each instance while the work lasts."""
         proof = self.induction.proof
         self._work_left = work
         for _, instance in _sized(proof, self.instances, _wanted(proof)):
             if self._work_left <= 0 or options.deadline.has_expired:
                 return
             if (situation := self._situation(instance, query, options)) is not None:
-                yield self._finite[id(instance)].assumed_lines, situation
+                yield self._finite[id(instance)].assumed_conjuncts, situation
 
     def _first(
         self,
@@ -268,8 +269,8 @@ class Examples:
     ) -> Example | None:
         """Ask a query again in one finite instance, and decode a small counterexample.
 
-        None proves nothing: it is also the result if the pair was tried before, if the instance
-        cannot be encoded, or if a limit is reached.
+        None proves nothing: it is also the result if the query was tried there before, if the
+        instance cannot be encoded, or if a limit is reached.
         """
         if (query, id(instance)) in self._tried:
             return None
@@ -297,7 +298,7 @@ class Examples:
         limit = WorkLimit(options.deadline.within(options.seconds).is_over, allowed)
         situation = None
         with suppress(Unsupported, OutOfTime), limit.applied():
-            situation = induction.situation_of(query.about, query.name, query.line)
+            situation = induction.situation_of(query.about, query.name, query.conjunct)
             self._finite[id(instance)] = induction
         self._work_left -= allowed - limit.work
         return situation
@@ -319,11 +320,9 @@ def _finite_induction(general: Induction, instance: Proof, slots: int | None) ->
             for goal in goals
         )
 
-    argument = general.argument
-    argument = evolve(
-        argument, goals=in_instance(argument.goals), lemmas=in_instance(argument.lemmas)
-    )
-    return Induction(instance, argument, in_instance(general.known), strict=True, slots=slots)
+    step = general.proof_step
+    step = evolve(step, goals=in_instance(step.goals), lemmas=in_instance(step.lemmas))
+    return Induction(instance, step, in_instance(general.known), strict=True, slots=slots)
 
 
 def _decoded(
@@ -334,7 +333,7 @@ def _decoded(
     model = instance.model
     states = tuple(decoder.state(model, state) for state in situation.states)
     initial = not isinstance(query.about, InductiveStep)
-    found = Example(tuple(sizes.items()), instance, query.name, query.line, states, initial)
+    found = Example(tuple(sizes.items()), instance, query.name, query.conjunct, states, initial)
     for condition, step in situation.ends:
         if decoder.truth(condition):
             if query.name == NO_RUNTIME_ERRORS.name:  # it may fail before all arguments are chosen

@@ -1,8 +1,8 @@
-"""Encodes each step and each line of a model once, and assembles queries from these pieces.
+"""Encodes each step and each conjunct of a model once, and assembles queries from these pieces.
 
 A piece is stored under a digest of the code that it encodes, which leaves out comments and source
-positions. So all lines of a proof share it, and so do the rounds of `prove --watch` unless an edit
-has changed that code. Each piece keeps its own axioms about finite sets, and a query gets only
+positions. So all conjuncts of a proof share it, and so do the rounds of `prove --watch` unless an
+edit has changed that code. Each piece keeps its own axioms about finite sets, and a query gets only
 those of the pieces that it uses.
 """
 
@@ -91,11 +91,11 @@ class Encoding:
             # none.
             self._pieces = memory.latest(("pieces", model.name, proof.name), context, dict)
 
-    def reads(self, line: Term) -> set[int]:
-        """Return the positions of the variables that a line reads, also through `let`s."""
-        if id(line) not in self._reads:
-            self._reads[id(line)] = positions_read(line), line
-        return self._reads[id(line)][0]
+    def reads(self, conjunct: Term) -> set[int]:
+        """Return the positions of the variables that a conjunct reads, also through `let`s."""
+        if id(conjunct) not in self._reads:
+            self._reads[id(conjunct)] = positions_read(conjunct), conjunct
+        return self._reads[id(conjunct)][0]
 
     def piece(
         self, label: str, code: Hashable, build: Callable[[System], _T]
@@ -125,7 +125,7 @@ class Encoder:
     The methods that encode raise Unsupported. Each hypothesis should be an assertion of its own,
     so that `Memory` can tell which ones an answer rests on.
 
-    hypotheses  for each assertion that only assumes a line of an invariant: its index, and the line
+    hypotheses  for each assertion that only assumes a conjunct: its index, and the conjunct
     """
 
     encoding: Encoding
@@ -142,15 +142,17 @@ class Encoder:
         """Add assertions to the query."""
         self._assertions += [assertion for assertion in assertions if assertion is not True]
 
-    def add_hypothesis(self, line: Term, assertion: Expr) -> None:
-        """Add an assertion that says no more than that a line of an invariant holds somewhere."""
+    def add_hypothesis(self, conjunct: Term, assertion: Expr) -> None:
+        """Add an assertion that says only that a conjunct of an invariant holds in some state."""
         if assertion is not True:
-            self.hypotheses += ((len(self._assertions), line),)
+            self.hypotheses += ((len(self._assertions), conjunct),)
             self._assertions.append(assertion)
 
-    def query(self, about: Subject, name: str, line: int, violation: Expr) -> Query:
+    def query(self, about: Subject, name: str, conjunct: int, violation: Expr) -> Query:
         """Build the query whether the violation is possible together with the assertions."""
-        return build_query(about, name, line, [*self._assertions, *facts_of(self._sets), violation])
+        return build_query(
+            about, name, conjunct, [*self._assertions, *facts_of(self._sets), violation]
+        )
 
     def _piece(self, label: str, code: Hashable, build: Callable[[System], _T]) -> _T:
         value, sets = self.encoding.piece(label, code, build)
@@ -198,23 +200,23 @@ class Encoder:
         """Build the formula that the large sets and bags of a state are within their capacities."""
         return self._piece(f"{state.name} fits", None, lambda s: s.within_capacities(state.values))
 
-    def holds(self, line: Term, state: SymbolicState, assumed: bool = False) -> Expr:
-        """Build the formula that one line (conjunct) of an invariant is defined and true.
+    def holds(self, conjunct: Term, state: SymbolicState, assumed: bool = False) -> Expr:
+        """Build the formula that one conjunct of an invariant is defined and true.
 
         assumed  whether it is a hypothesis. An inexact formula is then weaker, and not stronger
         """
         label = f"{state.name} {'assumes' if assumed else 'has'} "
-        code = digest(line)
+        code = digest(conjunct)
         return self._piece(
             label + code[:12],
             (state.origin, code),
-            lambda system: system.holds((line,), state.values, assumed),
+            lambda system: system.holds((conjunct,), state.values, assumed),
         )
 
-    def assume(self, lines: Iterable[Term]) -> None:
-        """Assert lines of invariants in the last state."""
-        for line in lines:
-            self.add_hypothesis(line, self.holds(line, self.states[-1], assumed=True))
+    def assume(self, conjuncts: Iterable[Term]) -> None:
+        """Assert conjuncts of invariants in the last state."""
+        for conjunct in conjuncts:
+            self.add_hypothesis(conjunct, self.holds(conjunct, self.states[-1], assumed=True))
 
     # --- steps ---
 
@@ -240,23 +242,23 @@ class Encoder:
 
         return self._piece(label, code, build)
 
-    def may_change(self, step: SymbolicStep, line: Term) -> bool:
-        """Return false if the step writes no variable that the line of an invariant reads.
+    def may_change(self, step: SymbolicStep, conjunct: Term) -> bool:
+        """Return false if the step writes no variable that the conjunct of an invariant reads.
 
-        The line then has the same value, or the same runtime error, before and after the step,
+        The conjunct then has the same value, or the same runtime error, before and after the step,
         because an expression depends on nothing but the variables that it reads and the parameters.
         `state_after` passes on the very object of each variable that no statement writes.
         """
         before, after = step.before.values, step.after.values
         return any(
-            after[position] is not before[position] for position in self.encoding.reads(line)
+            after[position] is not before[position] for position in self.encoding.reads(conjunct)
         )
 
-    def step_holds(self, prop: StepProperty, line: int, step: SymbolicStep) -> Expr:
-        """Build the formula that a step obeys a step property, up to and including this line."""
+    def step_holds(self, prop: StepProperty, conjunct: int, step: SymbolicStep) -> Expr:
+        """Build the formula that a step obeys a step property, up to and with this conjunct."""
         code = digest(prop)
         return self._piece(
-            f"{step.after.name} obeys {code[:12]} {line}",
+            f"{step.after.name} obeys {code[:12]} {conjunct}",
             (step.after.origin, code),
-            lambda system: system.step_holds(prop, line, step.transition, step.before.values),
+            lambda system: system.step_holds(prop, conjunct, step.transition, step.before.values),
         )

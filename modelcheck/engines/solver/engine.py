@@ -1,4 +1,4 @@
-"""Proves one argument by induction, without explaining a failure.
+"""Tries the induction of one proof step, without explaining a failure.
 
 Two checks that every proof needs are here too: that the initial values fit their types, and that
 the encoding does not rule out all initial states.
@@ -12,9 +12,9 @@ from itertools import starmap
 from attrs import evolve
 
 from modelcheck.core.model.model import Invariant
-from modelcheck.core.model.proof import Argument, Proof
+from modelcheck.core.model.proof import Proof, ProofStep
 from modelcheck.core.model.size_conditions import SizeCondition
-from modelcheck.core.results.proof import GoalResult, ProofVerdict, QueryResult, RejectedInstance
+from modelcheck.core.results.proof import ProofVerdict, QueryResult, RejectedInstance, StepResult
 from modelcheck.core.results.query_subject import BaseCase, InitialValue
 from modelcheck.engines.solver import initial_values
 from modelcheck.engines.solver.counterexample import solvers_sizes
@@ -38,12 +38,12 @@ from modelcheck.engines.solver.task import Task
 
 def try_induction(
     task: Task,
-    argument: Argument,
+    step: ProofStep,
     known: tuple[Invariant, ...],
     solve: Callable[[Query, ProofOptions], Answer] = ask_cheaply,
     retries: Callable[[Query], Iterable[ProofOptions]] = lambda _: (),
-) -> GoalResult | None:
-    """Prove an argument by induction, or return None at the first query that is not proved.
+) -> StepResult | None:
+    """Prove a proof step by induction, or return None at the first query that is not proved.
 
     retries  gives the limits of further attempts at a query that `solve` has not proved
 
@@ -51,7 +51,7 @@ def try_induction(
     """
     answered = []
     try:
-        for query in task.induction(argument, known).queries():
+        for query in task.induction(step, known).queries():
             answer = solve(query, task.options)
             if answer.status != "unsat":
                 for limits in retries(query):
@@ -62,13 +62,13 @@ def try_induction(
             answered.append((query, answer))
     except Unsupported:
         return None
-    return GoalResult(argument, ProofVerdict.PROVED, tuple(starmap(task.proved, answered)))
+    return StepResult(step, ProofVerdict.PROVED, tuple(starmap(task.proved, answered)))
 
 
-def prove_initial_values(task: Task, sizes: Sequence[SizeCondition]) -> GoalResult:
+def prove_initial_values(task: Task, sizes: Sequence[SizeCondition]) -> StepResult:
     """Prove that the constant initial values fit their types, at sizes that meet the conditions."""
     queries = (misfit.query(sizes) for misfit in initial_values.misfits(task.proof))
-    result = GoalResult(task.proof.runtime_errors, ProofVerdict.UNKNOWN, ())
+    result = StepResult(task.proof.runtime_errors, ProofVerdict.UNKNOWN, ())
     try:
         for query, answer in ask_all(queries, task.options):
             if answer.status != "unsat":
@@ -79,7 +79,7 @@ def prove_initial_values(task: Task, sizes: Sequence[SizeCondition]) -> GoalResu
     return evolve(result, verdict=ProofVerdict.PROVED)
 
 
-def _misfit(task: Task, so_far: GoalResult, query: Query, answer: Answer) -> GoalResult:
+def _misfit(task: Task, so_far: StepResult, query: Query, answer: Answer) -> StepResult:
     """Return the result for an initial value that was not proved to fit.
 
     It is violated only if the solver names sizes at which the instance is indeed rejected, so that
@@ -93,7 +93,7 @@ def _misfit(task: Task, so_far: GoalResult, query: Query, answer: Answer) -> Goa
         return evolve(so_far, queries=(*so_far.queries, result), reason=reason)
     results = (*so_far.queries, open_result(query, answer, is_refuted=True))
     rejected = RejectedInstance(task.proof.shown(sizes), query.about.variable)
-    return GoalResult(so_far.argument, ProofVerdict.VIOLATED, results, rejected=rejected)
+    return StepResult(so_far.proof_step, ProofVerdict.VIOLATED, results, rejected=rejected)
 
 
 def open_result(query: Query, answer: Answer, *, is_refuted: bool) -> QueryResult:
@@ -102,11 +102,13 @@ def open_result(query: Query, answer: Answer, *, is_refuted: bool) -> QueryResul
     is_refuted  whether a finite instance confirms that the query has a counterexample
     """
     if is_refuted:
-        return QueryResult(query.about, query.name, query.line, "counterexample", answer.seconds)
+        return QueryResult(
+            query.about, query.name, query.conjunct, "counterexample", answer.seconds
+        )
     reason = answer.reason or (
         "the solver has a counterexample, but no instance that was tried has one"
     )
-    return QueryResult(query.about, query.name, query.line, "unknown", answer.seconds, reason)
+    return QueryResult(query.about, query.name, query.conjunct, "unknown", answer.seconds, reason)
 
 
 def refutes_initial_state(proof: Proof, sizes: Mapping[str, int], options: ProofOptions) -> bool:

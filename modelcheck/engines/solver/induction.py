@@ -1,13 +1,13 @@
-"""Builds the queries of a proof by induction: one for each action and each line of a goal.
+"""Builds the queries of a proof by induction: one for each action and each conjunct of a goal.
 
 Each query asks for a violation, so "unsat" proves it:
 
-    base case       a line fails in a state fewer than k steps from an initial one
-    inductive step  all the invariants hold in k consecutive states, and a line fails after (or
+    base case       a conjunct fails in a state fewer than k steps from an initial one
+    inductive step  all the invariants hold in k consecutive states, and a conjunct fails after (or
                     for a step property, in) a further step of the action
 
-Plain induction has k = 1. A query about a line of an invariant assumes the lines above it, also
-after the step. A `run` is an `Encoder` that holds the states and assertions of a query so far.
+Plain induction has k = 1. A query about a conjunct of an invariant assumes the conjuncts above it,
+also after the step. A `run` is an `Encoder` that holds the states and assertions of a query so far.
 
 Adding to a run changes it, so a shared one is copied first.
 """
@@ -22,11 +22,11 @@ from attrs import field
 from modelcheck.core.model.model import Action, Invariant, StepProperty
 from modelcheck.core.model.proof import (
     NO_RUNTIME_ERRORS,
-    Argument,
     Goal,
     NoRuntimeErrors,
     Proof,
-    line_count,
+    ProofStep,
+    conjunct_count,
 )
 from modelcheck.core.model.terms import Term
 from modelcheck.core.results.query_subject import (
@@ -59,8 +59,8 @@ class Situation:
     """An induction query with the symbolic states and steps needed to decode a counterexample.
 
     states  the consecutive symbolic states
-    ends    the possible last steps, each with the condition under which it violates the line
-    hypotheses  the assertions of the query that assume a line of an invariant, as in `Encoder`
+    ends    the possible last steps, each with the condition under which it violates the conjunct
+    hypotheses  the assertions of the query that assume a conjunct of an invariant, as in `Encoder`
     """
 
     query: Query
@@ -71,16 +71,16 @@ class Situation:
 
 @define(eq=False)
 class Induction:
-    """Builds the base-case and inductive-step queries for one argument of a proof.
+    """Builds the base-case and inductive-step queries for one proof step.
 
     known   invariants that are assumed, having been proved before
     strict  whether every possible runtime error blocks a step; False for sorts of any size
-    memory  shares the encoded steps and lines with the other inductions that use it
+    memory  shares the encoded steps and conjuncts with the other inductions that use it
     slots   if given, large sets and bags hold at most so many elements, which proves nothing
     """
 
     proof: Proof
-    argument: Argument
+    proof_step: ProofStep
     known: tuple[Invariant, ...] = ()
     strict: bool = False
     memory: Memory | None = None
@@ -91,53 +91,55 @@ class Induction:
     @property
     def invariants(self) -> tuple[Invariant, ...]:
         """The invariant goals and the lemmas, which must be inductive together."""
-        goals = tuple(goal for goal in self.argument.goals if isinstance(goal, Invariant))
-        return (*goals, *self.argument.lemmas)
+        goals = tuple(goal for goal in self.proof_step.goals if isinstance(goal, Invariant))
+        return (*goals, *self.proof_step.lemmas)
 
     @property
-    def assumed_lines(self) -> tuple[Term, ...]:
-        """The lines of the induction hypothesis. Every instance has them in this order."""
+    def assumed_conjuncts(self) -> tuple[Term, ...]:
+        """The conjuncts of the induction hypothesis. Every instance has them in this order."""
         return tuple(_parts((*self.known, *self.invariants)))
 
     def queries(self, done: Container[tuple[str, int]] = ()) -> Iterator[Query]:
         """Yield the base-case queries, then the inductive-step queries of each action, lazily.
 
-        There is no query for an action and a line of an invariant that the action cannot change.
+        An action has no query for a conjunct of an invariant that it cannot change.
 
-        done  the (name, line) pairs that are already proved and need no query
+        done  the (name, conjunct) pairs that are already proved and need no query
         """
-        if not self.argument.claims:
+        if not self.proof_step.claims:
             return
-        for k in range(self.argument.k):
+        for k in range(self.proof_step.k):
             for query in self.base_queries(k):
-                if (query.name, query.line) not in done:
+                if (query.name, query.conjunct) not in done:
                     yield query
         for action in self.proof.model.actions:
-            for goal, line in _lines(self.argument.claims):
-                if (goal.name, line) not in done and (found := self.situation(action, goal, line)):
+            for goal, conjunct in _conjuncts(self.proof_step.claims):
+                if (goal.name, conjunct) not in done and (
+                    found := self.situation(action, goal, conjunct)
+                ):
                     yield found.query
 
-    def situation_of(self, about: Subject, name: str, line: int) -> Situation | None:
-        """Rebuild one query with its symbolic states; None if the line trivially holds there."""
-        goal = next(goal for goal in self.argument.claims if goal.name == name)
+    def situation_of(self, about: Subject, name: str, conjunct: int) -> Situation | None:
+        """Rebuild one query with its symbolic states; None if it holds trivially."""
+        goal = next(goal for goal in self.proof_step.claims if goal.name == name)
         match about:
             case BaseCase() if isinstance(goal, NoRuntimeErrors):
                 return self._failing_init()
             case BaseCase(steps):
                 assert isinstance(goal, Invariant)
-                return _false_at_end(about, self._from_initial(steps), goal, line)
+                return _false_at_end(about, self._from_initial(steps), goal, conjunct)
             case BaseStep(steps):
-                return self._base_step_situation(goal, line, steps)
+                return self._base_step_situation(goal, conjunct, steps)
             case InductiveStep(action):
                 actions = {action.name: action for action in self.proof.model.actions}
-                return self.situation(actions[action], goal, line)
+                return self.situation(actions[action], goal, conjunct)
             case _:
                 raise ValueError(f"an induction has no counterexample about {about}")
 
     def consequence_queries(self, invariants: Sequence[Invariant]) -> Iterator[Query]:
-        """Yield queries that try to derive each line of `invariants` from the proved invariants.
+        """Yield queries that derive each conjunct of `invariants` from the known invariants.
 
-        A line that follows from them needs no induction.
+        A conjunct that follows from them needs no induction.
         """
         if self.known and invariants:
             yield from _queries_at_end(Consequence(), self._run(0, self.known), invariants)
@@ -191,35 +193,37 @@ class Induction:
     @cached_property
     def _supposed(self) -> Encoder:
         """The k consecutive states that satisfy the induction hypothesis."""
-        return self._run(self.argument.k - 1, (*self.known, *self.invariants))
+        return self._run(self.proof_step.k - 1, (*self.known, *self.invariants))
 
     # --- from the initial states ---
 
     def base_queries(self, steps: int) -> Iterator[Query]:
-        """Yield the base-case queries: every line holds `steps` steps after an initial state."""
+        """Yield the base-case queries: all conjuncts hold `steps` steps after an initial state."""
         if self.invariants:
             yield from _queries_at_end(BaseCase(steps), self._from_initial(steps), self.invariants)
-        is_about_errors = NO_RUNTIME_ERRORS in self.argument.claims
+        is_about_errors = NO_RUNTIME_ERRORS in self.proof_step.claims
         if steps == 0 and is_about_errors and (found := self._failing_init()):
             yield found.query
         # The inductive step covers only steps that follow k states. So step properties and runtime
         # errors need base cases for the first k - 1 steps.
-        if steps + 1 < self.argument.k:
-            for goal, line in _lines(self.argument.goals):
+        if steps + 1 < self.proof_step.k:
+            for goal, conjunct in _conjuncts(self.proof_step.goals):
                 if not isinstance(goal, Invariant):
-                    yield self._base_step_situation(goal, line, steps).query
+                    yield self._base_step_situation(goal, conjunct, steps).query
 
-    def _base_step_situation(self, goal: Goal, line: int, steps: int) -> Situation:
-        """Build the query for a run of `steps` steps followed by a step that violates the line."""
+    def _base_step_situation(self, goal: Goal, conjunct: int, steps: int) -> Situation:
+        """Build the query for a run of `steps` steps and one more that violates the conjunct."""
         run = self._from_initial(steps)
         actions = self.proof.model.actions
         if isinstance(goal, NoRuntimeErrors):
-            return _situation(run, BaseStep(steps), goal, line, _errors(run, actions))
+            return _situation(run, BaseStep(steps), goal, conjunct, _errors(run, actions))
         run.assume(_parts(self.known))
         possible = _steps(run, actions, run.states[-1])
         chosen = self._take_one_of(run, possible)
-        ends = [(both(chosen[step], _violates(run, step, goal, line)), step) for step in possible]
-        return _situation(run, BaseStep(steps), goal, line, ends)
+        ends = [
+            (both(chosen[step], _violates(run, step, goal, conjunct)), step) for step in possible
+        ]
+        return _situation(run, BaseStep(steps), goal, conjunct, ends)
 
     def _failing_init(self) -> Situation | None:
         """Build the query for a runtime error in a line of `init`; None if none is possible."""
@@ -233,37 +237,37 @@ class Induction:
 
     # --- a step ---
 
-    def situation(self, action: Action, goal: Goal, line: int) -> Situation | None:
-        """Build the inductive-step query for one action and line; None if it holds trivially."""
+    def situation(self, action: Action, goal: Goal, conjunct: int) -> Situation | None:
+        """Build the inductive-step query for an action and a conjunct; None if it is trivial."""
         about = InductiveStep(action.name)
         # This is the step of k-induction (Sheeran, Singh and Stålmarck, "Checking safety properties
         # using induction and a SAT-solver", 2000). Take a shortest run that violates any claim. If
         # the base cases do not cover it, its last step follows k states in which all invariants
-        # hold. So each query may assume them all, and prove only one line.
+        # hold. So each query may assume them all, and prove only one conjunct.
         run = self._supposed.copy()
         if isinstance(goal, NoRuntimeErrors):
             errors = _errors(run, [action])
-            return _situation(run, about, goal, line, errors) if errors else None
+            return _situation(run, about, goal, conjunct, errors) if errors else None
         steps = suspects = _steps(run, [action], run.states[-1])
         if isinstance(goal, Invariant):
-            # The line is assumed before the step, so it still holds if it has not changed.
-            suspects = [step for step in steps if run.may_change(step, goal.parts[line])]
+            # The conjunct is assumed before the step, so it still holds if it has not changed.
+            suspects = [step for step in steps if run.may_change(step, goal.parts[conjunct])]
         if not suspects:
             return None
         if action.name not in self._stepping:
             self._stepping[action.name] = run, self._take_one_of(run, steps)
         run, chosen = self._stepping[action.name]
-        # The encoded step is shared by all lines, but what one line assumes must not reach another.
+        # All conjuncts share the encoded step, but what one assumes must not reach another.
         run = run.copy()
-        violations = ((_violates(run, step, goal, line), step) for step in suspects)
+        violations = ((_violates(run, step, goal, conjunct), step) for step in suspects)
         ends = [(both(chosen[s], fails), s) for fails, s in violations if fails is not False]
         if not ends:
             return None
         if isinstance(goal, Invariant):
-            # This is not circular: if any line fails after the step, then one is the first to fail,
-            # and the query for that line finds the step.
-            _assume_after(run, {step: chosen[step] for _, step in ends}, goal.parts[:line])
-        return _situation(run, about, goal, line, ends)
+            # This is not circular: if any conjunct fails after the step, then one is the first to
+            # fail, and the query for that conjunct finds the step.
+            _assume_after(run, {step: chosen[step] for _, step in ends}, goal.parts[:conjunct])
+        return _situation(run, about, goal, conjunct, ends)
 
     def _take_one_of(self, run: Encoder, steps: Sequence[SymbolicStep]) -> dict[SymbolicStep, Expr]:
         """Return for each step a formula that implies that it is taken.
@@ -283,11 +287,11 @@ def _situation(
     run: Encoder,
     about: Subject,
     goal: Goal,
-    line: int,
+    conjunct: int,
     ends: Sequence[tuple[Expr, SymbolicStep | None]],
 ) -> Situation:
     """Build the query whether one of the `ends` is possible: violations, with their steps."""
-    query = run.query(about, goal.name, line, some(fails for fails, _ in ends))
+    query = run.query(about, goal.name, conjunct, some(fails for fails, _ in ends))
     steps = tuple((fails, step.transition) for fails, step in ends if step is not None)
     states = tuple(tuple(state.values) for state in run.states)
     return Situation(query, states, steps, run.hypotheses)
@@ -297,8 +301,8 @@ def _parts(invariants: Iterable[Invariant]) -> Iterator[Term]:
     return (part for invariant in invariants for part in invariant.parts)
 
 
-def _lines(goals: Iterable[Goal]) -> Iterator[tuple[Goal, int]]:
-    return ((goal, line) for goal in goals for line in range(line_count(goal)))
+def _conjuncts(goals: Iterable[Goal]) -> Iterator[tuple[Goal, int]]:
+    return ((goal, conjunct) for goal in goals for conjunct in range(conjunct_count(goal)))
 
 
 def _steps(run: Encoder, actions: Iterable[Action], state: SymbolicState) -> list[SymbolicStep]:
@@ -306,18 +310,22 @@ def _steps(run: Encoder, actions: Iterable[Action], state: SymbolicState) -> lis
     return [step for step in steps if step.transition.taken is not False]
 
 
-def _assume_after(run: Encoder, chosen: dict[SymbolicStep, Expr], lines: Iterable[Term]) -> None:
-    """Assert that lines, which are asserted before the steps, hold after a chosen one."""
-    for line in lines:
-        changing = (step for step in chosen if run.may_change(step, line))
-        after = (implied(chosen[s], run.holds(line, s.after, assumed=True)) for s in changing)
-        run.add_hypothesis(line, every(after))
+def _assume_after(
+    run: Encoder, chosen: dict[SymbolicStep, Expr], conjuncts: Iterable[Term]
+) -> None:
+    """Assert that conjuncts, which are asserted before the steps, hold after a chosen one."""
+    for conjunct in conjuncts:
+        changing = (step for step in chosen if run.may_change(step, conjunct))
+        after = (implied(chosen[s], run.holds(conjunct, s.after, assumed=True)) for s in changing)
+        run.add_hypothesis(conjunct, every(after))
 
 
-def _violates(run: Encoder, step: SymbolicStep, prop: Invariant | StepProperty, line: int) -> Expr:
+def _violates(
+    run: Encoder, step: SymbolicStep, prop: Invariant | StepProperty, conjunct: int
+) -> Expr:
     if isinstance(prop, Invariant):
-        return broken(run, prop.parts[line], step.after)
-    fails: Expr = negated(run.step_holds(prop, line, step))
+        return broken(run, prop.parts[conjunct], step.after)
+    fails: Expr = negated(run.step_holds(prop, conjunct, step))
     return fails
 
 
@@ -336,19 +344,19 @@ def _queries_at_end(
     about: Subject, run: Encoder, invariants: Iterable[Invariant]
 ) -> Iterator[Query]:
     for invariant in invariants:
-        for line in range(len(invariant.parts)):
-            yield _false_at_end(about, run, invariant, line).query
+        for conjunct in range(len(invariant.parts)):
+            yield _false_at_end(about, run, invariant, conjunct).query
 
 
-def _false_at_end(about: Subject, run: Encoder, invariant: Invariant, line: int) -> Situation:
-    """Build the query whether the line is the first that fails in the last state of the run."""
+def _false_at_end(about: Subject, run: Encoder, invariant: Invariant, conjunct: int) -> Situation:
+    """Build the query whether the conjunct is the first that fails in the last state of the run."""
     run = run.copy()
-    run.assume(invariant.parts[:line])
-    fails = broken(run, invariant.parts[line], run.states[-1])
-    return _situation(run, about, invariant, line, [(fails, None)])
+    run.assume(invariant.parts[:conjunct])
+    fails = broken(run, invariant.parts[conjunct], run.states[-1])
+    return _situation(run, about, invariant, conjunct, [(fails, None)])
 
 
-def broken(run: Encoder, line: Term, state: SymbolicState) -> Expr:
-    """Build the formula that a line is false or undefined in the state."""
-    fails: Expr = negated(run.holds(line, state))
+def broken(run: Encoder, conjunct: Term, state: SymbolicState) -> Expr:
+    """Build the formula that a conjunct is false or undefined in the state."""
+    fails: Expr = negated(run.holds(conjunct, state))
     return fails

@@ -5,7 +5,8 @@ equal formulas, so a formula is identified by its address for as long as it is k
 
 Soundness: an unsatisfiable set of formulas stays so when others are added. So a query is proved if
 it contains the unsat core of an earlier one, whatever has happened to the file in between. A query
-is asked again only if an edit has changed its step, its line, or a hypothesis that its proof used.
+is asked again only if an edit has changed its step, its conjunct, or a hypothesis that its proof
+used.
 """
 
 from __future__ import annotations

@@ -113,8 +113,8 @@ class ProofOptions:
     suggest      whether to explain a failure: to search for a false goal in the instances of the
                  checks and in larger ones, and to look for a lemma. Tests of the encoding switch
                  this off, so that a search cannot answer in place of the solver
-    inference_work  the limit for finding the lemmas of one line `by inference`, in the units of
-                 `WorkLimit`: one to two processor minutes. With None, only the deadline ends it
+    inference_work  the limit for finding the lemmas of one proof step `by inference`, in the units
+                 of `WorkLimit`: one to two processor minutes. With None, only the deadline ends it
     self_check   whether a proof that goes through is compared with searches of small instances;
                  only tests of the encoding switch this off
     checks_first  whether the proof of a pipeline begins with its check; only tests switch this off
@@ -178,12 +178,12 @@ class ProofOptions:
 class Query:
     """A satisfiability query: Z3 assertions, which are unsatisfiable if the goal holds.
 
-    about, name, line  the subject, the property and its line, as in `core/results/proof.py`
+    about, name, conjunct  the subject, the property and its conjunct, as in `core/results/proof.py`
     """
 
     about: Subject
     name: str
-    line: int
+    conjunct: int
     assertions: tuple[Any, ...]
 
     def text(self) -> str:
@@ -224,9 +224,9 @@ class Answer:
     strategy: Strategy | None = None
 
 
-def build_query(about: Subject, name: str, line: int, assertions: Sequence[Expr]) -> Query:
+def build_query(about: Subject, name: str, conjunct: int, assertions: Sequence[Expr]) -> Query:
     """Build a `Query` from assertions, converting Python Booleans to Z3 formulas."""
-    return Query(about, name, line, tuple(map(term_of, assertions)))
+    return Query(about, name, conjunct, tuple(map(term_of, assertions)))
 
 
 class Incremental:
@@ -586,7 +586,11 @@ def ask_all(
                     ahead.append((query, first))
                 else:
                     copy = _Copy(
-                        query.about, query.name, query.line, (*_copied(query.for_solver()),), query
+                        query.about,
+                        query.name,
+                        query.conjunct,
+                        (*_copied(query.for_solver()),),
+                        query,
                     )
                     future = pool.submit(deep_recursion()(ask), copy, options, dropped)
                     ahead.append((query, future))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from modelcheck.core.model.model import Invariant
-from modelcheck.core.model.proof import Argument, Instances, Proof
+from modelcheck.core.model.proof import Instances, Proof, ProofStep
 from modelcheck.core.results.proof import QueryResult
 from modelcheck.engines.solver.certificate import Certificate
 from modelcheck.engines.solver.induction import Induction
@@ -27,12 +27,12 @@ class Task:
     on_progress: Callable[[str], None] = lambda _: None
     certificate: Certificate | None = None
 
-    def induction(self, argument: Argument, known: tuple[Invariant, ...]) -> Induction:
-        """Return the induction for an argument. It assumes the `known` lemmas, and omits them."""
-        return Induction(self.proof, argument.without(known), known, memory=self.options.memory)
+    def induction(self, step: ProofStep, known: tuple[Invariant, ...]) -> Induction:
+        """Return the induction for a proof step. It assumes the `known` lemmas, and omits them."""
+        return Induction(self.proof, step.without(known), known, memory=self.options.memory)
 
     def proved(self, query: Query, answer: Answer) -> QueryResult:
         """Add an unsatisfiable query to the certificate, and return its result. Raises OSError."""
         if self.certificate is not None:
             self.certificate.add(query, "unsat")
-        return QueryResult(query.about, query.name, query.line, "proved", answer.seconds)
+        return QueryResult(query.about, query.name, query.conjunct, "proved", answer.seconds)

@@ -27,7 +27,7 @@ from modelcheck.core.results.outcome import (
     Verdict,
     by_cause,
 )
-from modelcheck.core.results.proof import GoalResult, Interrupted, ProofResult, ProofVerdict
+from modelcheck.core.results.proof import Interrupted, ProofResult, ProofVerdict, StepResult
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.proving.proof_search import as_counterexample
 from modelcheck.engines.proving.self_check import BUDGET
@@ -84,7 +84,7 @@ def with_uncovered_checks(
 
 
 def _goals(proof: Proof) -> list[str]:
-    return [name for line in proof.arguments for name in line.names]
+    return [name for step in proof.steps for name in step.names]
 
 
 def _with_check(
@@ -171,7 +171,7 @@ def _is_covered(file: File, check: Check, proof: Proof, settings: Settings) -> b
     budgets = {a.name: inf if a.at_most is None else a.at_most for a in check.model.actions}
     # A ranking function may rely on a fault with an open budget to stop eventually.
     goes_on = any(a.has_open_budget and budgets.get(a.name) == inf for a in proof.model.actions)
-    if goes_on and any(line.rankings for line in proof.arguments):
+    if goes_on and any(step.rankings for step in proof.steps):
         return False
     return all(
         budgets.get(fault.name, 0) <= (fault.at_most or 0) for fault in proof.assumed_budgets
@@ -196,8 +196,10 @@ def _violated(
         f"in the check `{outcome.check.name}`, which these exclude; run `{command}`"
     )
 
-    def violated(line: GoalResult) -> GoalResult:
-        return GoalResult(line.argument, ProofVerdict.VIOLATED, line.queries, (run,), reason=reason)
+    def violated(step: StepResult) -> StepResult:
+        return StepResult(
+            step.proof_step, ProofVerdict.VIOLATED, step.queries, (run,), reason=reason
+        )
 
     if run.failure is not None:
         return evolve(result, runtime_errors=violated(result.runtime_errors))

@@ -1,6 +1,6 @@
 """Builds the model, goals and lemmas of a `proof` block, in general or for a finite instance.
 
-Each line such as `Safe by induction using L` becomes one `Argument`: its goals, its lemmas and its
+Each line such as `Safe by induction using L` becomes one `ProofStep`: its goals, its lemmas and its
 method.
 """
 
@@ -14,7 +14,7 @@ from attrs import evolve
 from modelcheck.core.analysis.limit_lemmas import limit_lemmas
 from modelcheck.core.model.capacities import SIZES, Inferred
 from modelcheck.core.model.model import Invariant, Model, StepProperty
-from modelcheck.core.model.proof import Argument, Goal, Proof
+from modelcheck.core.model.proof import Goal, Proof, ProofStep
 from modelcheck.core.model.settings import Settings, value_from_text
 from modelcheck.core.model.size_conditions import assumed_ranges, implied_conditions
 from modelcheck.core.model.terms import Function, Parameter
@@ -158,10 +158,10 @@ class _Proving:
         self.instantiation.collector.raise_if_errors()
         settings = settings_of(self.declared.settings, written_budgets)
         model = self._model(protocol, settings)
-        arguments = tuple(self._argument(goal, model, protocol) for goal in self.declared.goals)
+        steps = tuple(self._step(goal, model, protocol) for goal in self.declared.goals)
         self.instantiation.collector.raise_if_errors()
         # Inference finds such lemmas itself, where it needs them.
-        is_by_hand = any(argument.method != "inference" for argument in arguments)
+        is_by_hand = any(step.method != "inference" for step in steps)
         bounds = limit_lemmas(model) if is_by_hand else ()
         model = evolve(model, properties=(*model.properties, *bounds))
         general = tuple(identifier.name for identifier in self.declared.generalised)
@@ -187,7 +187,7 @@ class _Proving:
             settings=settings,
             model=model,
             axioms=protocol.axioms,
-            arguments=arguments,
+            steps=steps,
             fixed=tuple(variable.position for variable in self.instantiation.fixed),
             sorts=self._sorts_among(general),
             fixed_sorts=self._sorts_among(settings.values),
@@ -200,8 +200,8 @@ class _Proving:
             defaults=self._defaults(),
             size_conditions=(*implied, *nonempty_ranges, *types.size_conditions),
             nonempty_ranges=nonempty_ranges,
-            module_lemmas=self._module_lemmas(model, arguments),
-            limit_lemmas=tuple(Argument((b,), (), "induction", span=b.span) for b in bounds),
+            module_lemmas=self._module_lemmas(model, steps),
+            limit_lemmas=tuple(ProofStep((b,), (), "induction", span=b.span) for b in bounds),
             doc=self.declared.doc,
             span=self.declared.name.span,
         )
@@ -242,19 +242,20 @@ class _Proving:
         others = self._functions(lambda name, let: let.module is self.module and name not in used)
         return (function for function in others if dependencies(function.body) <= available)
 
-    def _module_lemmas(self, model: Model, written: Sequence[Argument]) -> tuple[Argument, ...]:
-        """Return, for each `use` of a module with lemmas, an argument that proves them together.
+    def _module_lemmas(self, model: Model, written: Sequence[ProofStep]) -> tuple[ProofStep, ...]:
+        """Return, for each `use` of a module with lemmas, a proof step that proves them together.
 
-        A module is left out if the written lines name all its lemmas, and so choose their place.
+        A module is left out if the written proof steps name all its lemmas, and so choose their
+        place.
         """
         present = {prop.name: prop for prop in model.properties if isinstance(prop, Invariant)}
         by_module: dict[str, list[Invariant]] = {}
         for name in self.table.template_lemmas:
             if name in present:
                 by_module.setdefault(name.rpartition(".")[0], []).append(present[name])
-        named = {name for line in written for name in line.names}
+        named = {name for step in written for name in step.names}
         return tuple(
-            Argument(tuple(lemmas), (), "induction", span=lemmas[0].span)
+            ProofStep(tuple(lemmas), (), "induction", span=lemmas[0].span)
             for lemmas in by_module.values()
             if any(lemma.name not in named for lemma in lemmas)
         )
@@ -312,10 +313,10 @@ class _Proving:
         self.instantiation.collector.raise_if_errors()
         return evolve(model, init=(*model.init, *axioms_on_variables))
 
-    def _argument(self, goal: tree.Goal, model: Model, protocol: Protocol) -> Argument:
-        """Look up the goals and lemmas of one line of the proof; report a lemma that is a goal.
+    def _step(self, goal: tree.Goal, model: Model, protocol: Protocol) -> ProofStep:
+        """Look up the goals and lemmas of one proof step; report a lemma that is a goal.
 
-        A line `by rank` has no `goals`: its liveness properties are in its rankings.
+        A proof step `by rank` has no `goals`: its liveness properties are in its rankings.
         """
         found = {prop.name: prop for prop in model.properties}
         goals: list[Goal] = []
@@ -338,6 +339,6 @@ class _Proving:
                     headline, used, same[0].span, advice, self.instantiation.collector
                 )
         ranked = tuple(rankings(protocol, goal))
-        return Argument(
+        return ProofStep(
             tuple(goals), tuple(lemmas), goal.method, goal.k or 1, ranked, span=goal.span
         )

@@ -16,10 +16,10 @@ from ctypes import ArgumentError
 from attrs import Factory, evolve
 
 from modelcheck.core.model.model import Invariant
-from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Argument, Instances, Proof
+from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Instances, Proof, ProofStep
 from modelcheck.core.model.size_conditions import SizeCondition
 from modelcheck.core.model.view import outermost
-from modelcheck.core.results.proof import GoalResult, Interrupted, ProofVerdict
+from modelcheck.core.results.proof import Interrupted, ProofVerdict, StepResult
 from modelcheck.core.results.query_subject import Consequence
 from modelcheck.engines.proving.hints import StrategyHints
 from modelcheck.engines.proving.solver_trace import Disagreement
@@ -84,8 +84,8 @@ def unproved(proof: Proof, sinks: Iterable[SinkProof]) -> PipelineProofResult:
     )
 
 
-def _untried(argument: Argument) -> GoalResult:
-    return GoalResult(argument, ProofVerdict.UNKNOWN, ())
+def _untried(argument: ProofStep) -> StepResult:
+    return StepResult(argument, ProofVerdict.UNKNOWN, ())
 
 
 @define(eq=False)
@@ -96,8 +96,8 @@ class _PipelineRun:
     hints: StrategyHints
     lines: Sequence[LemmaLine]
     sinks: list[SinkProof]
-    errors: GoalResult
-    results: list[GoalResult] = Factory(list)
+    errors: StepResult
+    results: list[StepResult] = Factory(list)
     known: dict[str, Invariant] = Factory(dict)
     sizes: tuple[SizeCondition, ...] = ()
     sampled: SampledRuns | None = None
@@ -107,7 +107,7 @@ class _PipelineRun:
         """Test the lemmas, and then prove them and the absence of runtime errors."""
         if self.task.options.self_check:
             self._test_lemmas(sample_sizes)
-        for line, argument in zip(self.lines, self.task.proof.arguments, strict=True):
+        for line, argument in zip(self.lines, self.task.proof.steps, strict=True):
             if self._is_needed(line):
                 self._prove_line(line, argument)
         if any(sink.properties for sink in self.sinks):
@@ -120,7 +120,7 @@ class _PipelineRun:
         self.task.on_progress("testing the lemmas on random runs")
         self.sampled = sampled = sample_runs(self.task, self.lines, sizes)
         false_lemmas = {} if sampled is None else sampled.false_lemmas
-        for line, argument in zip(self.lines, self.task.proof.arguments, strict=True):
+        for line, argument in zip(self.lines, self.task.proof.steps, strict=True):
             for name in line.lemmas:
                 if name in false_lemmas and self._is_needed(line):
                     number, actions = false_lemmas[name]
@@ -157,7 +157,7 @@ class _PipelineRun:
     def _proved(self, names: Iterable[str]) -> tuple[Invariant, ...]:
         return tuple(self.known[name] for name in names if name in self.known)
 
-    def _prove_line(self, line: LemmaLine, argument: Argument) -> None:
+    def _prove_line(self, line: LemmaLine, argument: ProofStep) -> None:
         induction = self.task.induction(argument, self._proved(line.premises))
         queries = induction.corollary_queries() if line.is_derived else induction.queries()
         result = self._ask(argument, queries)
@@ -194,7 +194,7 @@ class _PipelineRun:
         worst = min(results, key=lambda result: result.is_proved)
         self.errors = evolve(worst, queries=tuple(query for r in results for query in r.queries))
 
-    def _ask(self, argument: Argument, queries: Iterable[Query]) -> GoalResult:
+    def _ask(self, argument: ProofStep, queries: Iterable[Query]) -> StepResult:
         """Ask queries until one is not proved, which is then the last of the result."""
         answered = []
         try:
@@ -207,19 +207,19 @@ class _PipelineRun:
                         reason = answer.reason or "the solver has a counterexample to the query"
                         answer = evolve(answer, reason=reason)
                         answered.append(engine.open_result(query, answer, is_refuted=False))
-                        return GoalResult(argument, ProofVerdict.UNKNOWN, tuple(answered))
+                        return StepResult(argument, ProofVerdict.UNKNOWN, tuple(answered))
                     answered.append(self.task.proved(query, answer))
         except Unsupported as unsupported:
             return evolve(_untried(argument), reason=unsupported.reason)
         self.task.options.check_time()  # at the deadline, some queries may not have been asked
-        return GoalResult(argument, ProofVerdict.PROVED, tuple(answered))
+        return StepResult(argument, ProofVerdict.PROVED, tuple(answered))
 
 
-def _failure(result: GoalResult) -> str:
+def _failure(result: StepResult) -> str:
     if result.reason is not None:
-        return f"the solver has not proved {listing(result.argument.names)}: {result.reason}"
+        return f"the solver has not proved {listing(result.proof_step.names)}: {result.reason}"
     query = result.queries[-1]
     if query.name == NO_RUNTIME_ERRORS.name:
         return f"the solver has not proved that there are no runtime errors in {query.about}"
     step = "" if isinstance(query.about, Consequence) else f" for {query.about}"
-    return f"the solver has not proved line {query.line + 1} of the lemma `{query.name}`{step}"
+    return f"the solver has not proved line {query.conjunct + 1} of the lemma `{query.name}`{step}"

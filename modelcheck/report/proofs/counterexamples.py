@@ -31,18 +31,18 @@ _REACH = {
 def of_proof(proof_result: ProofResult) -> list[Counterexample]:
     """List the counterexamples of all lines, each once: runs first, then steps by broken line."""
     every: dict[tuple[str, int, str | None], Counterexample] = {}
-    for line in proof_result.lines:
-        names = [*line.argument.names, *(lemma.name for lemma in line.argument.lemmas)]
+    for result in proof_result.steps:
+        names = [*result.proof_step.names, *(lemma.name for lemma in result.proof_step.lemmas)]
         order = {name: position for position, name in enumerate(names)}
-        in_order = sorted(line.counterexamples, key=lambda c: (order.get(c.name, 0), c.line))
+        in_order = sorted(result.counterexamples, key=lambda c: (order.get(c.name, 0), c.conjunct))
         for counterexample in in_order:
-            every.setdefault(pair_of(counterexample), counterexample)
+            every.setdefault(query_of(counterexample), counterexample)
     return sorted(every.values(), key=lambda counterexample: not counterexample.initial)
 
 
-def pair_of(counterexample: Counterexample) -> tuple[str, int, str | None]:
+def query_of(counterexample: Counterexample) -> tuple[str, int, str | None]:
     """Return what a counterexample is about: a goal or lemma, its line, and `action_of` it."""
-    return counterexample.name, counterexample.line, action_of(counterexample)
+    return counterexample.name, counterexample.conjunct, action_of(counterexample)
 
 
 def action_of(counterexample: Counterexample) -> str | None:
@@ -107,10 +107,10 @@ def paragraphs(
         else:
             is_repeated = (
                 counterexample.failure is None
-                and (counterexample.name, counterexample.line) in quoted
+                and (counterexample.name, counterexample.conjunct) in quoted
             )
             parts += _step(counterexample, is_repeated, width)
-            quoted.add((counterexample.name, counterexample.line))
+            quoted.add((counterexample.name, counterexample.conjunct))
     return parts
 
 

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.settings import Settings
-from modelcheck.core.results.proof import GoalResult, ProofResult, ProofVerdict
+from modelcheck.core.results.proof import ProofResult, ProofVerdict, StepResult
 from modelcheck.support.diagnostics import listing
 from modelcheck.support.text import wrap
 
@@ -72,7 +72,7 @@ def block(result: ProofResult) -> str:
     assert scope is not None
     axiom = [f"axiom {scope.axiom}", *(f"  {bound}" for bound in scope.lower_bounds)]
     declarations = ["\n".join(axiom)] if scope.lower_bounds else []
-    declarations += [found[1] for found in map(_lemma, result.lines) if found]
+    declarations += [found[1] for found in map(_lemma, result.steps) if found]
     head = f"proof {proof.name}"
     if removed := proof.settings.removed_rules:  # a block cannot remove a rule
         head += f"  # with {' '.join(f'--without {rule}' for rule in removed)}"
@@ -86,22 +86,22 @@ def block(result: ProofResult) -> str:
     return "\n\n".join(declarations) + "\n"
 
 
-def _lemma(line: GoalResult) -> tuple[str, str] | None:
+def _lemma(result: StepResult) -> tuple[str, str] | None:
     """Return the name and text of the lemma that inference has proved, even if it is not enough."""
-    is_proved = line.verdict in (ProofVerdict.PROVED, ProofVerdict.CONDITIONAL)
-    found = line if is_proved else line.partial
+    is_proved = result.verdict in (ProofVerdict.PROVED, ProofVerdict.CONDITIONAL)
+    found = result if is_proved else result.partial
     if found is None or found.lemma_name is None or found.lemma_text is None:
         return None
     return found.lemma_name, found.lemma_text
 
 
-def _line(goal_result: GoalResult) -> str:
-    lemmas = [lemma.name for lemma in goal_result.argument.lemmas]
-    lemmas += [found[0]] if (found := _lemma(goal_result)) else []
+def _line(result: StepResult) -> str:
+    lemmas = [lemma.name for lemma in result.proof_step.lemmas]
+    lemmas += [found[0]] if (found := _lemma(result)) else []
     using = f" using {', '.join(lemmas)}" if lemmas else ""
     # The lemmas about votes read a variable that the file lacks, so they are derived each time.
-    method = "induction" if goal_result.quorum is None else "inference"
-    return f"{', '.join(goal_result.argument.names)} by {method}{using}"
+    method = "induction" if result.quorum is None else "inference"
+    return f"{', '.join(result.proof_step.names)} by {method}{using}"
 
 
 def _wrapped(line: str) -> list[str]:

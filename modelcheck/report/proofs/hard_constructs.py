@@ -67,36 +67,36 @@ def suspicions(proof_result: ProofResult) -> list[str]:
     missing lemma or a lack of time.
     """
     actions = {action.name: action for action in proof_result.proof.model.actions}
-    lines: list[Term] = []
+    conjuncts: list[Term] = []
     open_actions = []
-    arguments = []
-    for goal_result in proof_result.lines:
-        claims = {claim.name: claim for claim in goal_result.argument.claims}
-        for query in goal_result.queries:
+    advice: list[str] = []
+    for result in proof_result.steps:
+        claims = {claim.name: claim for claim in result.proof_step.claims}
+        for query in result.queries:
             if query.answer != "unknown" or not query.was_searched:
                 continue
             claim = claims.get(query.name)
             if claim is not None and not isinstance(claim, NoRuntimeErrors):
-                lines.append(claim.parts[query.line])
-            lines += query.needs
-            arguments += _long_argument(query)
+                conjuncts.append(claim.parts[query.conjunct])
+            conjuncts += query.needs
+            advice += _long_argument(query)
             if isinstance(query.about, InductiveStep):
                 open_actions.append(actions[query.about.action])
-    nodes = list(walk((*lines, *open_actions)))
-    witnessed = _needing_witnesses(lines)
+    nodes = list(walk((*conjuncts, *open_actions)))
+    witnessed = _needing_witnesses(conjuncts)
     suspects = {
         _TOTAL: [node for node in nodes if _is_total_over_sequence(node)],
         _FILTER: [node for node in nodes if _is_filtered_sequence(node)],
         _INNER_EXISTS: [node for node in witnessed if isinstance(node, Exists)],
         _MEMBER: [node for node in witnessed if isinstance(node, In)],
-        _INDUCTION: [line for line in lines if _relates_neighbours(line)],
+        _INDUCTION: [conjunct for conjunct in conjuncts if _relates_neighbours(conjunct)],
     }
     notes = [
         note.format(places=", ".join(places))
         for note, found in suspects.items()
         if (places := _places(found))
     ]
-    return notes or arguments[:_MOST_PLACES]
+    return notes or advice[:_MOST_PLACES]
 
 
 def _long_argument(query: QueryResult) -> Iterator[str]:
@@ -109,9 +109,9 @@ def _long_argument(query: QueryResult) -> Iterator[str]:
         )
 
 
-def _relates_neighbours(line: Term) -> bool:
+def _relates_neighbours(conjunct: Term) -> bool:
     """Return true if a line reads two items of a sequence, and has `i + 1` or `i - 1`."""
-    nodes = list(walk(line, called=False))
+    nodes = list(walk(conjunct, called=False))
     sums = (node for node in nodes if isinstance(node, Arithmetic) and node.operator in "+-")
     has_offset = any(
         isinstance(node.left, Name) and isinstance(node.right, Number) and node.right.value == 1
@@ -138,14 +138,14 @@ def _is_filtered_sequence(node: object) -> bool:
     return isinstance(node, Fold) and isinstance(node.type, Seq) and node.binder.where is not None
 
 
-def _needing_witnesses(lines: list[Term]) -> list[Term]:
+def _needing_witnesses(conjuncts: list[Term]) -> list[Term]:
     """List each `exists`, and each `in` of a sequence, that a line asserts below a `forall`.
 
     One in a premise, or below a `not`, amounts to another `forall`, and does no harm.
     """
     found: list[Term] = []
     seen = set()
-    waiting: list[tuple[Any, bool, bool]] = [(line, True, False) for line in lines]
+    waiting: list[tuple[Any, bool, bool]] = [(conjunct, True, False) for conjunct in conjuncts]
     while waiting:
         node, is_asserted, is_below_forall = waiting.pop()
         # The body of a `let` is shared by its calls, whose paths could be very many.

@@ -9,12 +9,12 @@ from attrs import asdict
 from modelcheck.core.model.model import Invariant, Liveness, StepProperty
 from modelcheck.core.results.proof import (
     Counterexample,
-    GoalResult,
     ProofResult,
     ProofVerdict,
     QueryResult,
     RejectedInstance,
     Searched,
+    StepResult,
 )
 from modelcheck.report.json_output import place
 from modelcheck.report.json_output import run_of as entries_of
@@ -41,8 +41,8 @@ def record(proof_result: ProofResult) -> dict[str, Any]:
         "checks_not_finished": list(proof_result.unfinished_checks),
         "default": _default(proof_result),
         "pipeline": None,
-        "module_lemmas": [_goal_result(goal_result) for goal_result in proof_result.module_results],
-        "arguments": [_goal_result(goal_result) for goal_result in proof_result.goal_results],
+        "module_lemmas": [_goal_result(result) for result in proof_result.module_results],
+        "arguments": [_goal_result(result) for result in proof_result.goal_results],
         "runtime_errors": _goal_result(proof_result.runtime_errors),
     }
 
@@ -61,24 +61,24 @@ def _default(proof_result: ProofResult) -> dict[str, Any] | None:
     }
 
 
-def _goal_result(goal_result: GoalResult) -> dict[str, Any]:
-    partial = goal_result.partial if goal_result.verdict is ProofVerdict.UNKNOWN else None
+def _goal_result(result: StepResult) -> dict[str, Any]:
+    partial = result.partial if result.verdict is ProofVerdict.UNKNOWN else None
     return {
-        "goals": list(goal_result.argument.names),
-        "lemmas": [lemma.name for lemma in goal_result.argument.lemmas],
-        "method": goal_result.argument.method,
-        "k": goal_result.argument.k,
-        "verdict": goal_result.verdict.value,
-        "reason": goal_result.reason,
-        "found": goal_result.lemma_text,
-        "quorum": None if goal_result.quorum is None else asdict(goal_result.quorum),
+        "goals": list(result.proof_step.names),
+        "lemmas": [lemma.name for lemma in result.proof_step.lemmas],
+        "method": result.proof_step.method,
+        "k": result.proof_step.k,
+        "verdict": result.verdict.value,
+        "reason": result.reason,
+        "found": result.lemma_text,
+        "quorum": None if result.quorum is None else asdict(result.quorum),
         "partial": None if partial is None else partial_proof.record(partial),
-        "queries": [_query(query) for query in goal_result.queries],
-        "unasked": list(goal_result.unasked),
-        "counterexamples": list(map(_counterexample, goal_result.counterexamples)),
-        "rejected": None if goal_result.rejected is None else _rejected(goal_result.rejected),
-        "suggestion": None if goal_result.suggestion is None else asdict(goal_result.suggestion),
-        "suggestion_cut_off": goal_result.suggestion_cut_off,
+        "queries": [_query(query) for query in result.queries],
+        "unasked": list(result.unasked),
+        "counterexamples": list(map(_counterexample, result.counterexamples)),
+        "rejected": None if result.rejected is None else _rejected(result.rejected),
+        "suggestion": None if result.suggestion is None else asdict(result.suggestion),
+        "suggestion_cut_off": result.suggestion_cut_off,
     }
 
 
@@ -94,7 +94,7 @@ def _query(query: QueryResult) -> dict[str, Any]:
     return {
         "about": str(query.about),
         "name": query.name,
-        "line": query.line + 1,
+        "line": query.conjunct + 1,
         "answer": query.answer,
         "seconds": round(query.seconds, 3),
         "reason": query.reason,
@@ -110,7 +110,7 @@ def _place(counterexample: Counterexample) -> Span | None:
     broken = counterexample.model.property(counterexample.name)
     assert isinstance(broken, Invariant | StepProperty | Liveness)
     lines = broken.obligations if isinstance(broken, Liveness) else broken.parts
-    return lines[counterexample.line].span
+    return lines[counterexample.conjunct].span
 
 
 def _rejected(rejection: RejectedInstance) -> dict[str, Any]:
@@ -124,7 +124,7 @@ def _counterexample(counterexample: Counterexample) -> dict[str, Any]:
     run = run_of(counterexample)
     return {
         "name": counterexample.name,
-        "line": counterexample.line + 1,
+        "line": counterexample.conjunct + 1,
         "place": None if at is None else place(at),
         "instance": dict(counterexample.instance),
         "trace": entries_of(counterexample.model, counterexample.trace),

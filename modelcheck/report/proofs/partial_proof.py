@@ -8,7 +8,7 @@ from typing import Any
 from modelcheck.core.results.proof import OpenGoal, PartialProof
 from modelcheck.report.json_output import run_of
 from modelcheck.report.proofs.counterexamples import instance, trace_table
-from modelcheck.report.proofs.open_pairs import heading
+from modelcheck.report.proofs.open_queries import heading
 from modelcheck.support.text import visible, wrap
 
 
@@ -43,7 +43,7 @@ def _open(goal: OpenGoal, width: int) -> Iterator[str]:
     place = (
         []
         if goal.is_inferred
-        else [heading(goal.claim, goal.line, width, is_whole=goal.step is None)]
+        else [heading(goal.claim, goal.conjunct, width, is_whole=goal.step is None)]
     )
     yield "\n".join([*wrap(head, width), *place])
     if goal.step is None:
@@ -80,7 +80,7 @@ def _open_record(goal: OpenGoal) -> dict[str, Any]:
     step = goal.step
     return {
         "name": goal.claim.name,
-        "line": goal.line + 1,
+        "line": goal.conjunct + 1,
         "action": goal.action,
         "instance": None if step is None else dict(step.instance),
         "trace": None if step is None else run_of(step.model, step.trace),

@@ -1,4 +1,4 @@
-"""Formats the result of a proof as text: a summary, the open pairs, and advice on lemmas.
+"""Formats the result of a proof as text: a summary, the open queries, and advice on lemmas.
 
 FAIL  Fencing  not inductive; claimed for any Node, MAX  (0.4 s)
       FenceWasGranted by induction using TokenWasGranted: proved, 8 queries
@@ -12,21 +12,21 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Argument, Proof
+from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Proof, ProofStep
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.proof import (
     Counterexample,
-    GoalResult,
     ProofResult,
     ProofVerdict,
     RejectedInstance,
     Searched,
+    StepResult,
 )
 from modelcheck.report.caveats import caveat_lines
 from modelcheck.report.proofs import (
     counterexamples,
     default_proof,
-    open_pairs,
+    open_queries,
     partial_proof,
     quorum,
     rank,
@@ -83,8 +83,8 @@ def sequel(
 def _standing(proof_result: ProofResult) -> list[object]:
     """Return what the summary and the table say, apart from times and the solver's reasons."""
     return [
-        (line.verdict, [query.answer for query in line.queries], len(line.counterexamples))
-        for line in proof_result.lines
+        (result.verdict, [query.answer for query in result.queries], len(result.counterexamples))
+        for result in proof_result.steps
     ]
 
 
@@ -94,69 +94,82 @@ def _findings(
     """Return the paragraphs on what has failed, without the counterexamples that were `shown`.
 
     If a run violates a goal, only such runs are returned. Otherwise the order is: remarks on single
-    lines, the table of open pairs, the counterexamples, and help.
+    proof steps, the table of open queries, the counterexamples, and help.
     """
     every = counterexamples.of_proof(proof_result)
     goals = proof_result.proof.goal_names
     runs = [counterexample for counterexample in every if counterexample.initial]
     if false := [run for run in runs if run.name in goals]:
         # In a broken protocol many lemmas fail too, and the first goal of a line says enough.
-        firsts = [line.counterexample for line in proof_result.lines]
+        firsts = [result.counterexample for result in proof_result.steps]
         return counterexamples.paragraphs([c for c in false if c in firsts], goals, command, width)
-    elections = dict.fromkeys(line.quorum for line in proof_result.lines if line.quorum)
+    elections = dict.fromkeys(result.quorum for result in proof_result.steps if result.quorum)
     parts = [quorum.paragraph(election, width) for election in elections]
     # A proof that the tool has made up ends with a block to paste, which has the found lemmas.
     is_in_block = proof_result.proof.chosen is not None
-    for line in proof_result.lines:
-        if line.lemma_text is not None and line.verdict is ProofVerdict.PROVED and not is_in_block:
-            names = _NO_ERRORS if is_about_errors(line.argument) else listing(line.argument.names)
+    for result in proof_result.steps:
+        if (
+            result.lemma_text is not None
+            and result.verdict is ProofVerdict.PROVED
+            and not is_in_block
+        ):
+            names = (
+                _NO_ERRORS
+                if is_about_errors(result.proof_step)
+                else listing(result.proof_step.names)
+            )
             parts.append(
                 partial_proof.with_source(
-                    f"lemmas that were found and proved for {names}:", line.lemma_text, width
+                    f"lemmas that were found and proved for {names}:", result.lemma_text, width
                 )
             )
-        if line.rejected is not None:
-            parts.append(rejected(line.rejected, command, width))
-        if line.verdict is ProofVerdict.UNKNOWN and line.reason not in (None, proof_result.stopped):
-            text = _noted(f"unknown: {argument(line.argument)}", [f"note: {line.reason}"], width)
+        if result.rejected is not None:
+            parts.append(rejected(result.rejected, command, width))
+        if result.verdict is ProofVerdict.UNKNOWN and result.reason not in (
+            None,
+            proof_result.stopped,
+        ):
+            text = _noted(
+                f"unknown: {step_text(result.proof_step)}", [f"note: {result.reason}"], width
+            )
             parts.append(f"{text}\n  = reproduce: {command}" if command else text)
-        if line.verdict is ProofVerdict.UNKNOWN and line.partial is not None:
-            parts += partial_proof.paragraphs(line.partial, width, with_lemma=not is_in_block)
-    rows = [row for line in proof_result.lines for row in open_pairs.overview(line, width)]
+        if result.verdict is ProofVerdict.UNKNOWN and result.partial is not None:
+            parts += partial_proof.paragraphs(result.partial, width, with_lemma=not is_in_block)
+    rows = [row for result in proof_result.steps for row in open_queries.overview(result, width)]
     if rows:
         parts.append("\n".join(["what is not proved:", "", *rows]))
-    old = {counterexamples.pair_of(counterexample) for counterexample in shown}
+    old = {counterexamples.query_of(counterexample) for counterexample in shown}
     new = [
         counterexample
         for counterexample in every
-        if counterexamples.pair_of(counterexample) not in old
+        if counterexamples.query_of(counterexample) not in old
     ]
     parts += counterexamples.paragraphs(new, goals, "" if rows else command, width)
     if rows and not shown:
-        parts.append(open_pairs.help_text(proof_result, command, width))
+        parts.append(open_queries.help_text(proof_result, command, width))
     return parts
 
 
-# --- the lines of a proof ------------------------------------------------------------
+# --- the steps of a proof ------------------------------------------------------------
 
 
 def summary(proof_result: ProofResult, width: int = WIDTH) -> str:
-    """Format a proof's verdict and title, followed by the status of each of its lines."""
+    """Format a proof's verdict and title, followed by the status of each proof step."""
     proof = proof_result.proof
     lines = [_result_line(proof_result, width)]
     has_failed = proof_result.verdict is not ProofVerdict.UNKNOWN
-    for goal_result in proof_result.lines:
-        is_untried = goal_result == GoalResult(goal_result.argument, ProofVerdict.UNKNOWN, ())
-        outcome = "skipped" if has_failed and is_untried else _verdict_text(goal_result)
-        lines += _hanging(f"{argument(goal_result.argument)}: {outcome}", width)
-        if goal_result.reason is not None and goal_result.verdict is not ProofVerdict.UNKNOWN:
-            lines += _hanging(f"note: {goal_result.reason}", width)
+    for result in proof_result.steps:
+        is_untried = result == StepResult(result.proof_step, ProofVerdict.UNKNOWN, ())
+        outcome = "skipped" if has_failed and is_untried else _verdict_text(result)
+        lines += _hanging(f"{step_text(result.proof_step)}: {outcome}", width)
+        if result.reason is not None and result.verdict is not ProofVerdict.UNKNOWN:
+            lines += _hanging(f"note: {result.reason}", width)
     for note in (*default_proof.scope_notes(proof), *uncovered_note(proof_result)):
         lines += _hanging(note, width)
     if proof_result.verdict is not ProofVerdict.PROVED:
-        for unproved in proof_result.unproved_module_lines:
-            lines += _hanging(f"note: {_NOT_ASSUMED} `{argument(unproved)}`", width)
-    if any(goal_result.verdict is ProofVerdict.CONDITIONAL for goal_result in proof_result.lines):
+        for unproved in proof_result.unproved_module_steps:
+            lines += _hanging(f"note: {_NOT_ASSUMED} `{step_text(unproved)}`", width)
+    if any(result.verdict is ProofVerdict.CONDITIONAL for result in proof_result.steps):
         lines += _hanging(f"note: {_CONDITIONAL}", width)
     if proof_result.stopped is not None:
         lines += _hanging(f"note: not finished: {proof_result.stopped}", width)
@@ -171,9 +184,7 @@ def _result_line(proof_result: ProofResult, width: int) -> str:
     text = proof_result.verdict.value
     settings = ""
     if proof_result.verdict is ProofVerdict.PROVED:
-        ranked = (
-            name for argument in proof.arguments if argument.rankings for name in argument.names
-        )
+        ranked = (name for step in proof.steps if step.rankings for name in step.names)
         goals = first_of(list(dict.fromkeys([*ranked, *proof.goal_names])), _MOST_GOALS_NAMED)
         text = f"{goals} {text} {claim(proof.general, Settings())}".strip()
         settings = claim((), proof.fixed_settings)
@@ -215,38 +226,32 @@ def claim(general: Sequence[str], settings: Settings) -> str:
     return ", ".join([*parts, *settings.excluding(settings.values).phrases().values()])
 
 
-def argument(proof_line: Argument) -> str:
-    """Format a line of a proof in source syntax: `A, B by k-induction 2 using L`."""
-    if is_about_errors(proof_line):
+def step_text(step: ProofStep) -> str:
+    """Format a proof step in source syntax: `A, B by k-induction 2 using L`."""
+    if is_about_errors(step):
         return NO_RUNTIME_ERRORS.name
-    goals = ", ".join(proof_line.names)
-    method = (
-        f"{proof_line.method} {proof_line.k}"
-        if proof_line.method == "k-induction"
-        else proof_line.method
-    )
-    method = rank.method(proof_line.rankings[0]) if proof_line.rankings else method
-    lemmas = ", ".join(lemma.name for lemma in proof_line.lemmas)
+    goals = ", ".join(step.names)
+    method = f"{step.method} {step.k}" if step.method == "k-induction" else step.method
+    method = rank.method(step.rankings[0]) if step.rankings else method
+    lemmas = ", ".join(lemma.name for lemma in step.lemmas)
     return f"{goals} by {method}" + (f" using {lemmas}" if lemmas else "")
 
 
-def is_about_errors(proof_line: Argument) -> bool:
-    """Return true for the implicit last line of a proof, which excludes runtime errors."""
-    return NO_RUNTIME_ERRORS in proof_line.goals
+def is_about_errors(step: ProofStep) -> bool:
+    """Return true for the implicit last proof step, which excludes runtime errors."""
+    return NO_RUNTIME_ERRORS in step.goals
 
 
-def _verdict_text(goal_result: GoalResult) -> str:
-    """Format the status of a line: `not inductive, 3 of 4 queries proved`.
+def _verdict_text(result: StepResult) -> str:
+    """Format the status of a proof step: `not inductive, 3 of 4 queries proved`.
 
     It ends with `so far` if the proof was stopped while some queries were still `unasked`.
     """
-    queries = (
-        f"{len(goal_result.queries):,} {'query' if len(goal_result.queries) == 1 else 'queries'}"
-    )
-    proved = sum(query.answer == "proved" for query in goal_result.queries)
-    if goal_result.unasked or proved < len(goal_result.queries):
-        queries = f"{proved:,} of {queries} proved{' so far' if goal_result.unasked else ''}"
-    return f"{goal_result.verdict.value}, {queries}"
+    queries = f"{len(result.queries):,} {'query' if len(result.queries) == 1 else 'queries'}"
+    proved = sum(query.answer == "proved" for query in result.queries)
+    if result.unasked or proved < len(result.queries):
+        queries = f"{proved:,} of {queries} proved{' so far' if result.unasked else ''}"
+    return f"{result.verdict.value}, {queries}"
 
 
 # --- an initial value that does not fit ----------------------------------------------
@@ -287,30 +292,30 @@ def _advice(proof_result: ProofResult, width: int) -> Iterator[str]:
         elif goals and set(false).isdisjoint((*goals, NO_RUNTIME_ERRORS.name)):
             head = "a lemma is false, but the search found no run that violates"
             yield _noted(f"{head} {listing(goals, 'or')}", searched, width)
-    for line in proof_result.lines:
-        if line.suggestion_cut_off:
+    for result in proof_result.steps:
+        if result.suggestion_cut_off:
             text = (
                 "the search for a lemma that completes the proof was cut off; to search for "
-                f"longer, write `{_by_inference(line.argument)}`"
+                f"longer, write `{_by_inference(result.proof_step)}`"
             )
             yield "\n".join(wrap(text, width))
-        if line.suggestion is not None:
+        if result.suggestion is not None:
             intro = "this lemma is true and rules out an assumed state, but may not be enough:"
-            if line.suggestion.proves:
+            if result.suggestion.proves:
                 intro = "add this lemma and name it after `using` to prove the line:"
-            if line.suggestion.proves and is_about_errors(line.argument):
+            if result.suggestion.proves and is_about_errors(result.proof_step):
                 intro = "prove this lemma `by induction` in a last line to rule out runtime errors:"
-            if line.suggestion.conditional:
+            if result.suggestion.conditional:
                 intro = f"if the unproved lines above hold, {intro}"
-            yield partial_proof.with_source(intro, line.suggestion.text, width)
+            yield partial_proof.with_source(intro, result.suggestion.text, width)
     if proof_result.verdict is ProofVerdict.UNKNOWN:
         yield from _about_fixed_sorts(proof_result.proof, width)
     yield from default_proof.advice(proof_result, width)
 
 
-def _by_inference(proof_line: Argument) -> str:
-    """Format the method that lets inference complete the lemmas of a line."""
-    lemmas = ", ".join(lemma.name for lemma in proof_line.lemmas)
+def _by_inference(step: ProofStep) -> str:
+    """Format the method that lets inference complete the lemmas of a proof step."""
+    lemmas = ", ".join(lemma.name for lemma in step.lemmas)
     return f"by inference using {lemmas}" if lemmas else "by inference"
 
 

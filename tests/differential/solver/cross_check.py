@@ -105,7 +105,7 @@ def _proved(proof_result: ProofResult) -> Iterator[str]:
         return
     for each in proof_result.goal_results:
         if each.verdict in (ProofVerdict.PROVED, ProofVerdict.CONDITIONAL):
-            yield from (*each.argument.names, *(lemma.name for lemma in each.argument.lemmas))
+            yield from (*each.proof_step.names, *(lemma.name for lemma in each.proof_step.lemmas))
 
 
 def _against_proof(outcome: Outcome, proof_result: ProofResult) -> Iterator[Disagreement]:

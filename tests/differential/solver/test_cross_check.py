@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 from attrs import evolve
 
-from modelcheck.core.model.proof import Argument
+from modelcheck.core.model.proof import ProofStep
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.outcome import Outcome, Verdict
-from modelcheck.core.results.proof import GoalResult, ProofResult, ProofVerdict
+from modelcheck.core.results.proof import ProofResult, ProofVerdict, StepResult
 from modelcheck.language.loading import loader
 from modelcheck.language.loading.file import File
 from modelcheck.support.limits import Limits
@@ -90,10 +90,10 @@ def proved(file: File, standing: ProofVerdict = ProofVerdict.PROVED, **how: Any)
     from modelcheck.language.resolve.proof import open_proof
 
     proof = open_proof(file.resolved, "AnySize")
-    argument: Argument = proof.arguments[0]
-    errors = GoalResult(proof.runtime_errors, ProofVerdict.PROVED, ())
+    argument: ProofStep = proof.steps[0]
+    errors = StepResult(proof.runtime_errors, ProofVerdict.PROVED, ())
     return ProofResult(
-        proof, (GoalResult(argument, standing, (), **how),), errors, (("Node", "1"),)
+        proof, (StepResult(argument, standing, (), **how),), errors, (("Node", "1"),)
     )
 
 

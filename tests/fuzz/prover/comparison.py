@@ -10,7 +10,7 @@ from attrs import Factory, define
 
 from modelcheck.core.model.proof import NO_RUNTIME_ERRORS
 from modelcheck.core.model.size_conditions import SizeCondition
-from modelcheck.core.results.proof import GoalResult, ProofResult, ProofVerdict
+from modelcheck.core.results.proof import ProofResult, ProofVerdict, StepResult
 from modelcheck.language.loading import loader
 from modelcheck.language.loading.file import File
 from modelcheck.language.parse.parser import parse
@@ -71,23 +71,23 @@ def compare(
     except Exception:
         result.findings.append(f"the prover raised an exception:\n{traceback.format_exc()}")
         return result
-    goals = [name for line in proved.goal_results for name in line.argument.names]
+    goals = [name for line in proved.goal_results for name in line.proof_step.names]
     claims = set(claims_of(proved))
     wanted = {*goals, NO_RUNTIME_ERRORS.name, *claims} if is_measured else claims
     false = oracle.false_claims(file, drawn, wanted, listed_ranges(proved))
     for name in sorted(claims & false.keys()):
         result.counts["false claims"] += 1
         result.findings.append(f"`{name}` is proved, and false for {false[name]}")
-    for line in proved.lines:
+    for line in proved.steps:
         if line.verdict is ProofVerdict.VIOLATED and not _is_confirmed(file, drawn, line):
-            result.findings.append(f"{line.argument.names} is violated for the prover only")
+            result.findings.append(f"{line.proof_step.names} is violated for the prover only")
     result.counts["protocols"] += 1
     result.counts["protocols through the whole pipeline"] += prover is provers.whole_pipeline
     result.counts["goals"] += len(goals)
     for line in proved.goal_results:
         result.counts[f"goals {line.verdict.value}"] += 1
         if line.verdict is ProofVerdict.PROVED:
-            result.counts[f"goals proved by {line.argument.method}"] += 1
+            result.counts[f"goals proved by {line.proof_step.method}"] += 1
         result.counts["goals with inferred lemmas"] += line.lemma is not None
     if is_measured:
         result.counts["measured goals"] += len(goals)
@@ -108,11 +108,11 @@ def claims_of(proved: ProofResult) -> Iterator[str]:
     A conditional line holds if steps with errors are not taken, and the search does not take them.
     A rank, however, may count on such a step.
     """
-    for line in proved.lines:
+    for line in proved.steps:
         if line.verdict in (ProofVerdict.PROVED, ProofVerdict.CONDITIONAL):
-            yield from (each.name for each in (*line.argument.goals, *line.argument.lemmas))
+            yield from (each.name for each in (*line.proof_step.goals, *line.proof_step.lemmas))
         if line.verdict is ProofVerdict.PROVED:
-            yield from (each.name for each in line.argument.rankings)
+            yield from (each.name for each in line.proof_step.rankings)
 
 
 def listed_ranges(proved: ProofResult) -> list[SizeCondition]:
@@ -124,7 +124,7 @@ def listed_ranges(proved: ProofResult) -> list[SizeCondition]:
     return [each for each in proved.proof.nonempty_ranges if proved.stopped or str(each) in listed]
 
 
-def _is_confirmed(file: File, drawn: Drawn, line: GoalResult) -> bool:
+def _is_confirmed(file: File, drawn: Drawn, line: StepResult) -> bool:
     """Whether `check` finds the violation too, in the instance that the prover names."""
     if drawn.given:
         return True  # the value of `GIVEN` is part of the run, and a check may be unable to say it

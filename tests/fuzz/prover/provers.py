@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from unittest.mock import patch
 
-from modelcheck.core.model.proof import Argument
+from modelcheck.core.model.proof import ProofStep
 from modelcheck.core.model.settings import Settings
-from modelcheck.core.results.proof import GoalResult, ProofResult, ProofVerdict
+from modelcheck.core.results.proof import ProofResult, ProofVerdict, StepResult
 from modelcheck.engines.proving import explanation, non_vacuity, prove, rank, table, violations
 from modelcheck.engines.solver import engine, queries, strategies
 from modelcheck.engines.solver.counterexample import Examples
@@ -69,8 +69,8 @@ def shifted_first() -> Iterator[None]:
         yield
 
 
-def _nothing_found(_task: object, argument: Argument, *_: object) -> tuple[GoalResult, None]:
-    return GoalResult(argument, ProofVerdict.UNKNOWN, (), reason="no lemmas were looked for"), None
+def _nothing_found(_task: object, argument: ProofStep, *_: object) -> tuple[StepResult, None]:
+    return StepResult(argument, ProofVerdict.UNKNOWN, (), reason="no lemmas were looked for"), None
 
 
 def _prove(file: File, drawn: Drawn, options: ProofOptions) -> ProofResult:

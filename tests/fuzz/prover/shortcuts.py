@@ -17,7 +17,7 @@ import z3
 from attrs import evolve
 
 from modelcheck.core.model.model import Invariant, Model
-from modelcheck.core.model.proof import Argument, Proof
+from modelcheck.core.model.proof import Proof, ProofStep
 from modelcheck.core.model.settings import Settings
 from modelcheck.engines.solver import queries
 from modelcheck.engines.solver.counterexample import sizable
@@ -51,10 +51,10 @@ def queries_of(proof: Proof, strict: bool, memory: Memory | None) -> dict[object
     """All queries of the lines by induction, each of which assumes those before it."""
     found: dict[object, Query] = {}
     known: tuple[Invariant, ...] = ()
-    for number, argument in enumerate((*proof.arguments, proof.runtime_errors)):
+    for number, argument in enumerate((*proof.steps, proof.runtime_errors)):
         induction = Induction(proof, argument, known, strict, memory)
         with suppress(Unsupported):
-            found |= {(number, str(e.about), e.name, e.line): e for e in induction.queries()}
+            found |= {(number, str(e.about), e.name, e.conjunct): e for e in induction.queries()}
         known += induction.invariants
     return found
 
@@ -92,7 +92,7 @@ def compare_skipped_lines(model: Model) -> Result:
     proof, memory = Proof(PROOF, (), Settings(), model, (), ()), Memory()
     invariants = (each for each in model.properties if isinstance(each, Invariant))
     for line in (evolve(each, parts=(part,)) for each in invariants for part in each.parts):
-        induction = Induction(proof, Argument((line,), (), "induction"), (), True, memory)
+        induction = Induction(proof, ProofStep((line,), (), "induction"), (), True, memory)
         with suppress(Unsupported):
             skipped = [each for each in model.actions if not induction.situation(each, line, 0)]
             result.counts["pairs"] += len(model.actions)

@@ -66,7 +66,7 @@ def compare_default(seed: int, *, whole_pipeline: bool) -> Result:
         result.findings.append(f"the default proof raised an exception:\n{traceback.format_exc()}")
         return result
     claims = set(claims_of(proved))
-    claims |= {line.lemma_name for line in proved.lines if line.lemma_name}
+    claims |= {line.lemma_name for line in proved.steps if line.lemma_name}
     result.counts["default proofs"] += 1
     result.counts["default proofs with claims"] += bool(claims)
     result.counts["default proofs with module lemmas"] += bool(proved.module_results)

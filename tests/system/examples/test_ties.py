@@ -96,7 +96,7 @@ def test_the_recorded_run_of_a_mistake_is_rejected(tie: Tie, mistake: str) -> No
 @each_tie
 def test_the_proof_is_about_one_effect_and_no_loss(tie: Tie) -> None:
     proof = opened_proof(tie.model, tie.proof)
-    goals = {goal.name.rpartition(".")[2] for line in proof.arguments for goal in line.goals}
+    goals = {goal.name.rpartition(".")[2] for line in proof.steps for goal in line.goals}
     assert {"OneEffect", "NoLoss"} <= goals
 
 

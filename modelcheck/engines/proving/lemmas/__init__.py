@@ -1,7 +1,7 @@
 """Automatic lemma discovery: proofs `by inference`, and suggestions after a failed induction.
 
-Nothing here is trusted: a lemma counts only after `engines/solver/engine.py` has proved it by
-induction.
+A lemma counts only after `decision.py` has proved it by induction, so the search is not trusted.
+The exception is the proof of an election, in `quorum/prove.py` and `quorum/remembered.py`.
 
 Start at `search.py`. `atoms.py` and `clauses.py` define what a candidate is, and `vocabulary.py`
 lists its kinds. `samples.py` collects reachable states, `rows.py` evaluates candidates in them, and
@@ -35,8 +35,8 @@ from itertools import count, islice, takewhile
 from attrs import evolve
 
 from modelcheck.core.model.model import Invariant
-from modelcheck.core.model.proof import Argument, Proof
-from modelcheck.core.results.proof import GoalResult, ProofVerdict, Suggestion
+from modelcheck.core.model.proof import Proof, ProofStep
+from modelcheck.core.results.proof import ProofVerdict, StepResult, Suggestion
 from modelcheck.engines.proving.lemmas.instance import Violated
 from modelcheck.engines.proving.lemmas.partial import salvage, without_implied_lines
 from modelcheck.engines.proving.lemmas.quorum.prove import by_quorum
@@ -76,29 +76,29 @@ _NEEDS_BUDGET = (
 
 
 def prove_by_inference(
-    task: Task, argument: Argument, known: tuple[Invariant, ...]
-) -> tuple[GoalResult, Sizes | None]:
-    """Prove an argument `by inference`: find a strengthening lemma, and use it in an induction.
+    task: Task, step: ProofStep, known: tuple[Invariant, ...]
+) -> tuple[StepResult, Sizes | None]:
+    """Prove a proof step `by inference`: find a strengthening lemma, and use it in an induction.
 
     Also return the sizes of an instance in which a run has broken a goal or a lemma, if one has.
 
-    known  invariants that earlier arguments have proved
+    known  invariants that earlier proof steps have proved
     """
     proof = task.proof
     options = task.options
-    before = takewhile(lambda other_argument: other_argument != argument, proof.arguments)
-    earlier = sum(other_argument.method == "inference" for other_argument in before)
+    before = takewhile(lambda other: other != step, proof.steps)
+    earlier = sum(other.method == "inference" for other in before)
     name = _unused("Found", proof, earlier)
-    unknown = GoalResult(argument, ProofVerdict.UNKNOWN, ())
+    unknown = StepResult(step, ProofVerdict.UNKNOWN, ())
     limited, limit = _limits_of_a_search(options)
-    search = LemmaSearch(evolve(task, options=limited), argument, known)
+    search = LemmaSearch(evolve(task, options=limited), step, known)
     election = by_quorum(search.task, search.samples, search.goals, known)
     if election is not None:
-        rest = tuple(goal for goal in search.goals if goal not in election.argument.goals)
+        rest = tuple(goal for goal in search.goals if goal not in election.proof_step.goals)
         if not rest:
-            return evolve(election, argument=argument), None
-        known += tuple(goal for goal in election.argument.goals if isinstance(goal, Invariant))
-        search = LemmaSearch(search.task, Argument(rest, (), "inference"), known, search)
+            return evolve(election, proof_step=step), None
+        known += tuple(goal for goal in election.proof_step.goals if isinstance(goal, Invariant))
+        search = LemmaSearch(search.task, ProofStep(rest, (), "inference"), known, search)
         unknown = evolve(unknown, queries=election.queries, quorum=election.quorum)
     try:
         with limit.applied():
@@ -117,14 +117,14 @@ def prove_by_inference(
         task.on_progress("looking for lemmas: proving those that are inductive")
         brief = evolve(task, options=options.within_processor_time(_SALVAGE_SECONDS))
         salvaged = salvage(search, brief, name, _unused("Unproved", proof, earlier))
-        if not isinstance(salvaged, GoalResult):
+        if not isinstance(salvaged, StepResult):
             return evolve(unknown, reason=reason, partial=salvaged), None
         result = salvaged
     if election is not None:
         result = evolve(result, queries=election.queries + result.queries, quorum=election.quorum)
     # There is no lemma if the goals turned out to be inductive by themselves.
     text = None if result.lemma is None else declaration(result.lemma, proof)
-    return evolve(result, argument=argument, lemma_text=text), None
+    return evolve(result, proof_step=step, lemma_text=text), None
 
 
 def _limits_of_a_search(options: ProofOptions) -> tuple[ProofOptions, WorkLimit]:
@@ -149,7 +149,11 @@ def _ended_by(options: ProofOptions, limit: WorkLimit) -> str:
 
 
 def suggest_lemma(
-    task: Task, argument: Argument, known: tuple[Invariant, ...], example: Example, table_work: int
+    task: Task,
+    step: ProofStep,
+    known: tuple[Invariant, ...],
+    example: Example,
+    table_work: int,
 ) -> tuple[Suggestion | None, bool]:
     """Find a lemma that completes a failed induction, or at least excludes its counterexample.
 
@@ -171,30 +175,30 @@ def suggest_lemma(
     limit = WorkLimit(task.options.deadline.is_over, work - kept_for_fallback)
     options = evolve(_counted(task.options, limit), effort=SolverEffort.LITTLE)
     task = evolve(task, options=options, certificate=None)
-    whole = LemmaSearch(task, argument, known)
+    whole = LemmaSearch(task, step, known)
     is_cut_off = False
     try:
         with limit.applied():
             result = whole.prove(name)
         if result is not None and result.lemma is not None:
             # A rank is checked only later.
-            return suggestion(result.lemma, not argument.rankings), False
+            return suggestion(result.lemma, not step.rankings), False
     except OutOfTime:
         is_cut_off = True
     except (Violated, Unsupported):
         return None, False
 
     def search(*lemmas: Invariant) -> LemmaSearch:
-        return LemmaSearch(task, Argument((), lemmas, "induction"), known, whole)
+        return LemmaSearch(task, ProofStep((), lemmas, "induction"), known, whole)
 
     limit.work = max(limit.work, 0) + kept_for_fallback
     with suppress(Violated, OutOfTime, Unsupported), limit.applied():
         # The fallback leaves the goals aside. It takes a candidate that excludes the first state of
         # the counterexample, and proves that alone, with further lemmas if it needs them.
-        for line in search().against(example):
-            if (result := search(Invariant("#first", (line,))).prove(name)) is not None:
-                lines = (line, *(result.lemma.parts if result.lemma else ()))
-                lemma = without_implied_lines(task, Invariant(name, lines), known)
+        for conjunct in search().against(example):
+            if (result := search(Invariant("#first", (conjunct,))).prove(name)) is not None:
+                conjuncts = (conjunct, *(result.lemma.parts if result.lemma else ()))
+                lemma = without_implied_lines(task, Invariant(name, conjuncts), known)
                 return suggestion(lemma, proves=False), is_cut_off
     return None, is_cut_off
 

@@ -18,8 +18,8 @@ from itertools import islice
 from attrs import Factory, evolve
 
 from modelcheck.core.model.model import Invariant
-from modelcheck.core.model.proof import Argument, Goal, Proof
-from modelcheck.core.results.proof import GoalResult
+from modelcheck.core.model.proof import Goal, Proof, ProofStep
+from modelcheck.core.results.proof import StepResult
 from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.engines.proving.lemmas.instance import FiniteInstance
 from modelcheck.engines.proving.lemmas.samples import Samples
@@ -81,7 +81,7 @@ class AnySize:
 
     task: Task
     _samples: Samples
-    _argument: Argument
+    _proof_step: ProofStep
     _known: tuple[Invariant, ...]
     _probes: dict[tuple[FiniteInstance, str], Solver | None] = Factory(dict)
     _enlarged: dict[frozenset[tuple[str, int]], FiniteInstance] = Factory(dict)
@@ -92,15 +92,15 @@ class AnySize:
         lemmas: Sequence[Invariant],
         solved: Sequence[FiniteInstance],
         refute: Callable[[], bool],
-    ) -> GoalResult | Failure:
-        """Have the engine prove the goals by induction with these lemmas, as the lines of one.
+    ) -> StepResult | Failure:
+        """Have the engine prove the goals by induction with these lemmas, as the conjuncts of one.
 
         name    for that lemma
         solved  the instances in which they are known to be inductive
         refute  called before much time is spent on a query; returns true if a lemma was refuted
         """
         lemma = Invariant(name, tuple(lemma.parts[0] for lemma in lemmas), lemma=True)
-        whole = self._argument
+        whole = self._proof_step
         if lemmas:
             whole = evolve(whole, lemmas=(*whole.lemmas, lemma))
         induction = self.task.induction(whole, self._known)
@@ -114,7 +114,7 @@ class AnySize:
             return gives up. The last entry of `failures` then says why.
             """
             own = (claim for claim in whole.claims if claim.name == query.name)
-            goal = lemmas[query.line] if query.name == name else next(own)
+            goal = lemmas[query.conjunct] if query.name == name else next(own)
 
             def is_shown_in(instances: Iterable[FiniteInstance]) -> bool:
                 """Record the query as failed; return true if an instance has a counterexample."""
@@ -179,7 +179,7 @@ class AnySize:
         asking = evolve(self.task.options, work=_PROBE_WORK)
         brief = WorkLimit(asking.deadline.is_over, BRIEF_WORK)
         with suppress(Unsupported, OutOfTime), asking.stopping() if is_usual else brief.applied():
-            return Solver(instance, self._argument.claims, self._known, asking, action)
+            return Solver(instance, self._proof_step.claims, self._known, asking, action)
         return None
 
     def _with_example(self, induction: Induction, query: Query) -> FiniteInstance | None:
@@ -187,7 +187,7 @@ class AnySize:
 
         def instance(sizes: Mapping[str, int]) -> Proof | None:
             declared = {prop.name for prop in self.task.proof.model.properties}
-            lemmas = (*induction.known, *induction.argument.lemmas)
+            lemmas = (*induction.known, *induction.proof_step.lemmas)
             found = tuple(lemma for lemma in lemmas if lemma.name not in declared)
             return with_lemmas(self._samples.instances(sizes), sizes, found)
 

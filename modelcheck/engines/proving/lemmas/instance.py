@@ -294,7 +294,7 @@ def _with_more_faults(proof: Proof) -> Proof:
     Only k-induction can rely on a budget, and later lines may assume what it has proved.
     """
     actions = proof.model.actions
-    if not any(a.at_most for a in actions) or any(argument.k > 1 for argument in proof.arguments):
+    if not any(a.at_most for a in actions) or any(step.k > 1 for step in proof.steps):
         return proof
     raised = (
         evolve(action, at_most=action.at_most + 1) if action.at_most else action

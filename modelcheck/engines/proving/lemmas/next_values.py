@@ -18,7 +18,7 @@ from modelcheck.engines.proving.lemmas.slices import read_mask
 
 def with_next_values(proof: Proof) -> Proof:
     """Add a `let` for each such concatenation. The text of a lemma has its body in its place."""
-    of_goals = read_mask(tuple(argument.claims for argument in proof.arguments))
+    of_goals = read_mask(tuple(step.claims for step in proof.steps))
     lets = list(proof.lets)
     for node in walk(proof.model.actions):
         match node:

@@ -16,9 +16,9 @@ from attrs import evolve
 
 from modelcheck.core.analysis.reachable import reachable
 from modelcheck.core.model.model import Invariant
-from modelcheck.core.model.proof import Argument, NoRuntimeErrors
+from modelcheck.core.model.proof import NoRuntimeErrors, ProofStep
 from modelcheck.core.model.terms import Term
-from modelcheck.core.results.proof import Counterexample, GoalResult, OpenGoal, PartialProof, Reach
+from modelcheck.core.results.proof import Counterexample, OpenGoal, PartialProof, Reach, StepResult
 from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.core.results.trace import Trace
 from modelcheck.engines.proving.lemmas.clauses import Clause
@@ -26,7 +26,7 @@ from modelcheck.engines.proving.lemmas.search import LemmaSearch, Stall
 from modelcheck.engines.proving.lemmas.solver import Cti, Solver
 from modelcheck.engines.proving.lemmas.text import declaration
 from modelcheck.engines.proving.relevance import variables_of_step
-from modelcheck.engines.proving.solver_trace import first_false_line
+from modelcheck.engines.proving.solver_trace import first_false_conjunct
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.solver.counterexample import BRIEF_WORK
 from modelcheck.engines.solver.engine import try_induction
@@ -59,7 +59,7 @@ _QUERY_WORK = 2_000_000
 """The work of Z3 after which a candidate counts as not proved."""
 
 _CONSEQUENCE_WORK = 100_000
-"""The work of Z3 after which a line counts as not implied by the others."""
+"""The work of Z3 after which a conjunct counts as not implied by the others."""
 
 _GRACE_SECONDS = 2.0
 """The time that each of the last, short steps gets even after the deadline."""
@@ -67,7 +67,7 @@ _GRACE_SECONDS = 2.0
 
 def salvage(
     search: LemmaSearch, task: Task, proved_name: str, unproved_name: str
-) -> GoalResult | PartialProof | None:
+) -> StepResult | PartialProof | None:
     """Return what a search that has ended without a proof has achieved; None if nothing.
 
     That is a whole proof if the lemmas that are proved here turn out to be enough.
@@ -93,10 +93,12 @@ def salvage(
         return result
     known = (*search.known, found)
     if open_goal is not None and open_goal.is_inferred:
-        # The report refers to the open line as the first.
-        lines = dict.fromkeys((unproved.parts[open_goal.line], *unproved.parts))
-        unproved = without_implied_lines(task, evolve(unproved, parts=tuple(lines)), known, kept=1)
-        open_goal = evolve(open_goal, claim=unproved, line=0)
+        # The report refers to the open conjunct as the first.
+        conjuncts = dict.fromkeys((unproved.parts[open_goal.conjunct], *unproved.parts))
+        unproved = without_implied_lines(
+            task, evolve(unproved, parts=tuple(conjuncts)), known, kept=1
+        )
+        open_goal = evolve(open_goal, claim=unproved, conjunct=0)
     else:
         unproved = without_implied_lines(task, unproved, known)
     if not (found.parts or unproved.parts or open_goal):
@@ -113,24 +115,24 @@ def salvage(
 def without_implied_lines(
     task: Task, lemma: Invariant, known: tuple[Invariant, ...], kept: int = 0
 ) -> Invariant:
-    """Remove each line that follows for any size from the others and the known invariants.
+    """Remove each conjunct that follows for any size from the others and the known invariants.
 
-    kept  the number of lines at the beginning that stay in any case
+    kept  the number of conjuncts at the beginning that stay in any case
 
-    The last line is tried first. The result is equivalent to the lemma where `known` holds.
+    The last conjunct is tried first. The result is equivalent to the lemma where `known` holds.
     """
     options = evolve(_with_grace(task.options), work=_CONSEQUENCE_WORK)
-    lines = list(lemma.parts)
+    conjuncts = list(lemma.parts)
     with suppress(OutOfTime, Unsupported), options.stopping():
-        for position in reversed(range(kept, len(lines))):
+        for position in reversed(range(kept, len(conjuncts))):
             options.check_time()
-            line = Invariant("#line", (lines[position],))
-            others = Invariant("#others", (*lines[:position], *lines[position + 1 :]))
-            induction = task.induction(Argument((line,), (), "induction"), (*known, others))
+            conjunct = Invariant("#line", (conjuncts[position],))
+            others = Invariant("#others", (*conjuncts[:position], *conjuncts[position + 1 :]))
+            induction = task.induction(ProofStep((conjunct,), (), "induction"), (*known, others))
             answers = (ask(query, options) for query in induction.corollary_queries())
             if all(answer.status == "unsat" for answer in answers):
-                del lines[position]
-    return evolve(lemma, parts=tuple(lines))
+                del conjuncts[position]
+    return evolve(lemma, parts=tuple(conjuncts))
 
 
 def _with_grace(options: ProofOptions) -> ProofOptions:
@@ -138,7 +140,7 @@ def _with_grace(options: ProofOptions) -> ProofOptions:
 
 
 def _lemma(search: LemmaSearch, name: str, clauses: Iterable[Clause]) -> Invariant:
-    """Return the lemma with a line for each clause, the cheapest first."""
+    """Return the lemma with a conjunct for each clause, the cheapest first."""
     ordered = sorted(clauses, key=lambda clause: clause.cost)
     return Invariant(name, tuple(search.lemma_of[clause].parts[0] for clause in ordered))
 
@@ -218,7 +220,7 @@ def _for_any_size(
         named = {f"#{number}": clause for number, clause in enumerate(clauses)}
         lemmas = tuple(evolve(search.lemma_of[clause], name=name) for name, clause in named.items())
         failed: set[str] = set()
-        induction = search.task.induction(Argument((), lemmas, "induction"), known)
+        induction = search.task.induction(ProofStep((), lemmas, "induction"), known)
         for query in induction.queries():
             options.check_time()
             limited = evolve(options, work=_QUERY_WORK)
@@ -230,45 +232,45 @@ def _for_any_size(
     return clauses
 
 
-def _whole_proof(search: LemmaSearch, task: Task, lemma: Invariant) -> GoalResult | None:
-    """Prove the goals with as few lines of a lemma as possible; None if all are not enough.
+def _whole_proof(search: LemmaSearch, task: Task, lemma: Invariant) -> StepResult | None:
+    """Prove the goals with as few conjuncts of a lemma as possible; None if all are not enough.
 
     The search can overlook such a proof. If each step that breaks a goal exceeds the inferred
     bounds of the small instances, the goal seems to need no lemma there.
     """
 
-    def attempt(lines: Iterable[Term], task: Task) -> GoalResult | None:
-        shorter = evolve(lemma, parts=tuple(lines), lemma=True)
-        whole = evolve(search.argument, lemmas=(*search.argument.lemmas, shorter))
+    def attempt(conjuncts: Iterable[Term], task: Task) -> StepResult | None:
+        shorter = evolve(lemma, parts=tuple(conjuncts), lemma=True)
+        whole = evolve(search.proof_step, lemmas=(*search.proof_step.lemmas, shorter))
         with suppress(OutOfTime), task.options.stopping():
             result = try_induction(task, whole, search.known)
             return None if result is None else evolve(result, lemma=shorter)
         return None
 
     trial = evolve(task, options=_with_grace(task.options), certificate=None)
-    lines = list(lemma.parts)
-    if attempt(lines, trial) is None:
+    conjuncts = list(lemma.parts)
+    if attempt(conjuncts, trial) is None:
         return None
-    for line in reversed(lemma.parts):
-        others = [other for other in lines if other is not line]
+    for conjunct in reversed(lemma.parts):
+        others = [other for other in conjuncts if other is not conjunct]
         if others and attempt(others, trial) is not None:
-            lines = others
+            conjuncts = others
     # Shortening may have used up the time, but these queries are known to need little work.
-    return attempt(lines, evolve(task, options=evolve(task.options, deadline=Deadline())))
+    return attempt(conjuncts, evolve(task, options=evolve(task.options, deadline=Deadline())))
 
 
 # --- the open goal ---------------------------------------------------------------------
 
 
 def _stalled_query(search: LemmaSearch, stall: Stall, unproved: Invariant) -> OpenGoal | None:
-    """Return the query of a stall, if it is about a goal or a line of the unproved lemma."""
+    """Return the query of a stall, if it is about a goal or a conjunct of the unproved lemma."""
     claim, about = stall.claim, stall.query.about
     action = about.action if isinstance(about, InductiveStep) else None
     if claim in search.goals and not isinstance(claim, NoRuntimeErrors):
-        return OpenGoal(claim, stall.query.line, action, None)
+        return OpenGoal(claim, stall.query.conjunct, action, None)
     if isinstance(claim, Invariant) and claim.parts[0] in unproved.parts:
-        line = unproved.parts.index(claim.parts[0])
-        return OpenGoal(unproved, line, action, None, is_inferred=True)
+        conjunct = unproved.parts.index(claim.parts[0])
+        return OpenGoal(unproved, conjunct, action, None, is_inferred=True)
     return None
 
 
@@ -285,7 +287,7 @@ def _breaking_step(search: LemmaSearch, task: Task, lemma: Invariant) -> OpenGoa
                 for goal in (goal for goal in goals if solver.core(goal, [lemma]) is None):
                     cti = solver.cti()
                     if (step := _sliced_step(search, cti)) is not None:
-                        return OpenGoal(goal, step.line, cti.action, step)
+                        return OpenGoal(goal, step.conjunct, cti.action, step)
     return None
 
 
@@ -299,15 +301,17 @@ def _sliced_step(search: LemmaSearch, cti: Cti) -> Counterexample | None:
     goal = cti.instance.instantiated(cti.goal)
     for instance in semantics.steps_of(cti.action, before):
         states = before, cti.after
-        line = (
-            first_false_line(semantics, goal, states, instance)
+        conjunct = (
+            first_false_conjunct(semantics, goal, states, instance)
             if instance.after == cti.after
             else None
         )
-        if line is not None:
+        if conjunct is not None:
             sampled = search.samples.states(cti.instance.sizes)
             donors = Random(0).sample(sampled, min(len(sampled), _DONORS))
-            variables = variables_of_step(model, before, instance.step, goal.parts[line], donors)
+            variables = variables_of_step(
+                model, before, instance.step, goal.parts[conjunct], donors
+            )
             shown_sizes = search.task.proof.shown(cti.instance.sizes)
             trace = Trace(states, (instance.step,))
             return Counterexample(
@@ -315,7 +319,7 @@ def _sliced_step(search: LemmaSearch, cti: Cti) -> Counterexample | None:
                 model,
                 trace,
                 goal.name,
-                line,
+                conjunct,
                 initial=False,
                 reach=Reach.UNKNOWN,
                 variables=variables,

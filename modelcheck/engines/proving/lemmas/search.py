@@ -29,10 +29,10 @@ from attrs import evolve
 
 from modelcheck.core.analysis.reachable import reachable
 from modelcheck.core.model.model import Invariant
-from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Argument, Goal
+from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Goal, ProofStep
 from modelcheck.core.model.terms import Term
 from modelcheck.core.model.values import State
-from modelcheck.core.results.proof import GoalResult
+from modelcheck.core.results.proof import StepResult
 from modelcheck.engines.proving.lemmas.any_size import AnySize
 from modelcheck.engines.proving.lemmas.atoms import HEAVIEST
 from modelcheck.engines.proving.lemmas.clauses import Clause
@@ -103,7 +103,7 @@ class Stall:
 
 
 class LemmaSearch:
-    """The search for lemmas that make the goals of one proof argument inductive.
+    """The search for lemmas that make the goals of one proof step inductive.
 
     Raises OutOfTime at the deadline of the options, and if the solver gives no answer.
 
@@ -112,28 +112,28 @@ class LemmaSearch:
 
     After a failure, these tell how far it got:
 
-    lemma_of     each candidate as a lemma of one line
+    lemma_of     each candidate as a lemma of one conjunct
     candidates   those that are not refuted, the cheapest first
     excluded     for each candidate but the seeds: the claim that it was made for, and the bad state
     stall        the first attempt for any size whose failure no instance explains, if the
                  samples have refuted none of its candidates
 
-    `argument` omits what is already proved. `goals` also has the lemmas that the user gave.
+    `proof_step` omits what is already proved. `goals` also has the lemmas that the user gave.
     `solvers` has one solver for each finite instance in which candidates must be inductive.
     """
 
     def __init__(
         self,
         task: Task,
-        argument: Argument,
+        step: ProofStep,
         known: tuple[Invariant, ...],
         earlier: LemmaSearch | None = None,
     ) -> None:
         self.task = task
         proof = task.proof
         self.known = known
-        self.argument = evolve(argument.without(known), k=1)
-        self.goals = self.argument.claims
+        self.proof_step = evolve(step.without(known), k=1)
+        self.goals = self.proof_step.claims
         # A `limit` in one step may be what keeps a later step from leaving a range.
         with_limits = NO_RUNTIME_ERRORS in self.goals
         self.samples: Samples = (
@@ -155,13 +155,13 @@ class LemmaSearch:
         """The candidates that keep steps from breaking a claim."""
         self._bad_states: deque[Rows] = deque(maxlen=_REMEMBERED)
 
-    def prove(self, name: str) -> GoalResult | None:
-        """Prove the argument for any size with a lemma of this name; None if no clauses do.
+    def prove(self, name: str) -> StepResult | None:
+        """Prove the proof step for any size with a lemma of this name; None if no clauses do.
 
         Raises Unsupported and Violated.
         """
         self._start()
-        any_size = AnySize(self.task, self.samples, self.argument, self.known)
+        any_size = AnySize(self.task, self.samples, self.proof_step, self.known)
         small = (sizes for sizes, _ in scopes(self.task.proof, self.task.instances))
         # Begin with size 2 throughout, or else with the first small instance that can be encoded.
         first = chain([self.samples.sizes.uniform(2)], small)
@@ -180,7 +180,7 @@ class LemmaSearch:
             solved = [solver.instance for solver in self.solvers]
             refute = partial(self._refuted_by_samples, chosen)
             outcome = any_size.attempt(name, lemmas, solved, refute)
-            if isinstance(outcome, GoalResult):
+            if isinstance(outcome, StepResult):
                 return outcome
             self.task.options.check_time()
             if outcome.instance in (None, *solved) and set(self.candidates).issuperset(chosen):
@@ -378,7 +378,7 @@ class LemmaSearch:
         return [assumed[number] for number in sorted(used)]
 
     def _lemma(self, clause: Clause) -> Invariant:
-        """Return the clause as a nameless lemma of one line, and record it in `lemma_of`."""
+        """Return the clause as a nameless lemma of one conjunct, and record it in `lemma_of`."""
         if clause not in self.lemma_of:
             term = term_of(clause, self.samples.vocabulary, self.task.proof.names)
             self.lemma_of[clause] = Invariant("", (term,), lemma=True)

@@ -144,7 +144,7 @@ class Conditions:
             return None
         assertions = [*self.start, *fails, *self.system.space.facts()]
         subject = RankCondition(condition)
-        return build_query(subject, self.ranking.name, self.ranking.line, assertions)
+        return build_query(subject, self.ranking.name, self.ranking.conjunct, assertions)
 
     def _fails(self, condition: RankObligation, reliable: Reliable) -> list[Expr]:
         """Return formulas whose conjunction says that the condition is violated."""

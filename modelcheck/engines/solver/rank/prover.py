@@ -50,7 +50,7 @@ class Example:
 
 @define(eq=False)
 class Prover:
-    """Proves one line of a liveness property with its ranking function, using the solver.
+    """Proves one conjunct of a liveness property with its ranking function, using the solver.
 
     assumed     invariants that are proved
     reliable    the pairs of a fair action and a level at which it is shown to be reliable
@@ -252,9 +252,10 @@ class Prover:
         own = self.ranking
         ranking = next(
             candidate
-            for argument in instance.arguments
-            for candidate in argument.rankings
-            if (candidate.span, candidate.name, candidate.line) == (own.span, own.name, own.line)
+            for step in instance.steps
+            for candidate in step.rankings
+            if (candidate.span, candidate.name, candidate.conjunct)
+            == (own.span, own.name, own.conjunct)
         )
         names = [invariant.name for invariant in self.assumed]
         invariants = (prop for prop in instance.model.properties if isinstance(prop, Invariant))

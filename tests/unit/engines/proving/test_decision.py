@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 from attrs import evolve
 
-from modelcheck.core.model.proof import Argument
-from modelcheck.core.results.proof import GoalResult, ProofResult, ProofVerdict
+from modelcheck.core.model.proof import ProofStep
+from modelcheck.core.results.proof import ProofResult, ProofVerdict, StepResult
 from modelcheck.engines.proving import explanation, prove, table
 from modelcheck.engines.proving.decision import Decision
 from modelcheck.engines.solver.memory import Memory
@@ -54,8 +54,8 @@ def verdicts(decision: Decision) -> list[str]:
     return [result.verdict.value for result in decision.step_results()]
 
 
-def success(step: Argument) -> GoalResult:
-    return GoalResult(step, ProofVerdict.PROVED, ())
+def success(step: ProofStep) -> StepResult:
+    return StepResult(step, ProofVerdict.PROVED, ())
 
 
 def test_a_table_that_asks_nothing_proves_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -77,7 +77,7 @@ def test_a_table_that_skips_a_query_proves_nothing(monkeypatch: pytest.MonkeyPat
 
 def test_an_explanation_that_reports_success_is_ignored(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
-        explanation.Explanation, "_explained", lambda _, __, result: success(result.argument)
+        explanation.Explanation, "_explained", lambda _, __, result: success(result.proof_step)
     )
     assert result_of("B by induction").goal_results[0].verdict is ProofVerdict.UNKNOWN
 
@@ -86,7 +86,7 @@ def test_an_explanation_that_reports_success_is_ignored(monkeypatch: pytest.Monk
 def test_inference_is_believed_only_if_its_lemma_completes_the_induction(
     lemma: str | None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def claiming(task: Task, step: Argument, _: object) -> tuple[GoalResult, None]:
+    def claiming(task: Task, step: ProofStep, _: object) -> tuple[StepResult, None]:
         found: Any = lemma and task.proof.model.property(lemma)
         return evolve(success(step), lemma=found), None
 

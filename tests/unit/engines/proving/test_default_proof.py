@@ -165,7 +165,7 @@ def test_the_command_prints_a_block_that_proves_the_same(tmp_path: Path) -> None
     assert (ran.code, first["verdict"]) == (0, "proved")
     again = proved(COUNTER + SMALL + first["default"]["block"])
     assert again and again.proof.chosen is None
-    assert [each.method for each in again.proof.arguments] == ["induction"]
+    assert [each.method for each in again.proof.steps] == ["induction"]
     assert list(again.proof.general) == first["for_any"]
     assert again.proof.fixed_settings.written() == first["settings"]
 
@@ -175,7 +175,7 @@ def test_a_goal_that_holds_only_at_the_size_of_the_check_is_violated() -> None:
     few = "invariant Few\n  (count node in Node: node.n > 0) <= 2\n"
     result = proved(COUNTER + few + SMALL.replace("Bounded", "Few"))
     assert result.verdict is ProofVerdict.VIOLATED
-    (met,) = [each.counterexample for each in result.lines if each.counterexample]
+    (met,) = [each.counterexample for each in result.steps if each.counterexample]
     assert int(dict(met.instance)["Node"]) >= 3
 
 

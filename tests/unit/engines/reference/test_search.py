@@ -327,7 +327,7 @@ def test_a_constraint_that_cuts_nothing_is_pointed_out():
 # --- properties --------------------------------------------------------------------
 
 
-def test_only_the_first_false_line_is_the_violated_part():
+def test_only_the_first_false_conjunct_is_the_violated_part():
     lines = lit(True), lit(False), lit(False)
     outcome = run(counter(1, stops_at=1, properties=lambda x: (Invariant("P", lines),)))
     assert outcome["P"].part is lines[1]

@@ -46,7 +46,7 @@ def proofs(paths: Iterable[Path], marks: Callable[[Path], Any] = lambda path: ()
 def is_proved(path: Path, name: str) -> None:
     (proved,) = run_proofs(load_once(path), name, SETTINGS)
     if proved.verdict is not ProofVerdict.PROVED:
-        still_open = [q for line in proved.lines for q in line.queries if q.answer != "proved"]
+        still_open = [q for line in proved.steps for q in line.queries if q.answer != "proved"]
         pytest.fail(f"{proved.verdict.value}, with these open queries: {still_open}", pytrace=False)
     assert proved.alive is not None
     for each in proved.goal_results:
@@ -76,7 +76,7 @@ def variants(file: File, info: CheckInfo) -> Iterator[Variant]:
     }
     for each in file.proofs:
         proof = open_proof(file.resolved, each.name)
-        goals = {goal.name for argument in proof.arguments for goal in argument.goals}
+        goals = {goal.name for argument in proof.steps for goal in argument.goals}
         switches = info.settings.excluding(proof.general).excluding_faults().excluding_properties()
         if not switches and not happens_no_more_often(file[info.name].model, proof.model):
             continue  # it fails by a fault that the file, and so the proof, does not allow
@@ -96,7 +96,7 @@ def is_not_proved(file: File, variant: Variant) -> None:
     about = [
         each
         for each in proved.goal_results
-        if variant.failing & {goal.name for goal in each.argument.goals}
+        if variant.failing & {goal.name for goal in each.proof_step.goals}
     ]
     assert about
     for each in about:
@@ -141,10 +141,10 @@ def is_not_violated_without_a_lemma(
     """
     file = load_once(path)
     proof = open_proof(file.resolved, name)
-    uses = [(argument, lemma) for argument in proof.arguments for lemma in argument.lemmas[:most]]
+    uses = [(argument, lemma) for argument in proof.steps for lemma in argument.lemmas[:most]]
     for argument, lemma in sample(uses, count):
         fewer = tuple(each for each in argument.lemmas if each is not lemma)
-        weaker = evolve(proof, arguments=(evolve(argument, lemmas=fewer),))
+        weaker = evolve(proof, steps=(evolve(argument, lemmas=fewer),))
         proved = prove.prove(
             weaker, instances(file.resolved, name), check_models(file.resolved, proof), SETTINGS
         )

@@ -72,7 +72,7 @@ def certified(
     assert proved.verdict is ProofVerdict.PROVED
     found = entries(directory / name)
     asked = {
-        (str(q.about), q.name, q.line + 1) for each in proved.goal_results for q in each.queries
+        (str(q.about), q.name, q.conjunct + 1) for each in proved.goal_results for q in each.queries
     }
     assert asked <= {(each["about"], each["name"], each["line"]) for each in found}
     # The solver gets only seconds for the first step, which the interpreter has already found.

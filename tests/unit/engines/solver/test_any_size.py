@@ -130,7 +130,7 @@ def text_of(line: str, true: bool) -> str:
 
 
 def questions(proof: Proof) -> list[Query]:
-    return list(Induction(proof, proof.arguments[0]).queries())
+    return list(Induction(proof, proof.steps[0]).queries())
 
 
 def answers(proof: Proof) -> set[str]:

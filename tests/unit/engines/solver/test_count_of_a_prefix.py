@@ -49,7 +49,7 @@ def test_a_truncation_by_count_is_proved() -> None:
 @pytest.mark.slow
 def test_it_is_not_proved_unless_the_log_is_known_to_be_sorted() -> None:
     proof = open_proof(opened(LOG.format(using="")).resolved, "Any")
-    *_, truncate = Induction(proof, proof.arguments[0]).queries()
+    *_, truncate = Induction(proof, proof.steps[0]).queries()
     assert str(truncate.about) == "truncate"
     assert ask(truncate, ProofOptions(effort=SolverEffort.BOUNDED)).status != "unsat"
 

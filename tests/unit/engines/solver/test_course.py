@@ -204,6 +204,6 @@ def test_an_answer_does_not_wait_for_all_questions(threads: int) -> None:
 
 def test_a_line_is_asked_about_after_the_actions_that_write_what_it_reads() -> None:
     proof = fencing()
-    asked = Induction(proof, proof.arguments[0]).queries()
+    asked = Induction(proof, proof.steps[0]).queries()
     steps = [(str(each.about), each.line) for each in asked if each.about != BaseCase()]
     assert steps == [("grant", 1), ("write", 0), ("write", 1)]

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from modelcheck.core.results.proof import GoalResult, ProofVerdict
+from modelcheck.core.results.proof import ProofVerdict, StepResult
 from modelcheck.core.results.query_subject import Consequence, InductiveStep
 from modelcheck.engines.solver import queries
 from modelcheck.engines.solver.queries import Answer, ProofOptions, Query
@@ -36,7 +36,7 @@ proof Any
 """
 
 
-def line(monkeypatch: pytest.MonkeyPatch, text: str, *undecided: str) -> GoalResult:
+def line(monkeypatch: pytest.MonkeyPatch, text: str, *undecided: str) -> StepResult:
     """The result of the proof's line, if no step of the `undecided` invariants gets an answer."""
     ask = queries.ask
 

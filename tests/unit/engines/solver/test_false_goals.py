@@ -174,7 +174,7 @@ invariant Goal
 
 
 def induction(proof: Proof) -> Induction:
-    return Induction(proof, proof.arguments[0])
+    return Induction(proof, proof.steps[0])
 
 
 @pytest.mark.slow

@@ -47,7 +47,7 @@ def text(log: str = "v.log", limit: str = "", more: str = "", method: str = "ind
 
 
 def proved_lemmas(result: ProofResult) -> list[str]:
-    return [name for line in result.module_results for name in line.argument.names]
+    return [name for line in result.module_results for name in line.proof_step.names]
 
 
 @pytest.mark.slow

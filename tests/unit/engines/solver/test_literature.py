@@ -89,7 +89,7 @@ class Broken:
 
 
 def claims_of(proof: Proof) -> tuple[Invariant, ...]:
-    named = {e.name: e for line in proof.arguments for e in (*line.goals, *line.lemmas)}
+    named = {e.name: e for line in proof.steps for e in (*line.goals, *line.lemmas)}
     return tuple(each for each in named.values() if isinstance(each, Invariant))
 
 
@@ -162,9 +162,9 @@ def test_the_same_step_is_proved_where_nothing_is_left_out() -> None:
 def last_step_is_proved(broken: Broken, seconds: float = 1) -> bool:
     """The search has shown which query is false. No proof does without it: only it is asked."""
     proof = open_proof(broken.file.resolved, broken.file.proofs[0].name)
-    argument = evolve(proof.arguments[0], goals=claims_of(proof), lemmas=(), k=1)
+    argument = evolve(proof.steps[0], goals=claims_of(proof), lemmas=(), k=1)
     lines = {(each.name, line) for each in argument.goals for line in range(len(each.parts))}
-    questions = Induction(proof, argument).queries(done=lines - {(broken.claim, broken.line)})
+    questions = Induction(proof, argument).queries(done=lines - {(broken.claim, broken.conjunct)})
     about = InductiveStep(broken.action)
     asked = next((each for each in questions if each.about == about), None)
     return asked is None or ask(asked, SETTINGS.within(seconds)).status == "unsat"

@@ -50,7 +50,7 @@ Round = Callable[[str], tuple[set[tuple[str, str, int]], set[tuple[str, str, int
 
 def induction(text: str, memory: Memory | None = None) -> Induction:
     proof = open_proof(opened(text).resolved, "Any")
-    return Induction(proof, proof.arguments[0], memory=memory)
+    return Induction(proof, proof.steps[0], memory=memory)
 
 
 @pytest.fixture(name="after")
@@ -69,9 +69,9 @@ def watching(monkeypatch: pytest.MonkeyPatch) -> Round:
         for query in induction(text, options.memory).queries():
             calls.clear()
             if ask_cheaply(query, options).status != "unsat":
-                unproved.add((str(query.about), query.name, query.line))
+                unproved.add((str(query.about), query.name, query.conjunct))
             if calls:
-                asked.add((str(query.about), query.name, query.line))
+                asked.add((str(query.about), query.name, query.conjunct))
         return asked, unproved
 
     monkeypatch.setattr("modelcheck.engines.solver.interruptible.check", counted)

@@ -37,7 +37,7 @@ def consequence(line: str, goal: str) -> Query:
     """The query that derives `goal` from the assumption that `line` is defined and true."""
     text = FILE.format(line=line, goal=goal)
     proof = open_proof(opened(text).resolved, "Any")
-    first, second = proof.arguments
+    first, second = proof.steps
     known = Induction(proof, first).invariants
     induction = Induction(proof, second, known)
     (query,) = induction.consequence_queries(induction.invariants)
@@ -139,7 +139,7 @@ proof Any
 def holders(action: str, name: str, line: int, field: str = "old") -> Situation:
     """The query whether an action of `HOLDERS` preserves a line."""
     proof = open_proof(opened(HOLDERS.format(field=field)).resolved, "Any")
-    situation = Induction(proof, proof.arguments[0]).situation_of(InductiveStep(action), name, line)
+    situation = Induction(proof, proof.steps[0]).situation_of(InductiveStep(action), name, line)
     assert situation is not None
     return situation
 

@@ -124,7 +124,7 @@ def test_what_is_set_and_argued_is_as_written() -> None:
     proof = of(QUORUMS, "Bounds")
     assert proof.general == ("Node", "MAX", "FAST", "READERS", "WRITERS", "HOME")
     assert proof.settings == Settings({"LIMIT": 2})
-    (argument,) = proof.arguments
+    (argument,) = proof.steps
     assert ([each.name for each in argument.goals], argument.k) == (["Low"], 2)
     assert argument.lemmas == ()
     (axiom,) = proof.axioms

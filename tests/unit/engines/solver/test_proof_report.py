@@ -7,10 +7,10 @@ from attrs import evolve
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.proof import (
     Counterexample,
-    GoalResult,
     ProofResult,
     ProofVerdict,
     Reach,
+    StepResult,
     Suggestion,
 )
 from modelcheck.core.results.trace import Process, Step, Trace
@@ -112,8 +112,8 @@ def test_a_false_lemma_is_said_to_prove_nothing() -> None:
     proved = evolve(
         everything_proved(),
         goal_results=(
-            GoalResult(first, ProofVerdict.PROVED, ()),
-            GoalResult(second, ProofVerdict.NOT_INDUCTIVE, (), (met,)),
+            StepResult(first, ProofVerdict.PROVED, ()),
+            StepResult(second, ProofVerdict.NOT_INDUCTIVE, (), (met,)),
         ),
     )
     assert (
@@ -129,8 +129,8 @@ def test_a_step_that_breaks_a_step_property_does_not_keep_it() -> None:
     met = Counterexample(INSTANCE, model, trace, "FenceNeverFalls", 0, False, Reach.UNKNOWN)
     first, second = fencing().arguments
     concluded = (
-        GoalResult(first, ProofVerdict.PROVED, ()),
-        GoalResult(second, ProofVerdict.NOT_INDUCTIVE, (), (met,)),
+        StepResult(first, ProofVerdict.PROVED, ()),
+        StepResult(second, ProofVerdict.NOT_INDUCTIVE, (), (met,)),
     )
     shown = report(evolve(everything_proved(), goal_results=concluded))
     assert "unproved[step]: FenceNeverFalls is violated by write(n1)" in shown

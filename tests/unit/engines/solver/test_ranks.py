@@ -471,7 +471,7 @@ def test_strong_fairness_forces_a_step_only_among_finitely_many_arguments(
     text = box(OFFERS.format(next=next_), "(box.x, empty(box.offers))", more=variables)
     file = load(text)
     proof_ = open_proof(file.resolved, "Any")
-    (ranking,) = proof_.arguments[0].rankings
+    (ranking,) = proof_.steps[0].rankings
     prover = Prover(Task(proof_, lambda _: None, ProofOptions()), ranking, ())
     assert (prover.failed_condition() is None) == is_proved
 

@@ -189,7 +189,7 @@ def test_a_limit_that_ends_the_self_check_is_named() -> None:
             deadline.cancel()
 
     (result,) = run_proofs(opened(VOTING), None, ProofOptions(deadline=deadline), stop)
-    assert result.verdict is ProofVerdict.UNKNOWN and all(e.is_proved for e in result.lines)
+    assert result.verdict is ProofVerdict.UNKNOWN and all(e.is_proved for e in result.steps)
     assert "time limit was reached during the self-check" in " ".join(describe(result).split())
 
 

@@ -216,7 +216,7 @@ def test_the_facts_about_sums_and_order_are_consistent(kept: str) -> None:
         f"(sum e in v.{kept}: 1 - e) + size(v.{kept}) + len([e | e in v.seen]) != 0",
     )
     proof = open_proof(opened(text).resolved, "Any")
-    (query,) = Induction(proof, proof.arguments[0]).base_queries(0)
+    (query,) = Induction(proof, proof.steps[0]).base_queries(0)
     assert ask(query, ProofOptions(0.5)).status != "unsat"
 
 
@@ -258,7 +258,7 @@ def test_a_variant_that_a_value_cannot_have_does_not_make_a_set_infinite() -> No
         f"forall r in Row: ({total}) + v.steps < 1000000",
     ).replace("state", "type Message = Ping | Pong | Data(x: int)\nstate")
     proof = open_proof(opened(text).resolved, "Any")
-    queries = Induction(proof, proof.arguments[0]).queries()
+    queries = Induction(proof, proof.steps[0]).queries()
     assert any(ask(each, ProofOptions(1)).status != "unsat" for each in queries)
 
 

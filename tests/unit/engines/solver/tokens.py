@@ -7,11 +7,11 @@ from pathlib import Path
 from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Proof
 from modelcheck.core.results.proof import (
     Counterexample,
-    GoalResult,
     ProofResult,
     ProofVerdict,
     QueryResult,
     Reach,
+    StepResult,
     Suggestion,
 )
 from modelcheck.core.results.query_subject import BaseCase, InductiveStep
@@ -67,21 +67,21 @@ def proved_queries(name: str, line: int) -> tuple[QueryResult, ...]:
     return tuple(QueryResult(about, name, line, "proved", 0.01) for about in subjects)
 
 
-def no_runtime_errors() -> GoalResult:
+def no_runtime_errors() -> StepResult:
     """The implicit last line, proved."""
     asked = QueryResult(InductiveStep("grant"), NO_RUNTIME_ERRORS.name, 0, "proved", 0.01)
-    return GoalResult(fencing().runtime_errors, ProofVerdict.PROVED, (asked,))
+    return StepResult(fencing().runtime_errors, ProofVerdict.PROVED, (asked,))
 
 
 def everything_proved() -> ProofResult:
     """A proof without fault."""
     proof = fencing()
-    first, second = proof.arguments
+    first, second = proof.steps
     return ProofResult(
         proof,
         (
-            GoalResult(first, ProofVerdict.PROVED, proved_queries("FenceWasGranted", 0)),
-            GoalResult(second, ProofVerdict.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
+            StepResult(first, ProofVerdict.PROVED, proved_queries("FenceWasGranted", 0)),
+            StepResult(second, ProofVerdict.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
         no_runtime_errors(),
         INSTANCE,
@@ -92,7 +92,7 @@ def everything_proved() -> ProofResult:
 def not_inductive(suggestion: Suggestion | None = None) -> ProofResult:
     """The first argument has a counterexample, the second is proved."""
     proof = fencing()
-    first, second = proof.arguments
+    first, second = proof.steps
     asked = (
         *proved_queries("FenceWasGranted", 0),
         QueryResult(InductiveStep("write"), "FenceWasGranted", 1, "counterexample", 0.5),
@@ -100,10 +100,10 @@ def not_inductive(suggestion: Suggestion | None = None) -> ProofResult:
     return ProofResult(
         proof,
         (
-            GoalResult(
+            StepResult(
                 first, ProofVerdict.NOT_INDUCTIVE, asked, (stray_token(),), suggestion=suggestion
             ),
-            GoalResult(second, ProofVerdict.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
+            StepResult(second, ProofVerdict.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
         no_runtime_errors(),
         INSTANCE,
@@ -114,7 +114,7 @@ def not_inductive(suggestion: Suggestion | None = None) -> ProofResult:
 def no_answer() -> ProofResult:
     """One query of the first argument has no answer, the second argument is proved."""
     proof = fencing()
-    first, second = proof.arguments
+    first, second = proof.steps
     asked = (
         *proved_queries("FenceWasGranted", 0),
         QueryResult(InductiveStep("write"), "FenceWasGranted", 1, "unknown", 20.0, "timeout"),
@@ -122,8 +122,8 @@ def no_answer() -> ProofResult:
     return ProofResult(
         proof,
         (
-            GoalResult(first, ProofVerdict.UNKNOWN, asked),
-            GoalResult(second, ProofVerdict.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
+            StepResult(first, ProofVerdict.UNKNOWN, asked),
+            StepResult(second, ProofVerdict.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
         no_runtime_errors(),
         INSTANCE,
@@ -138,12 +138,12 @@ def run_to_violation() -> ProofResult:
     trace = Trace(((0, 0, (0,)), (0, 1, (1,))), (grant,))
     met = Counterexample(INSTANCE, model, trace, "FenceWasGranted", 1, True, Reach.REACHABLE)
     proof = fencing()
-    first, second = proof.arguments
+    first, second = proof.steps
     return ProofResult(
         proof,
         (
-            GoalResult(first, ProofVerdict.VIOLATED, (), (met,)),
-            GoalResult(second, ProofVerdict.PROVED, ()),
+            StepResult(first, ProofVerdict.VIOLATED, (), (met,)),
+            StepResult(second, ProofVerdict.PROVED, ()),
         ),
         no_runtime_errors(),
         INSTANCE,

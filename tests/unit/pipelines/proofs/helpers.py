@@ -45,4 +45,4 @@ def proved(result: PipelineProofResult) -> set[str]:
 
 def lemmas(result: PipelineProofResult) -> list[str]:
     """Return the names of the lemmas that have a result, in order."""
-    return [name for line in result.goal_results for name in line.argument.names]
+    return [name for line in result.goal_results for name in line.proof_step.names]

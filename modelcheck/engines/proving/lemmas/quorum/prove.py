@@ -1,4 +1,4 @@
-"""Proves the goals of a line `by inference` by the argument of an election, as far as that goes."""
+"""Proves the goals of a proof step `by inference` by the argument of an election, if it can."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from itertools import starmap
 from attrs import evolve
 
 from modelcheck.core.model.model import Invariant
-from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Argument, Goal
+from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Goal, ProofStep
 from modelcheck.core.model.terms import Majority
 from modelcheck.core.model.types import Range
 from modelcheck.core.model.visit import dependencies, names_read, walk
-from modelcheck.core.results.proof import GoalResult, ProofVerdict, QuorumArgument, VotePlace
+from modelcheck.core.results.proof import ProofVerdict, QuorumArgument, StepResult, VotePlace
 from modelcheck.engines.proving.lemmas.atoms import substituted, type_name
 from modelcheck.engines.proving.lemmas.instance import FiniteInstance, Violated
 from modelcheck.engines.proving.lemmas.quorum.candidates import (
@@ -60,7 +60,7 @@ _FAILED_QUERY_WORK = 80_000
 
 def by_quorum(
     task: Task, samples: Samples, goals: Sequence[Goal], known: tuple[Invariant, ...]
-) -> GoalResult | None:
+) -> StepResult | None:
     """Prove as many of the goals as possible; the result's argument has these. None if none.
 
     A goal that a random run breaks is left to the ordinary search. Raises Disagreement.
@@ -123,7 +123,7 @@ class _Attempt:
         self._selection = Selection(votes, instance, pool, known, options)
         self._answers: list[tuple[Query, Answer]] = []
 
-    def prove(self, goals: Sequence[Goal]) -> GoalResult | None:
+    def prove(self, goals: Sequence[Goal]) -> StepResult | None:
         for _ in range(_MOST_ATTEMPTS):
             self._task.on_progress("selecting lemmas about votes")
             if not self._selection.is_inductive(self._one_vote):
@@ -156,10 +156,10 @@ class _Attempt:
         groups = {"votes": [c for c in chosen if c not in later], "winners": later}
         proved: tuple[Invariant, ...] = (self._prove_bounds(),)
         for name, group in groups.items():
-            lines = tuple(substituted(c.term, {CAST: self._votes.all_cast}) for c in group)
-            lemma = Invariant(f"the lemma about {name}", lines, lemma=True)
+            conjuncts = tuple(substituted(c.term, {CAST: self._votes.all_cast}) for c in group)
+            lemma = Invariant(f"the lemma about {name}", conjuncts, lemma=True)
             if failed := self._first_unproved(self._induction([lemma], proved).queries()):
-                self._selection.drop([group[failed.line]])
+                self._selection.drop([group[failed.conjunct]])
                 return None
             proved += (lemma,)
         return proved
@@ -171,13 +171,13 @@ class _Attempt:
             lemma = Invariant("the lemma about bounds", tuple(self._bounds), lemma=True)
             if (failed := self._first_unproved(self._induction([lemma], ()).queries())) is None:
                 return lemma
-            del self._bounds[failed.line]
+            del self._bounds[failed.conjunct]
 
     def _prove_goals(
         self, goals: Sequence[Goal], lemmas: tuple[Invariant, ...]
-    ) -> GoalResult | None:
+    ) -> StepResult | None:
         """Prove the goals, or else those that are left without each one that fails."""
-        no_errors = Argument((NO_RUNTIME_ERRORS,), (), "induction")
+        no_errors = ProofStep((NO_RUNTIME_ERRORS,), (), "induction")
         if self._first_unproved(Induction(self._votes.only_remembering(), no_errors).queries()):
             return None
         of_lemmas = len(self._answers)
@@ -189,8 +189,8 @@ class _Attempt:
         if self._task.options.self_check:
             self_check(self._votes, lemmas, self._runs.sampled, self._task.options)
         queries = tuple(starmap(self._task.proved, self._answers))
-        argument = Argument(tuple(goals), (), "induction")
-        return GoalResult(argument, ProofVerdict.PROVED, queries, quorum=self._described(argument))
+        step = ProofStep(tuple(goals), (), "induction")
+        return StepResult(step, ProofVerdict.PROVED, queries, quorum=self._described(step))
 
     def _first_unproved_goal(
         self, goals: Sequence[Goal], lemmas: tuple[Invariant, ...]
@@ -200,11 +200,11 @@ class _Attempt:
         for goal in induction.invariants:
             # Most goals follow from the lemmas in one state, which is easier than an induction.
             if not self._first_unproved(induction.consequence_queries([goal])):
-                done.update((goal.name, line) for line in range(len(goal.parts)))
+                done.update((goal.name, conjunct) for conjunct in range(len(goal.parts)))
         return self._first_unproved(induction.queries(done))
 
     def _induction(self, goals: Sequence[Goal], lemmas: tuple[Invariant, ...]) -> Induction:
-        return self._task.induction(Argument(tuple(goals), (), "induction"), self._known + lemmas)
+        return self._task.induction(ProofStep(tuple(goals), (), "induction"), self._known + lemmas)
 
     def _first_unproved(self, queries: Iterable[Query]) -> Query | None:
         for query in queries:
@@ -216,14 +216,14 @@ class _Attempt:
             self._answers.append((query, answer))
         return None
 
-    def _described(self, argument: Argument) -> QuorumArgument:
+    def _described(self, step: ProofStep) -> QuorumArgument:
         election = self._votes.election
         proof = self._votes.proof
         places = (
             VotePlace(*place_text(place.binders, place.premises, place.values, proof))
             for place in election.places
         )
-        return QuorumArgument(argument.names, type_name(election.voter) or "voter", tuple(places))
+        return QuorumArgument(step.names, type_name(election.voter) or "voter", tuple(places))
 
 
 def _has_majority(candidate: Candidate) -> bool:

@@ -9,7 +9,7 @@ from pathlib import Path
 from benchmarks.proofs.files import FILES
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.values import State
-from modelcheck.core.results.proof import GoalResult, ProofVerdict
+from modelcheck.core.results.proof import ProofVerdict, StepResult
 from modelcheck.engines.proving.lemmas.instance import FiniteInstance
 from modelcheck.engines.solver.counterexample import sizable
 from modelcheck.engines.solver.queries import ProofOptions
@@ -324,7 +324,7 @@ def small(text: str, run: bool = True) -> tuple[Proof, FiniteInstance, list[Stat
 
 
 @cache
-def line(text: str, options: ProofOptions = NO_SELF_CHECK) -> GoalResult:
+def line(text: str, options: ProofOptions = NO_SELF_CHECK) -> StepResult:
     """The result of the last line of a file's only proof."""
     (proved,) = run_proofs(file_with(text), options=options)
     return proved.goal_results[-1]

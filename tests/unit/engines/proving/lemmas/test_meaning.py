@@ -11,7 +11,7 @@ import pytest
 import modelcheck
 from modelcheck.core.interpreter.frame import Failed, Frame
 from modelcheck.core.model.model import Invariant
-from modelcheck.core.model.proof import Argument, Proof
+from modelcheck.core.model.proof import Proof, ProofStep
 from modelcheck.core.model.terms import Term
 from modelcheck.core.model.values import values_of
 from modelcheck.engines.proving.lemmas.atoms import HEAVIEST
@@ -228,7 +228,7 @@ def test_a_condition_on_a_small_number_is_not_proved_of_a_larger_one(condition: 
     lines = [e for e in candidates(proof) if re.search(r"s\.n\)? \+ 1", printed(proof, e))]
     assert lines or condition.startswith("forall"), "the pattern finds nothing"
     for line in lines:
-        if try_induction(task, Argument((), (Invariant("L", (line,)),), "induction"), ()):
+        if try_induction(task, ProofStep((), (Invariant("L", (line,)),), "induction"), ()):
             assert all(truth_table(instance, line)), printed(proof, line)
 
 

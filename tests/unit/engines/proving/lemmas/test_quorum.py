@@ -19,7 +19,7 @@ import modelcheck
 from modelcheck.core.model.model import Invariant
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.terms import Forall, Not
-from modelcheck.core.results.proof import GoalResult, ProofResult, ProofVerdict
+from modelcheck.core.results.proof import ProofResult, ProofVerdict, StepResult
 from modelcheck.engines.proving.lemmas import prove_by_inference
 from modelcheck.engines.proving.lemmas.atoms import substituted
 from modelcheck.engines.proving.lemmas.instance import FiniteInstance
@@ -57,7 +57,7 @@ def proved(text: str, **options: Any) -> ProofResult:
     return result
 
 
-def derived(text: str) -> GoalResult | None:
+def derived(text: str) -> StepResult | None:
     """Try only the argument of an election, so that no search can answer in its place."""
     file = file_with(text + BLOCK).resolved
     task = Task(
@@ -66,7 +66,7 @@ def derived(text: str) -> GoalResult | None:
         evolve(NO_SELF_CHECK, self_check=True),
     )
     samples = Samples(task.proof, task.instances, with_limits=False)
-    return quorum.by_quorum(task, samples, task.proof.arguments[0].goals, ())
+    return quorum.by_quorum(task, samples, task.proof.steps[0].goals, ())
 
 
 def test_the_argument_is_explained_and_has_a_certificate(tmp_path: Path) -> None:
@@ -245,6 +245,6 @@ def test_the_self_check_notices_a_false_lemma(monkeypatch: pytest.MonkeyPatch) -
 def test_without_any_time_the_report_has_a_step_that_breaks_the_goal() -> None:
     file = file_with(election() + BLOCK).resolved
     task = Task(open_proof(file, "AnySize"), instances(file, "AnySize"), NO_SELF_CHECK.within(0))
-    line, _ = prove_by_inference(task, task.proof.arguments[0], ())
+    line, _ = prove_by_inference(task, task.proof.steps[0], ())
     assert line.partial is not None and (goal := line.partial.open) is not None
     assert (goal.claim.name, goal.action) == ("OneLeaderPerTerm", "win") and goal.step is not None

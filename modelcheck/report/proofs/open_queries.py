@@ -1,4 +1,4 @@
-"""Formats the table of what a proof has left open, by line of a goal or lemma and by action.
+"""Formats the table of what a proof has left open, by conjunct of a goal or lemma and by action.
 
 Held, line 31: forall n in Node: n.token <= service.granted
   not preserved by  grant, write
@@ -6,7 +6,7 @@ Held, line 31: forall n in Node: n.token <= service.granted
 Quiet, line 35: not store.locked
   false             after 3 steps
 
-A line is `false` if a real run violates it.
+A conjunct is `false` if a real run violates it.
 """
 
 from __future__ import annotations
@@ -14,8 +14,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
-from modelcheck.core.model.proof import Goal, NoRuntimeErrors, line_count
-from modelcheck.core.results.proof import GoalResult, ProofResult, QueryResult
+from modelcheck.core.model.proof import Goal, NoRuntimeErrors, conjunct_count
+from modelcheck.core.results.proof import ProofResult, QueryResult, StepResult
 from modelcheck.core.results.query_subject import InitialValue, RankCondition
 from modelcheck.report.proofs.counterexamples import of_proof
 from modelcheck.report.proofs.hard_constructs import suspicions
@@ -26,21 +26,21 @@ _NO_ANSWER = "no answer for"
 _CONTINUED = " " * 8
 
 
-def overview(goal_result: GoalResult, width: int) -> list[str]:
-    """Return the rows of the table for one line of a proof; [] if nothing is open."""
+def overview(result: StepResult, width: int) -> list[str]:
+    """Return the rows of the table for one proof step; [] if nothing is open."""
     runs = {
-        (counterexample.name, counterexample.line): counterexample
-        for counterexample in goal_result.counterexamples
+        (counterexample.name, counterexample.conjunct): counterexample
+        for counterexample in result.counterexamples
         if counterexample.initial
     }
-    pairs = defaultdict[tuple[str, int], list[QueryResult]](list)
-    for query in goal_result.queries:
+    by_conjunct = defaultdict[tuple[str, int], list[QueryResult]](list)
+    for query in result.queries:
         if query.answer != "proved" and not isinstance(query.about, InitialValue | RankCondition):
-            pairs[query.name, query.line].append(query)
+            by_conjunct[query.name, query.conjunct].append(query)
     lines: list[str] = []
-    for claim in goal_result.argument.claims:
-        for index in range(line_count(claim)):
-            rows = list(_rows(claim, pairs[claim.name, index]))
+    for claim in result.proof_step.claims:
+        for index in range(conjunct_count(claim)):
+            rows = list(_rows(claim, by_conjunct[claim.name, index]))
             if (run := runs.get((claim.name, index))) is not None:
                 steps = len(run.trace.steps)
                 when = f"after {plural(steps, 'step')}" if steps else "in an initial state"
@@ -50,9 +50,9 @@ def overview(goal_result: GoalResult, width: int) -> list[str]:
                 is_whole = any(label == _NO_ANSWER for label, _ in rows)
                 lines.append(heading(claim, index, width, is_whole=is_whole))
                 lines += (part for label, text in rows for part in _row(label, text, width))
-    if goal_result.unasked:
+    if result.unasked:
         lines.append("    the proof was stopped")
-        lines += _row("not finished", ", ".join(goal_result.unasked), width)
+        lines += _row("not finished", ", ".join(result.unasked), width)
     return lines
 
 
@@ -69,7 +69,7 @@ def _rows(claim: Goal, queries: Sequence[QueryResult]) -> Iterator[tuple[str, st
 
 
 def heading(claim: Goal, index: int, width: int, *, is_whole: bool = False) -> str:
-    """Name a line of a goal or lemma, with its number in the file and its text.
+    """Name a conjunct of a goal or lemma, with its line in the file and its text.
 
     is_whole  whether a long text is wrapped into several lines, and not cut
     """
@@ -113,8 +113,8 @@ def help_text(proof_result: ProofResult, command: str, width: int) -> str:
 
 
 def _about_no_answer(proof_result: ProofResult, *, has_counterexample: bool) -> Iterator[str]:
-    """Yield the likely causes of the pairs without an answer, if there are such pairs."""
-    queries = (query for line in proof_result.lines for query in line.queries)
+    """Yield the likely causes of the queries without an answer, if there are any."""
+    queries = (query for result in proof_result.steps for query in result.queries)
     if not (unanswered := [query for query in queries if query.answer == "unknown"]):
         return
     if has_counterexample:
@@ -123,7 +123,7 @@ def _about_no_answer(proof_result: ProofResult, *, has_counterexample: bool) -> 
             "only when no other pair has a counterexample"
         )
         return
-    is_complete = not any(line.unasked for line in proof_result.lines)
+    is_complete = not any(result.unasked for result in proof_result.steps)
     if is_complete and all(query.was_searched for query in unanswered):
         yield "note: no counterexample was found in small instances, so these lines may be true"
     yield from (f"note: {suspicion}" for suspicion in suspicions(proof_result))

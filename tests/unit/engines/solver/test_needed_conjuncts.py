@@ -10,10 +10,10 @@ from attrs import evolve
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.engines.proving import decision
-from modelcheck.engines.solver import needed_lines, queries
+from modelcheck.engines.solver import needed_conjuncts, queries
 from modelcheck.engines.solver.counterexample import Examples
 from modelcheck.engines.solver.induction import Induction
-from modelcheck.engines.solver.needed_lines import Reduced, reduced
+from modelcheck.engines.solver.needed_conjuncts import Reduced, reduced
 from modelcheck.engines.solver.queries import Answer, ProofOptions, Query, ask
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.resolve.proof import instances, open_proof
@@ -51,12 +51,12 @@ proof Any
 def reduced_step(last: str) -> tuple[Query, Reduced | None]:
     resolved = opened(RELAY.format(last=last)).resolved
     proof = open_proof(resolved, "Any")
-    induction = Induction(proof, proof.arguments[0])
+    induction = Induction(proof, proof.steps[0])
     (step,) = (query for query in induction.queries() if query.about == InductiveStep("emit"))
     return step, reduced(step, Examples(induction, instances(resolved, "Any", ())), ProofOptions())
 
 
-def test_the_needed_lines_include_one_that_only_three_nodes_need() -> None:
+def test_the_needed_conjuncts_include_one_that_only_three_nodes_need() -> None:
     whole, smaller = reduced_step("not v.b")
     assert smaller is not None
     assert [line.span and line.span.text for line in smaller.lines] == ["not v.a", "not v.b"]
@@ -96,5 +96,5 @@ def test_a_proof_succeeds_without_the_hypothesis_that_swamps_the_solver() -> Non
 def test_a_core_that_lacks_a_line_neither_proves_nor_refutes(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(needed_lines, "_further_lines", lambda *_: set())
+    monkeypatch.setattr(needed_conjuncts, "_further_conjuncts", lambda *_: set())
     assert verdict() is ProofVerdict.UNKNOWN
