@@ -219,7 +219,7 @@ class _Stages:
             name = outcome.check.name
             if name in checks and _can_afford_fairness(outcome, self.settings):
                 self.monitor.so_far = AuditProgress(f"fairness of {name}", 0, None)
-                needed[name] = fairness_needed(outcome, variants.search)
+                needed[name] = fairness_needed(outcome, variants.search_and_mark)
             elif name in checks:
                 unexamined.append(name)
         return evolve(audit, fairness=needed, unexamined_fairness=tuple(unexamined))

@@ -29,7 +29,7 @@ from modelcheck.support.stopping import if_time_allows
 def with_real_hangs(
     outcome: Outcome, options: SearchOptions, progress: Progress | None, deadline: Deadline
 ) -> Outcome:
-    """Settle the marked `liveness` and `always possible` results of a complete search.
+    """Look for real hangs behind the marked `liveness` and `always possible` results.
 
     Cost: nothing without such a result, and otherwise one search of at most twice as many states.
     If that does not finish, the marks stay.
@@ -47,7 +47,10 @@ def with_real_hangs(
         second = _search_with_exits(outcome, names, options, progress, deadline)
     except SpecError:  # the exits have made the model too large to compile
         return outcome
-    results = (_settled(outcome, r, second) if r.name in names else r for r in outcome.results)
+    results = (
+        _result_to_report(outcome, result, second) if result.name in names else result
+        for result in outcome.results
+    )
     settled = with_results(outcome, tuple(results))
     if outcome.stats.effort is not None and second.stats.effort is not None:
         effort = outcome.stats.effort.plus(second.stats.effort)
@@ -80,32 +83,31 @@ def _search_with_exits(
     return dispatch.search(check, options, counts, deadline=deadline)
 
 
-def _settled(outcome: Outcome, marked: PropertyResult, second: Outcome) -> PropertyResult:
+def _result_to_report(outcome: Outcome, marked: PropertyResult, second: Outcome) -> PropertyResult:
     """Return the result to report, given the `second` search, that of the model with exits."""
     assert marked.at_limit is not None
     verdict = second[marked.name].verdict
     if verdict not in VIOLATED:
-        is_only_kind = verdict is Verdict.HOLDS
-        return evolve(marked, at_limit=evolve(marked.at_limit, is_only_kind=is_only_kind))
+        all_rely = True if verdict is Verdict.HOLDS else None
+        return evolve(marked, at_limit=evolve(marked.at_limit, all_rely_on_limit=all_rely))
     model = outcome.check.model
     real = _in_model(model, second[marked.name], second.check.model)
+    preferred = real
     if marked.is_blocked and real.has_fair_loop:
-        real = if_time_allows(partial(_as_blocked, model, real)) or real
-    # Either kind of counterexample meets an expectation such as `P blocks in 4 steps`.
-    is_real_expected, is_marked_expected = (
-        foresees(outcome.check, result.name, result.steps, result.verdict)
-        for result in (real, marked)
-    )
-    if is_real_expected or not is_marked_expected:
-        return real
-    # If only the lengths differ, the verdict does not rely on the limit.
-    return evolve(marked, at_limit=None) if real.verdict is marked.verdict else marked
+        preferred = if_time_allows(partial(_as_blocked, model, real)) or real
+    marked = evolve(marked, at_limit=evolve(marked.at_limit, all_rely_on_limit=False))
+    # Any of the three meets an expectation. The goal may be within reach beyond the limit, so
+    # calling the real hang `blocks` must not refute `expect P livelocks`.
+    for result in (preferred, real, marked):
+        if foresees(outcome.check, result.name, result.steps, result.verdict):
+            return result
+    return preferred
 
 
-def _in_model(model: Model, violation: PropertyResult, with_its_exits: Model) -> PropertyResult:
+def _in_model(model: Model, violation: PropertyResult, exit_model: Model) -> PropertyResult:
     """Turn a violation in the model with exits, whose trace takes none, into one in `model`."""
     own = model.property(violation.name)
-    changed = with_its_exits.property(violation.name)
+    changed = exit_model.property(violation.name)
     if violation.part is not None and isinstance(own, Liveness) and isinstance(changed, Liveness):
         lines = zip(own.obligations, changed.obligations, strict=True)
         part = next(line for line, changed_line in lines if changed_line is violation.part)
@@ -125,8 +127,11 @@ def _as_blocked(model: Model, livelock: PropertyResult) -> PropertyResult:
     for ever. The notes on a livelock would blame that action for not being fair.
     """
     trace = livelock.trace
-    if trace is None or (steps := point_of_no_return(model, livelock)) is None:
+    if trace is None or (point := point_of_no_return(model, livelock)) is None:
         return livelock
     stem = trace.loop or 0
     blocked = Trace(trace.states[: stem + 1], trace.steps[:stem], stem)
-    return evolve(livelock, verdict=Verdict.BLOCKS, steps=steps, trace=blocked)
+    shortest = livelock.shortest and point.is_earliest
+    return evolve(
+        livelock, verdict=Verdict.BLOCKS, steps=point.step, trace=blocked, shortest=shortest
+    )

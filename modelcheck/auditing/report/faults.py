@@ -159,7 +159,8 @@ def _title(name: str) -> str:
 def _budget_violation_text(violation: BudgetViolation, name: str) -> str:
     """Say how a property is violated with the budgets of a violation: `blocks after 3 steps`."""
     result = violation.result(name)
-    text = "fails" if result is None else finding(result).removeprefix(f"{name} ")
+    without_trace = "fails, perhaps only at a limit" if violation.may_be_at_limit else "fails"
+    text = without_trace if result is None else finding(result).removeprefix(f"{name} ")
     # The phrase for a deadlock or a runtime error has no verb: `deadlock after 3 steps`.
     if result is not None and result.kind == name:
         text = f"fails {text}"

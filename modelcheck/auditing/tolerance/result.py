@@ -27,11 +27,14 @@ class BudgetViolation:
     minimal  true if the property holds with every smaller combination of the budgets tried
     outcome  the search with these budgets, which has the trace; None if the audit had no
              time or allowance left for it
+    may_be_at_limit  true if a goal is missed in a search that reached a `limit`. Only `outcome`
+             tells whether the limit is the cause
     """
 
     budgets: Budgets
     minimal: bool
     outcome: Outcome | None = field(repr=False)
+    may_be_at_limit: bool = False
 
     def result(self, name: str) -> PropertyResult | None:
         """Return the violation of the property `name` with its trace; None if there is none."""

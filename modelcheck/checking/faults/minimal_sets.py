@@ -112,7 +112,8 @@ class MinimalSets:
         verdicts = verdicts_of(outcome)
         for result in outcome.results:
             if result.verdict in VIOLATED and not self._is_witness(result):
-                is_excluded = result.at_limit is not None and result.at_limit.is_only_kind
+                # Here HOLDS only means that these faults cause no hang within the limits.
+                is_excluded = result.at_limit is not None and result.at_limit.all_rely_on_limit
                 verdicts[result.name] = Verdict.HOLDS if is_excluded else Verdict.UNDECIDED
         return verdicts
 

@@ -105,6 +105,14 @@ class Variants:
             return self._charged(interpreted_if_small(run, self.options, self.most_interpreted))
         return self._charged(run(self.options))
 
+    def search_and_mark(self, check: Check) -> Outcome:
+        """Search a variant, and tell the hangs that rely on a `limit` from those that do not."""
+        from modelcheck.checking.real_hangs import with_real_hangs
+        from modelcheck.engines.search.limit_marks import with_limit_marks
+
+        marked = with_limit_marks(self.search(check))
+        return with_real_hangs(marked, self.options, None, self._next_deadline())
+
     def search_and_explain(self, check: Check) -> Outcome:
         """Search a variant whose traces a user will read."""
         deadline = self._next_deadline()
@@ -122,7 +130,7 @@ class Variants:
             return outcome
         return variants.search(check)
 
-    def attempt(self, build_and_search: Callable[[], Outcome]) -> Outcome | None:
+    def attempt(self, build_and_search: Callable[[], Outcome | None]) -> Outcome | None:
         """Return None if a variant is rejected or lacks time or memory, and charge for that too."""
         try:
             return build_and_search()

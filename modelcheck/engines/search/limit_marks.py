@@ -111,11 +111,15 @@ def _stopped_after(semantics: Semantics, start: State, suspects: tuple[str, ...]
 def _stopped_in(
     semantics: Semantics, states: Sequence[State], taken: Collection[str] = ()
 ) -> AtLimit | None:
-    """Of several stopped actions, the likeliest cause is a fair one that is not `taken` anyway."""
+    """Collect the limits that stop an action in these states. Any of them may be the cause.
+
+    Of several stopped actions, the likeliest cause is a fair one that is not `taken` anyway.
+    """
     actions = sorted(semantics.model.actions, key=lambda a: (a.fairness is None, a.name in taken))
+    stopped: dict[str, str] = {}  # the first action that each limit stops
     for action in actions:
         for state in states:
             poll()
-            if limits := semantics.limits_of(action.name, state):
-                return AtLimit(tuple(sorted(limits)), action.name)
-    return None
+            for limit in sorted(semantics.limits_of(action.name, state)):
+                stopped.setdefault(limit, action.name)
+    return AtLimit(tuple(stopped), next(iter(stopped.values()))) if stopped else None

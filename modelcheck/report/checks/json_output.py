@@ -216,7 +216,7 @@ def at_limit_record(at_limit: AtLimit | None) -> dict[str, Any] | None:
     return {
         "limits": list(at_limit.limits),
         "action": at_limit.action,
-        "only_kind": at_limit.is_only_kind,
+        "all_rely_on_limit": at_limit.all_rely_on_limit,
         "higher": higher,
     }
 

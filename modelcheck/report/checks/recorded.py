@@ -111,7 +111,7 @@ def _mark(at_limit: AtLimit) -> dict[str, Any]:
     return {
         "limits": list(at_limit.limits),
         "action": at_limit.action,
-        "only_kind": at_limit.is_only_kind,
+        "all_rely_on_limit": at_limit.all_rely_on_limit,
     }
 
 
@@ -195,7 +195,10 @@ def _at_limit(data: Any) -> AtLimit:
     if not data["limits"]:
         raise TypeError("`at_limit` names no limit")
     action = None if data["action"] is None else _text(data["action"])
-    return AtLimit(tuple(map(_text, data["limits"])), action, data["only_kind"] is True)
+    all_rely = data.get("all_rely_on_limit")
+    if not isinstance(all_rely, bool | None):
+        raise TypeError("`all_rely_on_limit` is not true, false or null")
+    return AtLimit(tuple(map(_text, data["limits"])), action, all_rely)
 
 
 def _text(data: Any) -> str:

@@ -149,9 +149,11 @@ def record(sampled: SimulationResult) -> dict[str, Any]:
     """Return the result of a simulation as JSON data; see docs/reference/json.md."""
     outcome = sampled.outcome
     entry = json_output.check(outcome)
-    violated = outcome.verdict == "violated"
+    verdict = "sampled"
+    if any(result.verdict in VIOLATED for result in outcome.results):
+        verdict = outcome.verdict  # undecided if each violation relies on a `limit`
     # A simulation does not count distinct states.
-    entry |= {"verdict": "violated" if violated else "sampled", "distinct": None, "depth": None}
+    entry |= {"verdict": verdict, "distinct": None, "depth": None}
     entry["summary"] = result_text(sampled)
     entry.pop("stats", None)
     entry["sample"] = {

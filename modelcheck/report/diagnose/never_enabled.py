@@ -13,6 +13,7 @@ from typing import NamedTuple, TypeAlias
 
 from attrs import evolve
 
+from modelcheck.core.analysis.dependencies import variables_read
 from modelcheck.core.interpreter.frame import Failed, Frame
 from modelcheck.core.model.model import Action
 from modelcheck.core.model.statements import Bind, Guard
@@ -20,6 +21,7 @@ from modelcheck.core.model.stuttering import is_stuttering
 from modelcheck.core.model.terms import Call, Lookup, Read, Slice, Term, Values
 from modelcheck.core.model.types import Type
 from modelcheck.core.model.values import State, Value
+from modelcheck.core.model.visit import conjuncts, free_names
 from modelcheck.core.results.trace import Process, Step, Trace
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.report.diagnose.blocked import Goal
@@ -131,11 +133,19 @@ class NeverEnabled:
         return offered
 
     def _obstructed(self, action: Action, number: int) -> Iterator[Obstructed]:
-        tried = attempts(self._semantics, action, self._trace.states[number])
+        state = self._trace.states[number]
+        on_arguments = list(map(self._semantics.evaluators.of, _conditions_on_arguments(action)))
+        tried = attempts(self._semantics, action, state)
         for attempt in islice(tried, _MOST_ATTEMPTS):
             is_ever_enabled = (action.name, attempt.arguments) in self._enabled
-            if isinstance(attempt.answer, GuardFalse) and not is_ever_enabled:
-                yield Obstructed(action, attempt, number)
+            if not isinstance(attempt.answer, GuardFalse) or is_ever_enabled:
+                continue
+            # No state enables a handler for a message of another kind, so it is not to blame.
+            frame = Frame(state, dict(attempt.answer.names))
+            with suppress(Failed):
+                if not all(holds(frame) for holds in on_arguments):
+                    continue
+            yield Obstructed(action, attempt, number)
 
     def _without_guards(self, step: Obstructed, state: State) -> State | None:
         """Return the state after a step's updates, as if its guards were true; None on an error."""
@@ -147,6 +157,16 @@ class NeverEnabled:
                     frame.names[guard.name] = self._semantics.evaluators.of(guard.value)(frame)
             return self._semantics.execute(step.action.name, frame).after
         return None
+
+
+def _conditions_on_arguments(action: Action) -> Iterator[Term]:
+    """Yield the conjuncts of the `when` lines that depend on the arguments, and on no state."""
+    parameters = {binder.name for binder in action.binders}
+    guards = (guard for guard in action.guards if isinstance(guard, Guard) and not guard.limit)
+    for conjunct in conjuncts(*(guard.condition for guard in guards)):
+        names = {name.name for name in free_names(conjunct)}
+        if names and names <= parameters and not variables_read(conjunct):
+            yield conjunct
 
 
 def _progress(step: Obstructed) -> int:

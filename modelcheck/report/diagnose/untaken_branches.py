@@ -68,11 +68,16 @@ class UntakenBranches:
         branches = (branch for branch in self._branches if or_else or not branch.is_else)
         return next((branch for branch in branches if self._is_goal(branch.after)), None)
 
-    def leading_on(self) -> UntakenBranch | None:
-        """Return a branch after which actions lead to the goal. Ask only if it is out of reach."""
+    def keeping_goal_in_reach(self, blocked_after: int) -> UntakenBranch | None:
+        """Return a branch after which actions lead to the goal.
+
+        blocked_after  the step after which the goal is out of reach. In an earlier step, the
+                       branch that was taken has kept it within reach too
+        """
         # The other branch of a fixed condition is another design, and no reason for this hang.
         varying = (branch for branch in self._branches if not branch.is_fixed)
-        for branch in islice(varying, _MOST_EXPLORATIONS):
+        late = (b for b in varying if b.number is None or b.number >= blocked_after)
+        for branch in islice(late, _MOST_EXPLORATIONS):
             if is_within_reach(self._semantics, [branch.after], self._is_goal):
                 return branch
         return None
@@ -82,6 +87,8 @@ class UntakenBranches:
         for step, number in self._steps(since):
             before = len(self._trace.steps) if number is None else number - 1
             state = self._trace.states[before]
+            if self._is_goal(self._trace.states[before if number is None else number]):
+                continue  # the branch that was taken has reached the goal
             for condition in skipped.conditions_of(state, step):
                 after = _with_other_branch(self._semantics.model, state, step, condition)
                 if after is not None and (text := skipped.text(step, condition)):

@@ -7,6 +7,7 @@ limit, and naming it would blame the wrong action.
 from __future__ import annotations
 
 from functools import partial
+from itertools import product
 
 from modelcheck.core.model.model import ERROR_KINDS, Model
 from modelcheck.core.results.outcome import AtLimit, PropertyResult, Verdict
@@ -16,41 +17,47 @@ from modelcheck.report.diagnose.blame import blame_values
 from modelcheck.report.diagnose.disabled import GuardFalse, attempts
 from modelcheck.report.trace.cells import call
 from modelcheck.support.diagnostics import listing
-from modelcheck.support.stopping import if_time_allows
+from modelcheck.support.stopping import if_time_allows, polling
 
 
-def limit_notes(model: Model, result: PropertyResult) -> tuple[str, ...]:
-    """Name the limit and the action that it stops, and say what is known beyond this run."""
+def at_limit_notes(model: Model, result: PropertyResult) -> tuple[str, ...]:
+    """Name the limits and the actions that they stop, and say what is known beyond this run."""
     at_limit = result.at_limit
     assert at_limit is not None
     limits = listing(at_limit.limits, "or")
     if at_limit.action is None:
-        stopped = f"the limit {limits} may stop a later step"
+        stopped = [f"the limit {limits} may stop a later step"]
     else:
         at_end = result.trace and if_time_allows(partial(_stopped, model, result.trace, at_limit))
-        stopped = at_end or f"later, `{at_limit.action}` is stopped only by the limit {limits}"
+        stopped = at_end or [f"later, `{at_limit.action}` is stopped only by the limit {limits}"]
+    if at_limit.all_rely_on_limit is False:
+        real = "the design also has a counterexample that relies on no limit"
+        return (*stopped, f"{real}; `expect {result.name} holds` shows it")
     others = (
         "every counterexample relies on a limit"
-        if at_limit.is_only_kind
+        if at_limit.all_rely_on_limit
         else "there may also be a counterexample that relies on no limit"
     )
-    return (f"{stopped}, so this may be no bug of the design", others, _higher(at_limit))
+    *first, last = stopped
+    return (*first, f"{last}, so this may not be a bug in the design", others, _higher(at_limit))
 
 
-def _stopped(model: Model, trace: Trace, at_limit: AtLimit) -> str | None:
-    """Describe the stopped step with its values; None if the trace ends before it is stopped."""
+def _stopped(model: Model, trace: Trace, at_limit: AtLimit) -> list[str]:
+    """Describe one stopped step for each limit; none if the trace ends before a step is stopped."""
     semantics = Semantics(model)
-    action = next((action for action in model.actions if action.name == at_limit.action), None)
-    if action is None:  # the model has been edited since the run was recorded
-        return None
-    for state in trace.states[-1 if trace.loop is None else trace.loop :]:
-        for attempt in attempts(semantics, action, state):
+    actions = [action for action in model.actions if not action.fault]
+    actions.sort(key=lambda action: action.name != at_limit.action)
+    states = trace.states[-1 if trace.loop is None else trace.loop :]
+    notes: dict[str, str] = {}
+    for action, state in polling(product(actions, states)):
+        stopping = semantics.limits_of(action.name, state).intersection(at_limit.limits)
+        for attempt in attempts(semantics, action, state) if stopping - notes.keys() else ():
             answer = attempt.answer
-            if isinstance(answer, GuardFalse) and answer.guard.limit:
+            if isinstance(answer, GuardFalse) and (limit := answer.guard.limit):
                 step = call(action.name, action.binders, attempt.arguments)
                 values = blame_values(answer.blame(state))
-                return f"`{step}` is stopped only by the limit `{answer.guard.limit}`{values}"
-    return None
+                notes.setdefault(limit, f"`{step}` is stopped only by the limit `{limit}`{values}")
+    return list(notes.values())
 
 
 def _higher(at_limit: AtLimit) -> str:
@@ -64,7 +71,7 @@ def _higher(at_limit: AtLimit) -> str:
     if result.kind in ERROR_KINDS:
         return f"with {setting} there is a runtime error ({result.kind}); {option} shows it"
     if result.is_refuted:
-        return f"with {setting} it fails, and no limit is the cause; {option} shows that run"
+        return f"with {setting} it fails for a reason other than a limit; {option} shows that run"
     if result.verdict is Verdict.HOLDS and result.is_pending_at_limit:
         return f"with {setting} it holds, but endless retries are not excluded"
     if result.verdict is Verdict.HOLDS:

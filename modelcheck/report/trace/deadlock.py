@@ -101,9 +101,7 @@ def _skipped_branch(
 ) -> Iterator[str]:
     """Yield a note on an `if` that has kept the run from a pending goal."""
     if pending is not None:
-        yield from branch_notes(
-            semantics, trace, pending.is_goal, pending.since, is_last_resort=False
-        )
+        yield from branch_notes(semantics, trace, pending.is_goal, pending.since)
 
 
 def _is_unfinished(model: Model, state: State) -> bool:

@@ -80,13 +80,6 @@ def waiting_processes(
     return lines
 
 
-def has_waiting_process(model: Model, trace: Trace) -> bool:
-    """Return true if a `process` that has not ended can take no step at the end of a trace."""
-    semantics = Semantics(model)
-    moving = NeverEnabled(semantics, trace).moving
-    return bool(waiting_processes(semantics, trace.states[-1], moving))
-
-
 def _waits(semantics: Semantics, state: State) -> Iterator[tuple[Variable, Value | None, str]]:
     """Yield a process, its member, and the end of a sentence, for each step at which it stands.
 
@@ -133,25 +126,27 @@ def _never_enabled_notes(model: Model, result: PropertyResult) -> tuple[str, ...
     if is_goal is None:
         return notes
     since = missed_since(model, result)
-    is_last_resort = result.is_blocked and not notes
-    return (*notes, *branch_notes(semantics, trace, is_goal, since, is_last_resort=is_last_resort))
+    blocked_after = result.steps if result.is_blocked and not notes else None
+    return (*notes, *branch_notes(semantics, trace, is_goal, since, blocked_after))
 
 
 def branch_notes(
-    semantics: Semantics, trace: Trace, is_goal: Goal, since: int, *, is_last_resort: bool
+    semantics: Semantics, trace: Trace, is_goal: Goal, since: int, blocked_after: int | None = None
 ) -> Iterator[str]:
     """Yield a note on an `if` that has skipped the way to a goal which is pending `since` a state.
 
     Example: `finish` would reach the goal in step 2, but `row.owned` is false (since step 1)
 
-    is_last_resort  true if a blocked goal has no other reason. Then weaker ones count too: an
-                    untaken `else`, and a branch that only keeps the goal within reach
+    blocked_after  the step after which the goal is out of reach, if no other reason for that is
+                   known. Then weaker reasons count too: an untaken `else`, and a branch that only
+                   keeps the goal within reach
     """
     branches = UntakenBranches(semantics, trace, is_goal, since)
     verb = "would reach"
-    if (branch := branches.reaching(or_else=is_last_resort)) is None and is_last_resort:
+    branch = branches.reaching(or_else=blocked_after is not None)
+    if branch is None and blocked_after is not None:
         verb = "would lead to"
-        branch = branches.leading_on()
+        branch = branches.keeping_goal_in_reach(blocked_after)
     if branch is not None:
         in_step = "" if branch.number is None else f" in step {branch.number}"
         changed = f" (since step {branch.since})" if branch.since else ""

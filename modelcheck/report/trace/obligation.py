@@ -17,8 +17,8 @@ from modelcheck.report.diagnose.blocked import pending_since, predicate
 from modelcheck.report.diagnose.fair_loop import left_out
 from modelcheck.report.diagnose.message import bound_names, violated_obligation
 from modelcheck.report.snippet import Mark
-from modelcheck.report.trace.at_limit import limit_notes
-from modelcheck.report.trace.disabled import blocked_notes, has_waiting_process, never_enabled_notes
+from modelcheck.report.trace.at_limit import at_limit_notes
+from modelcheck.report.trace.disabled import blocked_notes, never_enabled_notes
 from modelcheck.report.trace.fair_loop import weak_fairness_notes
 from modelcheck.support.diagnostics import listing
 from modelcheck.support.text import visible
@@ -60,21 +60,28 @@ def missed_goal_notes(
     """
     trace = result.trace
     if result.at_limit is not None:
-        return limit_notes(model, result)
+        return at_limit_notes(model, result)
     if result.is_blocked:
         return blocked_notes(model, result)
     if trace is None or trace.loop is None:
         return ()
-    idle, stuttering = left_out(Semantics(model), trace)
+    semantics = Semantics(model)
+    idle, stuttering = left_out(semantics, trace)
+    if not (trace.loops or idle or stuttering):
+        # Only a step beyond a limit could follow, and no fairness would force that step.
+        unforced_actions = (a.name for a in model.actions if not (a.fault or a.fairness))
+        idle = [name for name in unforced_actions if semantics.limits_of(name, trace.states[-1])]
     are = f"{'is' if len(idle) == 1 else 'are'} not `fair`"
     unforced = "would change only ghost variables there, and fairness does not force such a step"
     ghosts = (f"{listing(stuttering)} {unforced}",) if stuttering else ()
     if not trace.loops:
         stays = "the run may stay in the last state forever"
         disabled = never_enabled_notes(model, result)
-        if idle and has_waiting_process(model, trace):
-            # An action that could end the wait is seldom what the process was meant to wait for.
-            return (*disabled, f"{stays}; {listing(idle)} could still be taken, but {are}", *ghosts)
+        if idle and disabled:
+            # An action that could end the wait, such as a new request, may be no part of the cause.
+            possible = f"{listing(idle)} could still be taken, but {are}"
+            caution = "add `fair` only to a step that the real system is sure to take"
+            return (*disabled, f"{stays}; {possible}; {caution}", *ghosts)
         return (f"{stays}, since {listing(idle)} {are}" if idle else stays, *ghosts, *disabled)
     weak = weak_fairness_notes(result)
     if obligation is not None and (undone := _undone(obligation, result, trace)) is not None:

@@ -188,7 +188,7 @@ def compare(seed: int, engine: str) -> str:
     if result.at_limit is None:
         assert plain_search(free, engine="reference")["P"].is_refuted, text
         return "fails"
-    assert result.at_limit.is_only_kind and outcome.as_expected is None, text
+    assert result.at_limit.all_rely_on_limit and outcome.as_expected is None, text
     assert "is stopped only by the limit" in notes, text
     return "undecided"
 

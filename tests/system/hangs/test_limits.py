@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 import modelcheck
+from modelcheck.auditing.tolerance.search import BudgetSearch
 from modelcheck.core.results.outcome import Verdict
 from modelcheck.engines.native.options import Hunting, SearchOptions
 from modelcheck.engines.search.hunt import Hunt
@@ -73,7 +74,7 @@ def test_an_endless_retry_never_passes_and_stays_testable(engine: str) -> None:
 @pytest.mark.parametrize(
     ("expected", "code"),
     [("holds", 3), ("livelocks", 3), ("fails", 0), ("blocks in 6 steps", 0),
-     ("blocks in 5 steps", 1)],
+     ("blocks in 5 steps", 3)],
 )  # fmt: skip
 def test_a_run_at_a_limit_refutes_no_expected_verdict(expected: str, code: int) -> None:
     text = model("failover", THREE_CRASHES, ("expect holds", f"expect Finishes {expected}"))
@@ -84,7 +85,7 @@ def test_a_run_at_a_limit_refutes_no_expected_verdict(expected: str, code: int) 
 @pytest.mark.parametrize(
     ("name", "expected", "is_at_limit"),
     [
-        ("hidden_hang", "blocks in 4 steps", False),  # a real hang blocks too
+        ("hidden_hang", "blocks in 4 steps", True),
         ("hidden_hang", "blocks in 6 steps", False),
         ("hidden_livelock", "blocks", True),
         ("hidden_livelock", "livelocks", False),
@@ -95,6 +96,34 @@ def test_either_kind_of_counterexample_meets_an_expectation(
 ) -> None:
     code, output = said(model(name, ("expect holds", f"expect Finishes {expected}")))
     assert code == 0 and ("at the limit" in output) == is_at_limit
+
+
+@pytest.mark.parametrize(
+    ("name", "expected"), [("hidden_hang", "blocks in 4 steps"), ("hidden_livelock", "blocks")]
+)
+def test_an_expected_run_at_a_limit_says_that_there_is_a_real_hang_too(
+    name: str, expected: str
+) -> None:
+    text = model(name, ("expect holds", f"expect Finishes {expected}"))
+    output = said(text, "trace small Finishes")[1]
+    assert "`elect` is stopped only by the limit" in output
+    assert "also has a counterexample that relies on no limit" in output
+    assert "may not be a bug" not in output and "higher limit" not in output
+
+
+@pytest.mark.parametrize("limit", [1, 5])
+def test_an_expected_livelock_does_not_depend_on_the_limit(limit: int) -> None:
+    text = model(
+        "failover",
+        ("MAX: int = 3", f"MAX: int = {limit}"),
+        ("fair action elect", "action elect"),
+        ("stops when group.done", "stops when true"),
+        ("eventually group.done", "group.has_leader ~> group.done"),
+        ("expect holds", "expect Finishes livelocks"),
+    )
+    code, output = said(text, "trace correct Finishes")
+    assert code == 0 and "Finishes livelocks" in output
+    assert "`elect` could still be taken, but is not `fair`" in output
 
 
 REQUESTS = """\
@@ -133,13 +162,21 @@ def test_a_real_hang_beside_a_limited_client_blocks_at_its_point_of_no_return(en
     assert "`server.up` is false" in output and "fair" not in output and "limit" not in output
 
 
+def test_a_point_of_no_return_that_may_be_too_late_is_not_called_the_shortest(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr("modelcheck.report.diagnose.blocked._MOST_BLOCKED_STATES", 2)
+    result = plain_search(load(REQUESTS)["small"], engine="reference")["Finishes"]
+    assert result.verdict is Verdict.BLOCKS and result.steps != 1 and not result.shortest
+
+
 def test_a_second_search_that_does_not_finish_decides_nothing() -> None:
     check = load(model("failover", THREE_CRASHES))["correct"]
     states = plain_search(check, engine="reference").stats.distinct
     outcome = plain_search(check, Limits(states=states + 1), engine="reference")
     at_limit = outcome["Finishes"].at_limit
     assert outcome.complete and outcome.as_expected is None
-    assert at_limit is not None and not at_limit.is_only_kind
+    assert at_limit is not None and at_limit.all_rely_on_limit is None
 
 
 def test_a_mark_stays_if_no_time_is_left_to_examine_the_run(
@@ -194,6 +231,13 @@ def test_a_verdict_away_from_every_limit_takes_one_search(verdict: str, engine: 
 
 # --- higher limits ---------------------------------------------------------------------
 
+LOWERED_BY_ITS_PARAMETER = model(
+    "failover",
+    THREE_CRASHES,
+    ("group.epoch < MAX", "group.epoch + MAX < 6"),
+    ("eventually group.done", "group.epoch == 3 ~> group.done"),
+)
+
 IN_A_MODULE = """\
 protocol Tickets
 param FAILURES: int = 2
@@ -230,10 +274,12 @@ check small
         (model("failover", ("at most 1", "at most 4")), "with MAX = 5 it holds, so"),
         (model("failover", ("at most 1", "at most 7")), "MAX = 7 is used up too"),
         (model("used_up_terms"), "try a higher limit"),
+        (model("failover", ("at most 1", "at most MAX")), "try a higher limit"),
+        (LOWERED_BY_ITS_PARAMETER, "try a higher limit"),
         (IN_A_MODULE, "with TICKETS = 3 it holds"),
         (
             model("failover", THREE_CRASHES, ("not group.done\n", "group.epoch < 4\n")),
-            "with MAX = 4 it fails, and no limit is the cause; `-D MAX=4` shows that run",
+            "with MAX = 4 it fails for a reason other than a limit; `-D MAX=4` shows that run",
         ),
         (
             model("failover", THREE_CRASHES, ("epoch: int", "epoch: 0..3")),
@@ -244,11 +290,26 @@ check small
             "with MAX = 7 the limit `group.epoch < 3` is used up instead",
         ),
     ],
-    ids=["by two", "used up", "no parameter", "module", "fails", "error", "another limit"],
-)
+    ids=["by two", "used up", "no parameter", "also a budget", "lowered", "module", "fails",
+         "error", "another limit"],
+)  # fmt: skip
 def test_a_note_says_what_a_higher_limit_gives_and_the_verdict_stays(text: str, note: str) -> None:
     code, output = said(text)
     assert code == 3 and note in output
+
+
+def test_an_unrelated_limit_does_not_hide_the_one_that_is_too_low() -> None:
+    heartbeat = "fair action heartbeat\n  limit group.beats < BEATS\n  group.beats += 1\n\n"
+    text = model(
+        "failover",
+        THREE_CRASHES,
+        ("param MAX", "param BEATS: int = 1\nparam MAX"),
+        ("    epoch: int = 0\n", "    epoch: int = 0\n    beats: int = 0\n"),
+        ("fair action elect", f"{heartbeat}fair action elect"),
+    )
+    code, output = said(text)
+    assert code == 3 and "`elect` is stopped only by the limit `group.epoch < MAX`" in output
+    assert "with MAX = 4 it holds" in output
 
 
 # --- other commands and formats --------------------------------------------------------
@@ -270,10 +331,51 @@ def test_the_fault_tolerance_of_an_audit_names_the_limit() -> None:
     assert '"at_limit": {"limits": ["group.epoch < MAX"]' in json.dumps(document)
 
 
+@pytest.mark.nightly
+def test_a_fault_tolerance_without_its_trace_does_not_simply_fail(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(BudgetSearch, "_with_traces", lambda *_, **__: {})
+    output = said(model("failover"), "audit", engine=None)[1]
+    assert "with crash = 3, it fails, perhaps only at a limit" in output
+
+
+FULL_NOW_AND_THEN = """\
+protocol Queue
+state
+  queue
+    length: int = 0
+    is_closed: bool = false
+action put
+  limit queue.length < 1
+  queue.length += 1
+fair action get
+  when queue.length > 0
+  queue.length -= 1
+strongly fair action close
+  when not queue.is_closed
+  limit queue.length < 1
+  queue.is_closed := true
+liveness Closes
+  eventually queue.is_closed
+check small
+  expect holds
+"""
+
+
+@pytest.mark.nightly
+def test_an_audit_calls_no_fairness_needed_because_of_a_limit() -> None:
+    output = said(FULL_NOW_AND_THEN, "audit", engine=None)[1]
+    assert "close no result: the counterexample relies on a `limit`" in output
+    assert "strong fairness needed" not in output
+
+
 def test_a_simulation_is_undecided_at_a_limit() -> None:
     code, output = said(model("failover", THREE_CRASHES), "simulate", engine=None)
     assert code == 3 and "at the limit `group.epoch < MAX`" in output
     assert "`elect` is stopped only by the limit" in output
+    document = json.loads(run("simulate", "m.model", "--format", "json").out)
+    assert document["files"][0]["checks"][0]["verdict"] == "undecided"
 
 
 def test_a_random_run_at_a_limit_does_not_end_a_search() -> None:
@@ -296,6 +398,7 @@ def test_a_real_hang_leads_the_report_before_a_shorter_run_at_a_limit() -> None:
     elects = "liveness Elects\n  always eventually node.leads\n\ncheck small"
     code, output = said(model("hidden_hang", ("check small", elects)))
     assert code == 1 and "violated[liveness]: Finishes blocks after step 6 " in output
+    assert "also violated: CanFinish, Elects (at a limit)" in output
 
 
 def test_every_format_names_the_limit_and_the_stopped_action() -> None:
@@ -316,7 +419,7 @@ def test_every_format_names_the_limit_and_the_stopped_action() -> None:
     assert check["properties"][0]["at_limit"] == {
         "limits": ["group.epoch < MAX"],
         "action": "elect",
-        "only_kind": True,
+        "all_rely_on_limit": True,
         "higher": higher | {"used_up": False, "pending": False},
     }
 

@@ -36,13 +36,81 @@ def test_an_if_that_skips_a_write_on_the_way_to_the_goal_is_named() -> None:
     assert SKIPPED.replace("reach", "lead to") in said(text, "trace small Finishes")[1]
 
 
-def test_an_if_that_has_nothing_to_do_with_the_goal_is_not_named() -> None:
-    text = model(
-        "skipped_write",
-        ("    running: bool = true\n", "    running: bool = true\n    logged: bool = false\n"),
-        ("    row.done := true\n", "    worker.logged := true\n"),
-    )
-    assert "row.owned" not in said(text, "trace small Finishes")[1].partition("violated[")[2]
+LOGGING = """\
+protocol Logging
+state
+  job
+    started: bool = false
+    lost: bool = false
+    verbose: bool = false
+    logged: bool = false
+    done: bool = false
+fair action start
+  when not job.started
+  job.started := true
+  if job.verbose
+    job.logged := true
+fault lose at most 1
+  when job.started
+  job.lost := true
+fair action finish
+  when job.started and not job.done
+  job.done := not job.lost
+check small
+  expect holds
+"""
+
+
+@pytest.mark.parametrize(
+    ("goal", "shown"),
+    [
+        ("liveness P\n  eventually job.done", "P"),
+        ("always possible P\n  job.done", "P"),
+        ("always possible P\n  not job.lost", "P"),
+        ("always possible P\n  not job.lost", "deadlock"),
+    ],
+)
+def test_an_if_that_has_nothing_to_do_with_the_goal_is_not_named(goal: str, shown: str) -> None:
+    """After either branch of the `if` in `start`, the goal is still true or within reach."""
+    output = said(f"{LOGGING}stops when not job.lost\n{goal}\n", f"trace small {shown}")[1]
+    explanation = output.partition("violated[")[2]
+    assert explanation and "job.verbose" not in explanation
+
+
+@pytest.mark.parametrize("guard", ["m == Grant", "node.is_candidate and m == Grant"])
+def test_a_handler_is_not_blamed_for_a_message_of_another_kind(guard: str) -> None:
+    text = f"""\
+protocol Kinds
+type Message = Ping | Grant
+state
+  node
+    is_candidate: bool = false
+    leads: bool = false
+  channel network
+    messages: set of Message = {{Ping}}
+fair action on_grant(m in network.messages)
+  when {guard}
+  node.leads := true
+fair action pulse
+  node.is_candidate := false
+  network.messages += Ping
+liveness Elects
+  eventually node.leads
+check small
+  expect holds
+"""
+    output = said(text, "trace small Elects")[1]
+    assert "Elects blocks" in output and "on_grant(Ping)" not in output
+    output = said(text.replace("{Ping}", "{Grant}"), "trace small Elects")[1]
+    assert ("`on_grant(Grant)` would reach the goal" in output) == ("candidate" in guard)
+
+
+def test_a_disabled_step_is_named_before_an_input_that_is_not_fair() -> None:
+    text = LOGGING.replace("fair action start", "action start").replace("not job.lost", "true")
+    text += "stops when true\nliveness P\n  eventually job.done\n"
+    notes = said(text, "trace small P")[1].partition("= note: ")[2]
+    assert notes.startswith("`finish` would reach the goal")
+    assert "`start` could still be taken, but is not `fair`; add `fair` only to" in notes
 
 
 def test_an_untaken_else_is_named_only_if_there_is_no_other_reason() -> None:

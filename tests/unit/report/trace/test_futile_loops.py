@@ -287,7 +287,7 @@ stops when true
 liveness P
   always eventually cluster.has_leader
 """
-    assert searched(text).verdict == "undecided" and "may be no bug of the design" in told(text)
+    assert searched(text).verdict == "undecided" and "may not be a bug in the design" in told(text)
 
 
 @pytest.mark.parametrize("engine", ENGINES)

@@ -97,11 +97,11 @@ liveness P
 @pytest.mark.parametrize(
     ("fair", "line", "note"),
     [
-        ("", "eventually guest.at == Roof", "since `climb` is not `fair`"),
+        ("", "eventually guest.at == Roof", "; `climb` could still be taken, but is not `fair`"),
         # what changes nothing does not go on, and a fault is never `fair`
-        ("fair", "eventually guest.at == Roof", "since `arrive` and `jump` are not `fair`"),
-        ("fair", "eventually always guest.at == Roof", "since `arrive` and `jump` are not"),
-        ("fair", "guest.at == Stairs ~> guest.at == Roof", "since `arrive` and `jump` are"),
+        ("fair", "eventually guest.at == Roof", ", since `arrive` and `jump` are not `fair`"),
+        ("fair", "eventually always guest.at == Roof", ", since `arrive` and `jump` are not"),
+        ("fair", "guest.at == Stairs ~> guest.at == Roof", ", since `arrive` and `jump` are"),
     ],
 )
 def test_a_run_that_stands_still_is_told_with_the_actions_that_need_not_go_on(
@@ -109,7 +109,7 @@ def test_a_run_that_stands_still_is_told_with_the_actions_that_need_not_go_on(
 ) -> None:
     out = told(ROW.format(fair, line).replace("\n action", "\naction"))
     assert "from here on the goal is never reached" in out
-    assert f"the run may stay in the last state forever, {note}" in " ".join(out.split())
+    assert f"the run may stay in the last state forever{note}" in " ".join(out.split())
 
 
 def test_a_loop_is_told_with_what_it_could_take_and_never_does() -> None:
