@@ -24,7 +24,6 @@ from modelcheck.core.model.model import (
 from modelcheck.core.results.expectations import matters
 from modelcheck.core.results.fairness import FairnessNeeded, Mark
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
-from modelcheck.core.results.reasons import UndecidedReason
 
 Decide: TypeAlias = Callable[[Check], Outcome]
 """A function that searches a check and returns its outcome."""
@@ -115,12 +114,4 @@ class _Rechecker:
         expected = tuple(ExpectProperty(prop.name, "holds") for prop in self.held)
         changed = evolve(model, actions=actions, properties=self.held)
         outcome = self.decide(evolve(self.check, model=changed, expectations=expected))
-        return {prop.name: _undecided_if_at_limit(outcome[prop.name]) for prop in self.held}
-
-
-def _undecided_if_at_limit(result: PropertyResult) -> PropertyResult:
-    """A counterexample that relies on a `limit` does not show that the design needs a mark."""
-    if result.at_limit is None:
-        return result
-    reason = UndecidedReason.AT_LIMIT
-    return PropertyResult(result.name, result.kind, Verdict.UNDECIDED, reason=reason)
+        return {prop.name: outcome[prop.name] for prop in self.held}

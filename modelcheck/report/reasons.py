@@ -25,7 +25,6 @@ _UNDECIDED = {
     UndecidedReason.CONSTRAINED: (
         "the constraint cut some runs short, and their later states were not searched"
     ),
-    UndecidedReason.AT_LIMIT: "the counterexample relies on a `limit`",
     UndecidedReason.CAPACITY_TOO_SMALL: "the search exceeded an inferred bound",
     UndecidedReason.CAPACITY_UNKNOWN: (
         "a runtime error may hide that an inferred bound is too small; "

@@ -29,8 +29,6 @@ class UndecidedReason(Enum):
     """Evaluating the property raises a runtime error in some reachable state."""
     CONSTRAINED = auto()
     """The constraint cut runs off, and the property depends on how they go on."""
-    AT_LIMIT = auto()
-    """With less fairness, the counterexample that was found relies on a `limit`."""
     CAPACITY_TOO_SMALL = auto()
     """The search ended at a value that exceeds an inferred bound."""
     CAPACITY_UNKNOWN = auto()

@@ -44,10 +44,11 @@ def _mark_text(mark: Mark) -> str:
         case "strong":
             assert mark.weakened is not None
             weakened = _result_text(mark.weakened)
-            return f"strong fairness needed: with plain `fair`, the property {weakened}"
+            needed = _needed_text(mark.weakened)
+            return f"strong fairness {needed}: with plain `fair`, the property {weakened}"
         case "weak":
             assert mark.dropped is not None
-            word = "weak fairness is enough: " if mark.strong else "needed: "
+            word = "weak fairness is enough: " if mark.strong else f"{_needed_text(mark.dropped)}: "
             return f"{word}without `fair`, the property {_result_text(mark.dropped)}"
         case None:
             return (
@@ -57,7 +58,16 @@ def _mark_text(mark: Mark) -> str:
             )
 
 
+def _needed_text(violation: PropertyResult) -> str:
+    """A counterexample that relies on a `limit` shows what the check needs, but not the design."""
+    return "needed" if violation.at_limit is None else "needed for this check to pass"
+
+
 def _result_text(result: PropertyResult) -> str:
+    return _verdict_text(result) + ("" if result.at_limit is None else ", at a limit")
+
+
+def _verdict_text(result: PropertyResult) -> str:
     """Describe a liveness property's result after fairness was weakened or removed.
 
     Example: `livelocks, looping from the start`, `blocks after 1 step`

@@ -364,10 +364,10 @@ check small
 
 
 @pytest.mark.nightly
-def test_an_audit_calls_no_fairness_needed_because_of_a_limit() -> None:
+def test_an_audit_says_if_fairness_is_needed_only_at_a_limit() -> None:
     output = said(FULL_NOW_AND_THEN, "audit", engine=None)[1]
-    assert "close no result: the counterexample relies on a `limit`" in output
-    assert "strong fairness needed" not in output
+    assert "close strong fairness needed for this check to pass: with plain `fair`" in output
+    assert "the property livelocks, looping from the start, at a limit" in output
 
 
 def test_a_simulation_is_undecided_at_a_limit() -> None:
