@@ -28,6 +28,7 @@ WRITTEN = "proof Calm\n  for any Node\n  with {}\n  I by induction\n"
         ("budget_in_a_parameter", "crashing"),
         ("proof_excludes", "one"),
         ("uncovered_check_of_ordinary_size", "four"),  # after more than 430,000 states
+        ("uncovered_symmetric_check", "wide"),  # its symmetry reduction grows with the depth
     ],
 )
 def test_a_default_proof_is_violated_in_a_check_that_it_excludes(name: str, check: str) -> None:
