@@ -149,7 +149,8 @@ class BreadthFirstSearch:
     ) -> Advance:
         """Run the loop. Returns FINISHED only if every state has been expanded."""
         limit = self._limits.states
-        most_states = NO_LIMIT if limit is None else min(limit, NO_LIMIT)
+        # A symmetric model can reach a limit beyond 64 bits, which must not pass for no limit.
+        most_states = NO_LIMIT if limit is None else min(limit, NO_LIMIT - 1)
         last_hits = None
         result = self._memory.begin(initial, pinned, most_states)
         while result is FINISHED and self._tally.frontier > 0:
