@@ -63,8 +63,8 @@ def with_uncovered_checks(
 
     settings  those that the caller has overridden. They apply to the checks too
 
-    Cost: for each such check, a search within the budget of the self-check, and one within
-    `_MOST_WORK` if that does not finish.
+    Cost: for each such check, a search within the budget of the self-check. If that does not
+    finish, further ones take about `_MOST_WORK` together.
     """
     if result.verdict is not ProofVerdict.PROVED or not options.self_check:
         return result
@@ -133,30 +133,45 @@ def _with_check(
 
 
 def _search(check: Check, options: ProofOptions) -> Outcome:
-    """Search a few states, which shows what one costs, and then as many as `_MOST_WORK` allows."""
-    variants = Variants(SearchOptions(limits=BUDGET, threads=options.threads), options.deadline)
-    sample = variants.find_violation(check)
-    if sample.verdict != "undecided" or sample.stop_reasons != {StopReason.STATES}:
-        return sample
-    states = _affordable_states(sample.stats)
-    if states <= sample.stats.distinct:
-        return sample
-    return variants.with_options(limits=Limits(states=states)).search(check)
+    """Search a few states, which shows what one costs, and then as many as `_MOST_WORK` allows.
 
-
-def _affordable_states(sample: Stats) -> int:
-    """Return the number of states that `_MOST_WORK` can expand, if they are like the sample's.
-
-    It depends only on counts, which are the same on every machine and for any number of threads.
+    Only counts of whole levels are used. They are the same on every machine and for any threads.
     """
+    variants = Variants(SearchOptions(limits=BUDGET, threads=options.threads), options.deadline)
+    outcome = variants.find_violation(check)
+    work_left = _MOST_WORK
+    # A limit on states also counts those that symmetry reduction skips, and their share grows with
+    # the depth. So a search may reach its limit with most of the work left, and is then repeated.
+    while outcome.verdict == "undecided" and outcome.stop_reasons == {StopReason.STATES}:
+        states = _affordable_states(outcome.stats, work_left)
+        if states <= outcome.stats.distinct:
+            break
+        outcome = variants.with_options(limits=Limits(states=states)).search(check)
+        work_left -= _work_done(outcome.stats)
+    return outcome
+
+
+def _affordable_states(sample: Stats, work: int) -> int:
+    """Return the number of states that `work` can expand, if they are like the sample's."""
     measured = sample.measured
     if measured is None or not measured.stored:
         return 0
-    # `distinct` and `generated` count all states, but only those left by symmetry reduction cost.
-    stored_share = Fraction(measured.stored, sample.distinct)
     expanded = measured.stored - measured.frontier
-    successors = sample.generated * stored_share / expanded if expanded > 0 else _USUAL_SUCCESSORS
-    return _MOST_WORK // (stored_share * successors * max(measured.words, _LEAST_WORDS))
+    work_per_state = Fraction(_USUAL_SUCCESSORS * max(measured.words, _LEAST_WORDS))
+    if expanded > 0:
+        work_per_state = Fraction(max(1, _work_done(sample)), expanded)
+    stored_share = Fraction(measured.stored, sample.distinct)
+    return work // (stored_share * work_per_state)
+
+
+def _work_done(stats: Stats) -> int:
+    """Return the work of a native search, in the unit of `_MOST_WORK`."""
+    measured = stats.measured
+    if measured is None or not measured.stored:
+        return 0
+    # `distinct` and `generated` count all states, but only those left by symmetry reduction cost.
+    successors = stats.generated * measured.stored // stats.distinct
+    return successors * max(measured.words, _LEAST_WORDS)
 
 
 def _is_covered(file: File, check: Check, proof: Proof, settings: Settings) -> bool:

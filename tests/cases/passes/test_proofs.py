@@ -10,10 +10,12 @@ import pytest
 import modelcheck
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.core.results.result import Status
+from modelcheck.engines.solver.queries import ProofOptions
 from modelcheck.frontends.running import uncovered_checks
 from modelcheck.support.limits import Limits
 from tests.command import run
 from tests.loading import load
+from tests.searching import plain_search
 
 from .files import edited, path_of
 
@@ -107,6 +109,25 @@ def test_a_check_that_takes_too_much_work_is_named(
     (result,) = modelcheck.prove(load(COUNTER.replace(old, new)))
     assert result and result.unfinished_checks == ("long",)
     assert "neither covered nor searched to the end: the check `long`" in str(result)
+
+
+@pytest.mark.parametrize("threads", [1, 4])
+def test_a_limit_on_states_above_64_bits_is_obeyed(threads: int) -> None:
+    """The work for a symmetric check can be worth that many. The violation is 32 steps away."""
+    check = edited("uncovered_symmetric_check", "12, QUORUM = 6", "30, QUORUM = 15")["wide"]
+    outcome = plain_search(check, Limits(states=2**64), threads=threads)
+    assert outcome.verdict == "undecided" and outcome.stats.distinct >= 2**64
+
+
+def test_the_work_for_a_symmetric_check_is_spent_but_not_exceeded(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """`wide` has 4,328 stored states, and most have more than 20 successors."""
+    monkeypatch.setattr(uncovered_checks, "_MOST_WORK", 20_000 * uncovered_checks._LEAST_WORDS)
+    check = edited("uncovered_symmetric_check")["wide"]
+    alone, together = (uncovered_checks._search(check, ProofOptions(threads=n)) for n in (1, 4))
+    assert alone.verdict == "undecided" and alone.stats == together.stats
+    assert 1 / 4 < uncovered_checks._work_done(alone.stats) / uncovered_checks._MOST_WORK < 1
 
 
 def test_a_size_is_found_by_its_declaration_and_not_by_its_name() -> None:
