@@ -11,8 +11,8 @@ from typing import TypeAlias
 
 from attrs import evolve
 
+from modelcheck.checking.explanations import explained
 from modelcheck.checking.grow import LEAST_SECONDS_TO_TRY
-from modelcheck.checking.search import with_notes_on_verdicts
 from modelcheck.checking.variants.variants import narrowed_to
 from modelcheck.core.analysis.kept_messages.deadlock import NEVER_STUCK, never_stuck
 from modelcheck.core.analysis.kept_messages.errors import hides_no_error
@@ -43,7 +43,6 @@ from modelcheck.core.results.outcome import (
 from modelcheck.core.results.progress import ANY_VIOLATION
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.report.diagnose.empty_check import nothing_to_check
-from modelcheck.report.diagnose.limit_notes import with_edge
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
 
@@ -155,7 +154,7 @@ def whole_verdict(first: Outcome, kept: KeptMessages) -> CheckResult | None:
     whole = conclude(first.check, tuple(results), stats, complete=True, limits=(), outside=outside)
     if nothing_to_check(whole) is not None:  # the check's own search would be rejected
         return None
-    whole = with_notes_on_verdicts(with_edge(whole))
+    whole = explained(whole, Deadline())
     unseen = (
         note("at-limit", f"checked only within the limit `{text}`")
         for text in kept.unseen_limits

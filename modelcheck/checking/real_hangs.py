@@ -15,12 +15,11 @@ from modelcheck.core.analysis.exits import with_exits, without_exit_flag
 from modelcheck.core.model.model import AlwaysPossible, ExpectHolds, Liveness, Model, Refinement
 from modelcheck.core.results.expectations import foresees, matters, with_results
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.core.results.progress import Progress
+from modelcheck.core.results.progress import Progress, only_counts
 from modelcheck.core.results.trace import Trace
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.search import dispatch
 from modelcheck.report.diagnose.blocked import point_of_no_return
-from modelcheck.report.diagnose.fair_loop import with_loop_fairness
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.stopping import if_time_allows
@@ -55,8 +54,7 @@ def with_real_hangs(
     if outcome.stats.effort is not None and second.stats.effort is not None:
         effort = outcome.stats.effort.plus(second.stats.effort)
         settled = evolve(settled, stats=evolve(outcome.stats, effort=effort))
-    explained = if_time_allows(partial(with_loop_fairness, settled))
-    return settled if explained is None else explained
+    return settled
 
 
 def _search_with_exits(
@@ -79,8 +77,7 @@ def _search_with_exits(
     options = evolve(
         options, keep_going=True, until=(), traced=tuple(names), shared=None, checkpoint=None
     )
-    counts = None if progress is None else lambda so_far: progress(evolve(so_far, violated=()))
-    return dispatch.search(check, options, counts, deadline=deadline)
+    return dispatch.search(check, options, only_counts(progress), deadline)
 
 
 def _result_to_report(outcome: Outcome, marked: PropertyResult, second: Outcome) -> PropertyResult:

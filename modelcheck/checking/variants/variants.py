@@ -13,7 +13,7 @@ from modelcheck.checking.search import search_and_explain
 from modelcheck.core.model.model import Check, Claim, ExpectHolds, Model
 from modelcheck.core.model.terms import Truth
 from modelcheck.core.results.outcome import Outcome, violated_in
-from modelcheck.core.results.progress import Progress, Snapshot
+from modelcheck.core.results.progress import Progress, only_counts
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.search import dispatch
@@ -97,7 +97,7 @@ class Variants:
         run = partial(
             dispatch.search,
             check,
-            progress=self._report_counts,
+            progress=only_counts(self.progress),
             deadline=self._next_deadline(),
             interpreter=self.interpreter,
         )
@@ -115,8 +115,8 @@ class Variants:
 
     def search_and_explain(self, check: Check) -> Outcome:
         """Search a variant whose traces a user will read."""
-        deadline = self._next_deadline()
-        return self._charged(search_and_explain(check, self.options, self._report_counts, deadline))
+        counts = only_counts(self.progress)
+        return self._charged(search_and_explain(check, self.options, counts, self._next_deadline()))
 
     def find_violation(self, check: Check) -> Outcome:
         """Search a variant of unknown size, for a caller to whom any violated property suffices."""
@@ -150,6 +150,3 @@ class Variants:
         if self.allowance.left < unfinished:  # the next search would probably be as long
             self.allowance.spend(self.allowance.left)
         return outcome
-
-    def _report_counts(self, so_far: Snapshot) -> bool | None:
-        return self.progress is not None and self.progress(evolve(so_far, violated=()))

@@ -393,6 +393,11 @@ class Model:
         return texts | {sink: f"{texts[sink]} in the model" for sink in sinks}
 
     @property
+    def reports_all_violations(self) -> bool:
+        """True if the report lists the symptoms of all sinks, so one must not end the search."""
+        return bool(self.pipeline.audited_sinks) or len(self.pipeline.sinks) > 1
+
+    @property
     def module_settings(self) -> tuple[ModuleSetting, ...]:
         """The arguments of the file's modules that a repair may change."""
         return tuple(setting for view in self.views for setting in view.settings)

@@ -107,15 +107,25 @@ NOTHING = Snapshot(distinct=0, generated=0, depth=0, frontier=0, expanded=0, byt
 
 
 class LatestProgress:
-    """A wrapper around a progress callback that remembers the latest report in `last`."""
+    """A progress callback that keeps the latest report in `last`, and also obeys `must_stop`."""
 
-    def __init__(self, progress: Progress) -> None:
+    def __init__(self, progress: Progress | None, must_stop: Callable[[], bool] = never) -> None:
         self._progress = progress
+        self._must_stop = must_stop
         self.last = NOTHING
 
-    def __call__(self, so_far: Snapshot) -> bool | None:
+    def __call__(self, so_far: Snapshot) -> bool:
         self.last = so_far
-        return self._progress(so_far)
+        return bool(self._progress is not None and self._progress(so_far)) or self._must_stop()
+
+    def asks_to_stop(self) -> bool:
+        """Repeat the latest report, for work that has no counts of its own; true ends it."""
+        return self(self.last)
+
+
+def only_counts(progress: Progress | None) -> Progress:
+    """Return the callback for a search whose violations may not be those of the user's check."""
+    return lambda so_far: progress is not None and progress(evolve(so_far, violated=()))
 
 
 class Reports:

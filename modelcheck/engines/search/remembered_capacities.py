@@ -170,8 +170,11 @@ class RememberedCapacities:
                 return start
         return guessed
 
-    def keep_across_edits(self) -> None:
-        """Store the sizes that the guess has missed. Call this after a search has finished."""
+    def keep_across_edits(self, final: Outcome) -> None:
+        """Store the sizes that the guess has missed, given the outcome of the last search."""
+        # They are worth keeping only if no limit has cut it short, and no value has outgrown them.
+        if final.limits or any(warning.id == "keeps-growing" for warning in final.warnings):
+            return
         if self._guessed is None or self._latest is None or self._name_key is None:
             return
         entries = [

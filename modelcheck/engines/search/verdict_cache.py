@@ -11,7 +11,6 @@ import json
 from collections.abc import Callable
 from contextlib import suppress
 from enum import Enum
-from pathlib import Path
 from typing import Any, get_args
 
 from attrs import astuple, evolve
@@ -33,6 +32,7 @@ from modelcheck.core.results.outcome import (
 )
 from modelcheck.core.results.reasons import Evaluated, Reason, TraceLost, UndecidedReason
 from modelcheck.core.results.trace import Process, Step, Trace
+from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference.replay import with_own_histories
 from modelcheck.support.cache import code_digest, load, store
 from modelcheck.support.diagnostics import Diagnostic, Severity
@@ -47,15 +47,13 @@ _CLASSES = {
 }
 
 
-def cached_search(
-    folder: Path, check: Check, options_key: str, search: Callable[[], Outcome]
-) -> Outcome:
-    """Return the cached outcome of an equal check, or else call `search` and cache its outcome.
-
-    options_key  from `SearchOptions.cache_key`
-    """
+def cached_search(check: Check, options: SearchOptions, search: Callable[[], Outcome]) -> Outcome:
+    """Return the cached outcome of an equal check, or else call `search` and cache its outcome."""
+    if (folder := options.cache) is None:
+        return search()
     parts = _Parts(check)
-    key = [code_digest(), options_key, parts.text]
+    # The digest of our own code keeps a wrong verdict from outliving the fix of its bug.
+    key = [code_digest(), options.cache_key(), parts.text]
     if (content := load(folder, key)) is not None:
         kept = with_own_histories(parts.decode(json.loads(content)))
         return evolve(kept, stats=evolve(kept.stats, cached=True))

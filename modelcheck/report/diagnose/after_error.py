@@ -6,13 +6,11 @@ may then be out of reach, and an action never enabled, although the error is the
 
 from __future__ import annotations
 
-from attrs import evolve
-
 from modelcheck.core.model.model import ERROR_KINDS
 from modelcheck.core.results.expectations import is_listed, matters
 from modelcheck.core.results.notes import note
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult
-from modelcheck.support.diagnostics import listing
+from modelcheck.support.diagnostics import Diagnostic, listing
 
 
 def unexpected_errors(outcome: Outcome) -> list[str]:
@@ -43,12 +41,11 @@ def possible_cause(outcome: Outcome, result: PropertyResult) -> str | None:
     )
 
 
-def with_possible_causes(outcome: Outcome) -> Outcome:
-    """Add a warning to the outcome for each violation that a runtime error may have caused."""
+def after_error_notes(outcome: Outcome) -> list[Diagnostic]:
+    """Return a note on each violation that a runtime error may have caused."""
     counting = (result for result in outcome.results if matters(outcome.check, result.name))
-    notes = (
+    return [
         note("after-error", cause, result.name)
         for result in counting
         if (cause := possible_cause(outcome, result))
-    )
-    return evolve(outcome, warnings=(*outcome.warnings, *notes))
+    ]

@@ -8,22 +8,20 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from attrs import evolve
-
 from modelcheck.core.model.incident import Incident
 from modelcheck.core.model.pipeline import PipelineStage
 from modelcheck.core.results.notes import note
 from modelcheck.core.results.outcome import Outcome
+from modelcheck.support.diagnostics import Diagnostic
 
 
-def with_idle_faults(outcome: Outcome) -> Outcome:
-    """Add a note on each argument that asks for an incident which a complete search never had."""
+def idle_fault_notes(outcome: Outcome) -> list[Diagnostic]:
+    """Return a note on each argument that asks for an incident that a complete search never had."""
     if not outcome.complete:
-        return outcome
+        return []
     taken = {action for action, count in outcome.stats.enabled if count}
     texts = (text for stage in outcome.check.model.pipeline.stages for text in _idle(stage, taken))
-    notes = (note("idle-fault", text) for text in texts)
-    return evolve(outcome, warnings=(*outcome.warnings, *notes))
+    return [note("idle-fault", text) for text in texts]
 
 
 def _idle(stage: PipelineStage, taken: Collection[str]) -> Iterator[str]:

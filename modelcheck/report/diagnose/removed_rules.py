@@ -7,8 +7,6 @@ the condition is in a `let`, then it is also removed from each property that rea
 
 from __future__ import annotations
 
-from attrs import evolve
-
 from modelcheck.core.model.model import is_lemma
 from modelcheck.core.model.removed_rules import RemovedRule
 from modelcheck.core.model.terms import Truth
@@ -16,24 +14,23 @@ from modelcheck.core.model.visit import walk
 from modelcheck.core.results.expectations import expected_failures, matters
 from modelcheck.core.results.notes import note
 from modelcheck.core.results.outcome import Outcome, Verdict
-from modelcheck.support.diagnostics import listing
+from modelcheck.support.diagnostics import Diagnostic, listing
 from modelcheck.support.source import Span
 
 
-def with_removed_rules(outcome: Outcome) -> Outcome:
-    """Add a note on each replaced named rule, if an expected failure did not occur."""
+def removed_rule_notes(outcome: Outcome) -> list[Diagnostic]:
+    """Return a note on each replaced named rule, if an expected failure did not occur."""
     removed = [rule for rule in outcome.check.removed if rule.becomes != "nothing"]
     holding = {result.name for result in outcome.results if result.verdict is Verdict.HOLDS}
     if holding.isdisjoint(expected_failures(outcome.check.expectations)):
-        return outcome
+        return []
     in_order = sorted(removed, key=lambda rule: (rule.span.source.path, rule.span.start))
     texts = dict.fromkeys(map(_described, in_order))
-    notes = (note("removed-rule", text) for text in texts)
-    return evolve(outcome, warnings=(*outcome.warnings, *notes))
+    return [note("removed-rule", text) for text in texts]
 
 
-def with_changed_properties(outcome: Outcome) -> Outcome:
-    """Add a note on each removed rule that is in both an action and a property that holds."""
+def shared_rule_notes(outcome: Outcome) -> list[Diagnostic]:
+    """Return a note on each removed rule that is in both an action and a property that holds."""
     check = outcome.check
     conditions = [rule for rule in check.removed if rule.becomes in ("true", "false")]
     holding = [
@@ -42,7 +39,7 @@ def with_changed_properties(outcome: Outcome) -> Outcome:
         if outcome[prop.name].verdict is Verdict.HOLDS and matters(check, prop.name)
     ]
     if not (conditions and holding):
-        return outcome
+        return []
     in_actions = _places_of_literals(check.model.actions)
     in_properties = {prop.name: _places_of_literals(prop) for prop in holding if not is_lemma(prop)}
     texts = []
@@ -50,8 +47,7 @@ def with_changed_properties(outcome: Outcome) -> Outcome:
         names = [name for name, places in in_properties.items() if rule.span in places]
         if names and rule.span in in_actions:
             texts.append(f"`without {rule.name}` also changes {listing(names)}")
-    notes = (note("removed-rule", text) for text in dict.fromkeys(texts))
-    return evolve(outcome, warnings=(*outcome.warnings, *notes))
+    return [note("removed-rule", text) for text in dict.fromkeys(texts)]
 
 
 def _places_of_literals(part: object) -> set[Span | None]:
