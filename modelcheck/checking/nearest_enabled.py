@@ -17,7 +17,7 @@ from modelcheck.core.model.model import Action, Check, EventPattern, ExpectPrope
 from modelcheck.core.model.terms import And, Equal, Name, Not, Term, Truth
 from modelcheck.core.model.types import Type
 from modelcheck.core.model.values import State, Value
-from modelcheck.core.results.conclude import why_open
+from modelcheck.core.results.conclude import why_incomplete
 from modelcheck.core.results.progress import Progress
 from modelcheck.core.results.reasons import Reason
 from modelcheck.core.results.trace import LinkedRun, Trace
@@ -61,13 +61,13 @@ def first_taken(
         with rejecting_uncompiled():
             run = NativeRun(step_check, options, progress)
     except NotCompiled as stopped:
-        return Enabling(None, why_open(complete=False, limits=(stopped.limit,)), ())
+        return Enabling(None, why_incomplete(complete=False, limits=(stopped.limit,)), ())
     with closing(run):
         (result,) = run.property_results()
     depths = range(len(run.explored.levels)) if run.explored.store is not None else range(0)
     levels = [map(run.unpack, run.codes(depth)) for depth in depths]
     # Without time for its trace, a step that was found must not look like one that is never taken.
-    reason = why_open(complete=False, limits=run.trace_cut) if run.trace_cut else run.why_open
+    reason = why_incomplete(complete=not run.trace_cut, limits=run.trace_cut) or run.why_incomplete
     return Enabling(None if result is None else result.trace, reason, chain(*levels))
 
 

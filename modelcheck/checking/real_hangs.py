@@ -85,6 +85,7 @@ def _result_to_report(outcome: Outcome, marked: PropertyResult, second: Outcome)
     assert marked.at_limit is not None
     verdict = second[marked.name].verdict
     if verdict not in VIOLATED:
+        # The property still does not hold: beyond the limit, nothing was searched.
         all_rely = True if verdict is Verdict.HOLDS else None
         return evolve(marked, at_limit=evolve(marked.at_limit, all_rely_on_limit=all_rely))
     model = outcome.check.model
@@ -106,8 +107,8 @@ def _in_model(model: Model, violation: PropertyResult, exit_model: Model) -> Pro
     own = model.property(violation.name)
     changed = exit_model.property(violation.name)
     if violation.part is not None and isinstance(own, Liveness) and isinstance(changed, Liveness):
-        lines = zip(own.obligations, changed.obligations, strict=True)
-        part = next(line for line, changed_line in lines if changed_line is violation.part)
+        pairs = zip(own.obligations, changed.obligations, strict=True)
+        part = next(written for written, searched in pairs if searched is violation.part)
         violation = evolve(violation, part=part)
     if (trace := violation.trace) is None:
         return violation

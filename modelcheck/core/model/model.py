@@ -143,14 +143,14 @@ def fair_number(actions: Sequence[Action], action: Action) -> int:
 
 @frozen
 class Formula(Documented):
-    """The base class of the properties that consist of lines, and can have messages."""
+    """The base class of the properties that consist of conjuncts, and can have messages."""
 
     messages: tuple[ViolationMessage, ...] = field(default=(), eq=False, repr=False, kw_only=True)
 
 
 @frozen
 class Invariant(Formula):
-    """A property or lemma that must hold in every reachable state. `parts` are its lines.
+    """A property or lemma that must hold in every reachable state. `parts` are its conjuncts.
 
     is_imported  true if a `use` takes it from another file
     """
@@ -193,7 +193,7 @@ class StepProperty(Formula):
 
 @frozen
 class Reachable(Formula):
-    """A reachability property: some reachable state must satisfy all lines in `parts`."""
+    """A reachability property: some reachable state must satisfy all conjuncts in `parts`."""
 
     name: str
     parts: tuple[Term, ...] = field(repr=False)
@@ -212,7 +212,7 @@ class AlwaysPossible(Formula):
 
 @frozen
 class Obligation(Spanned):
-    """One line of a liveness property, required for every choice of `binders`.
+    """One conjunct of a liveness property, required for every choice of `binders`.
 
     The domains of the binders do not read the state. The kinds are:
 

@@ -22,7 +22,7 @@ from modelcheck.support.diagnostics import Diagnostic
 from modelcheck.support.limits import INTERRUPTION, Stop
 
 
-def why_open(complete: bool, limits: Sequence[Stop]) -> Reason | None:
+def why_incomplete(complete: bool, limits: Sequence[Stop]) -> Reason | None:
     """Return the reason why properties without a violation are undecided after a search.
 
     Returns None if the search was complete.
@@ -61,7 +61,7 @@ def broken_off(check: Check, so_far: Snapshot, limit: Stop = INTERRUPTION) -> Ou
     so_far  the last progress report; its violations have no trace
     limit   the limit or event that stopped the search
     """
-    reason = why_open(complete=False, limits=(limit,))
+    reason = why_incomplete(complete=False, limits=(limit,))
     violated = {result.name: result for result in so_far.violated}
     results = tuple(
         violated.get(result.name, result) for result in all_undecided(check.model, reason)
@@ -83,7 +83,7 @@ def outgrown(
     check: Check, stats: Stats, limits: tuple[Stop, ...], exceeded: tuple[Inferred, ...]
 ) -> Outcome:
     """Build the outcome of a search in which values did not fit these inferred bounds."""
-    results = tuple(all_undecided(check.model, why_open(complete=False, limits=limits)))
+    results = tuple(all_undecided(check.model, why_incomplete(complete=False, limits=limits)))
     return Outcome(
         check,
         stats,

@@ -5,8 +5,8 @@ runs. Properties of the whole state graph, such as liveness, are left to `native
 
 The search returns only the depth at which it first saw each event. That gives the verdict and the
 length of a shortest trace. The trace itself is rebuilt from the stored states, if it is wanted. A
-safety property without a violation holds only if `why_open`, the reason why the search is
-incomplete, is None.
+safety property without a violation holds only if `why_incomplete` is None, which means that every
+reachable state was expanded.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ from modelcheck.core.model.model import (
 )
 from modelcheck.core.model.terms import Term
 from modelcheck.core.model.values import State
-from modelcheck.core.results.conclude import why_open
+from modelcheck.core.results.conclude import why_incomplete
 from modelcheck.core.results.expectations import expects_length, foresees, matters
 from modelcheck.core.results.outcome import (
     KINDS,
@@ -68,7 +68,7 @@ from modelcheck.engines.native import record
 from modelcheck.engines.native.budget import Budget, OutOfMemory, OutOfTime
 from modelcheck.engines.native.histories import histories_of
 from modelcheck.engines.native.lower.events import Events
-from modelcheck.engines.native.lower.properties import MOST_LINES
+from modelcheck.engines.native.lower.properties import MOST_CONJUNCTS
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.search.breadth_first import BreadthFirstSearch, Fallback
 from modelcheck.engines.native.search.checkpoint import Checkpoint, discard
@@ -173,13 +173,13 @@ class NativeRun:
             self._tracing = StopCondition(self._interruptible.is_over, TRACE_GRACE_SECONDS)
             if self.model.history is not None:
                 histories_of(self.model.history).raise_if_broken()
-            reason = why_open(self.explored.complete, self.explored.limits)
+            reason = why_incomplete(self.explored.complete, self.explored.limits)
             # If an unexpected violation has ended the search early, the reason says so.
-            self.why_open = self.watch.refined(reason)
+            self.why_incomplete = self.watch.refined(reason)
             # A check that was decided in another way stops the search as an interruption would.
             if self.watch.decided_elsewhere and self.explored.limits == (INTERRUPTION,):
                 self.explored = evolve(self.explored, limits=())  # nothing has been cut short
-                self.why_open = self.watch.decided_elsewhere
+                self.why_incomplete = self.watch.decided_elsewhere
             # The limit on states was reached among the initial states.
             if symmetry and self.explored.initial and self.explored.initial.c.limited:
                 raise OrderMatters
@@ -415,6 +415,7 @@ class NativeRun:
         coverage = self.coverage_of(number)
         steps = self._steps(prop.name, self.explored.first_hit)
         if steps is None:
+            # This is where a safety property comes to hold: never violated, and nothing left out.
             reason = self._why_undecided(number)
             verdict = Verdict.HOLDS if reason is None else Verdict.UNDECIDED
             return PropertyResult(prop.name, kind, verdict, reason=reason, coverage=coverage)
@@ -426,23 +427,23 @@ class NativeRun:
         result, path = self.traced(result, goal)
         if path is None or not isinstance(prop, Invariant | StepProperty):
             return result
-        return evolve(result, part=self._broken_line(number, prop.parts, path))
+        return evolve(result, part=self._false_part(number, prop.parts, path))
 
-    def _broken_line(self, number: int, parts: Sequence[Term], path: ShortestPath) -> Term | None:
-        """Return the property's first false line; None if it has one line or none is known."""
+    def _false_part(self, number: int, parts: Sequence[Term], path: ShortestPath) -> Term | None:
+        """Return the property's first false conjunct; None if it has only one or none is known."""
         if len(parts) < 2:
             return None
         # `end` is the record of the last step, or None if a state is the violation. Either way the
-        # code reports the line counted from 1, and `stepper.check` leaves it in `hits`.
+        # code reports the position, counted from 1, and `stepper.check` leaves it in `hits`.
         if path.end is None:
             if self.in_time(lambda: self.stepper.check(path.last)) is None:
                 return None
-            line = self.stepper.hits[number]
+            position = self.stepper.hits[number]
         else:
-            line = path.end.lines.get(number, 0)
-        if line == MOST_LINES < len(parts):
+            position = path.end.lines.get(number, 0)
+        if position == MOST_CONJUNCTS < len(parts):
             return None
-        return parts[line - 1] if 0 < line <= len(parts) else None
+        return parts[position - 1] if 0 < position <= len(parts) else None
 
     def _of_reachable(self, number: int, prop: Reachable) -> PropertyResult:
         steps = self._steps(prop.name, self.explored.first_hit)
@@ -475,20 +476,21 @@ class NativeRun:
 
     def _why_undecided(self, number: int) -> Reason | None:
         """Return why a property whose event was never seen has no verdict; None if it has one."""
+        # A state in which the property has a runtime error neither violates nor satisfies it.
         return (
             UndecidedReason.NO_VALUE
             if self._was_hit(self.events.unclear + number)
-            else self.why_open
+            else self.why_incomplete
         )
 
     def coverage_of(self, number: int) -> tuple[Coverage, ...]:
-        """Return, for each line of property `number`, which of its cases the search exercised."""
+        """Return, for each conjunct of property `number`, which cases the search exercised."""
         coverage = self.events.coverage_of(number, self._was_hit)
         counts = self.explored.counts
         # A state outside the constraint is checked too. Without any state, not even an
-        # unconditional line was evaluated.
+        # unconditional conjunct was evaluated.
         if counts.distinct + counts.outside == 0:
-            return tuple(evolve(line, triggered=False) for line in coverage)
+            return tuple(evolve(conjunct, triggered=False) for conjunct in coverage)
         return coverage
 
     def _was_hit(self, event: int) -> bool:
@@ -541,8 +543,8 @@ class NativeRun:
         return Goal(steps, events.checking + number, expanding, events.stepping + number)
 
     def _absent(self, kind: PropertyKind) -> PropertyResult:
-        verdict = Verdict.HOLDS if self.why_open is None else Verdict.UNDECIDED
-        return PropertyResult(kind, kind, verdict, reason=self.why_open)
+        verdict = Verdict.HOLDS if self.why_incomplete is None else Verdict.UNDECIDED
+        return PropertyResult(kind, kind, verdict, reason=self.why_incomplete)
 
     # --- states ---
 

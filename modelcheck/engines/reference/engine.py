@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from modelcheck.core.model.model import Check, Model
-from modelcheck.core.results.conclude import broken_off, conclude, why_open
+from modelcheck.core.results.conclude import broken_off, conclude, why_incomplete
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.progress import (
     NOTHING,
@@ -84,7 +84,7 @@ def check(
         bytes=0,
         seconds=stats.seconds,
     )
-    reason = watch.refined(why_open(run.complete, run.limits))
+    reason = watch.refined(why_incomplete(run.complete, run.limits))
     with stopping_when(interruptible.is_over, TRACE_GRACE_SECONDS):
         results, cut = find_in_time(Case(run, reason), interruptible)
     return conclude(

@@ -68,15 +68,17 @@ class _Claim:
     goal: Sequence[bool]
 
 
-def check_liveness(run: Exploration, prop: Liveness, why_open: Reason | None) -> PropertyResult:
+def check_liveness(
+    run: Exploration, prop: Liveness, why_incomplete: Reason | None
+) -> PropertyResult:
     """Check one liveness property on the explored graph, and return its result.
 
-    `why_open` says why the search was not exhaustive; None if it was.
+    `why_incomplete` says why the search was not exhaustive; None if it was.
     """
     if run.outside:
-        why_open = UndecidedReason.CONSTRAINED
-    if why_open is not None:
-        return PropertyResult(prop.name, "liveness", Verdict.UNDECIDED, reason=why_open)
+        why_incomplete = UndecidedReason.CONSTRAINED
+    if why_incomplete is not None:
+        return PropertyResult(prop.name, "liveness", Verdict.UNDECIDED, reason=why_incomplete)
     view = View(run.graph.states, run.semantics.evaluators.of, in_property(prop.name))
     try:
         broken = first_broken(run, prop.name, prop.obligations, view)

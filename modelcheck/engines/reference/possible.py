@@ -18,7 +18,7 @@ from modelcheck.support.stopping import polling
 
 
 def check_always_possible(
-    run: Exploration, prop: AlwaysPossible, why_open: Reason | None
+    run: Exploration, prop: AlwaysPossible, why_incomplete: Reason | None
 ) -> PropertyResult:
     """Check an `always possible P` property on the explored graph, and return its result.
 
@@ -27,8 +27,8 @@ def check_always_possible(
     fail is undecided.
     """
     result = partial(PropertyResult, prop.name, "always possible")
-    if why_open is not None:
-        return result(Verdict.UNDECIDED, reason=why_open)
+    if why_incomplete is not None:
+        return result(Verdict.UNDECIDED, reason=why_incomplete)
     graph = run.graph
     holds = all_of(prop.parts, run.semantics)
     frames = (Frame(state, {}) for state in graph.states)

@@ -43,7 +43,7 @@ from modelcheck.engines.reference.targets import Targets, TraceTarget
 
 
 def check_refinement(
-    run: Exploration, refinement: Refinement, why_open: Reason | None
+    run: Exploration, refinement: Refinement, why_incomplete: Reason | None
 ) -> PropertyResult:
     """Check a refinement on the explored graph, and return its result.
 
@@ -64,8 +64,8 @@ def check_refinement(
         return PropertyResult(
             refinement.name, "refines", Verdict.FAILS, targets.steps, trace, reason=reason
         )
-    if why_open is not None:
-        return PropertyResult(refinement.name, "refines", Verdict.UNDECIDED, reason=why_open)
+    if why_incomplete is not None:
+        return PropertyResult(refinement.name, "refines", Verdict.UNDECIDED, reason=why_incomplete)
     if refinement.liveness:
         return _check_abstract_liveness(run, refinement, abstract, mapped)
     return PropertyResult(refinement.name, "refines", Verdict.HOLDS)

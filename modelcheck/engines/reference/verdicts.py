@@ -30,7 +30,7 @@ from modelcheck.core.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
-from modelcheck.core.results.conclude import why_open
+from modelcheck.core.results.conclude import why_incomplete
 from modelcheck.core.results.outcome import KINDS, Coverage, PropertyKind, PropertyResult, Verdict
 from modelcheck.core.results.reasons import IN_INIT, NoTimeForTrace, Reason, UndecidedReason
 from modelcheck.core.results.trace import Trace
@@ -52,11 +52,11 @@ from modelcheck.support.stopping import OutOfTime
 class Case:
     """A finished reference search, with the reason why it is incomplete, if it is.
 
-    why_open  why the absence of a violation proves nothing; None if the search was exhaustive
+    why_incomplete  why the absence of a violation proves nothing; None if the search was exhaustive
     """
 
     run: Exploration
-    why_open: Reason | None
+    why_incomplete: Reason | None
 
 
 def find_all(case: Case) -> tuple[PropertyResult, ...]:
@@ -92,7 +92,7 @@ def find_in_time(
         except OutOfTime:
             cut = (deadline.reason,)
             # What was not evaluated may hide a runtime error, so nothing more is known to hold.
-            case = Case(case.run, case.why_open or why_open(complete=False, limits=cut))
+            case = Case(case.run, case.why_incomplete or why_incomplete(complete=False, limits=cut))
             results.append(_without_time(case, name, kind))
     return tuple(results), cut
 
@@ -103,7 +103,7 @@ def _without_time(case: Case, name: str, kind: PropertyKind) -> PropertyResult:
     if kind not in ("always possible", "liveness", "refines"):
         steps = case.run.safety.steps(name)
     if steps is None:
-        return PropertyResult(name, kind, Verdict.UNDECIDED, reason=case.why_open)
+        return PropertyResult(name, kind, Verdict.UNDECIDED, reason=case.why_incomplete)
     verdict = Verdict.HOLDS if kind == "reachable" else Verdict.FAILS
     return PropertyResult(name, kind, verdict, steps, reason=NoTimeForTrace())
 
@@ -115,11 +115,11 @@ def _of_property(case: Case, prop: Property) -> PropertyResult:
         case Reachable():
             return _of_reachable(case, prop)
         case AlwaysPossible():
-            return check_always_possible(case.run, prop, case.why_open)
+            return check_always_possible(case.run, prop, case.why_incomplete)
         case Liveness():
-            return check_liveness(case.run, prop, case.why_open)
+            return check_liveness(case.run, prop, case.why_incomplete)
         case Refinement():
-            return check_refinement(case.run, prop, case.why_open)
+            return check_refinement(case.run, prop, case.why_incomplete)
         case Linearizable() | SequentiallyConsistent():
             return _of_claim(case, prop)
         case _:
@@ -132,7 +132,7 @@ def _violation(
     """Return the result of something that fails at the targets, and the path of its trace."""
     run = case.run
     if not targets:
-        reason = UndecidedReason.NO_VALUE if name in run.safety.unclear else case.why_open
+        reason = UndecidedReason.NO_VALUE if name in run.safety.unclear else case.why_incomplete
         verdict = Verdict.HOLDS if reason is None else Verdict.UNDECIDED
         return PropertyResult(name, kind, verdict, reason=reason), None
     path = shortest_path(run.graph, targets)

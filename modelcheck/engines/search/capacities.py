@@ -48,7 +48,7 @@ from modelcheck.support.limits import INTERRUPTION, StopReason
 Search: TypeAlias = Callable[[Check], Outcome]
 Probe: TypeAlias = Callable[[Check, int | None], Outcome]
 """Searches all runs of up to this many steps, or all runs for None, whatever it finds violated."""
-Foresee: TypeAlias = Callable[[dict[Inferred, int], Outcome], dict[Inferred, int]]
+Guess: TypeAlias = Callable[[dict[Inferred, int], Outcome], dict[Inferred, int]]
 """Guesses the next sizes, from the necessary ones and the search that has exceeded a bound."""
 
 
@@ -73,7 +73,7 @@ def with_enough_capacity(
     probe: Probe | None = None,
     start: Callable[[], Raised | None] = lambda: None,
     remember: Callable[[Raised], None] = lambda _: None,
-    foresee: Foresee | None = None,
+    guess: Guess | None = None,
 ) -> Outcome:
     """Run `search`, repeating it with larger inferred bounds until none is exceeded.
 
@@ -89,10 +89,12 @@ def with_enough_capacity(
     """
     if check.resized is None or not check.model.inferred:
         return search(check)
+    # A step that exceeds a bound is not taken. Bounds that are too small thus hide states, and a
+    # property could seem to hold. Bounds that are too large change no verdict.
     smallest = Raised({bound: SIZES[bound.kind][0] for bound in check.model.inferred})
     first = start() or smallest
     with suppress(_BadGuess):
-        return _Sizing(check, check.resized, search, probe, remember, first, foresee).run()
+        return _Sizing(check, check.resized, search, probe, remember, first, guess).run()
     remember(smallest)
     return _Sizing(check, check.resized, search, probe, remember, smallest).run()
 
@@ -112,7 +114,7 @@ class _Sizing:
     probe: Probe | None
     remember: Callable[[Raised], None]
     raised: Raised
-    foresee: Foresee | None = None
+    guess: Guess | None = None
     sizes: dict[Inferred, int] = Factory(lambda self: dict(self.raised.sizes), takes_self=True)
     real: set[str] = Factory(set)
 
@@ -142,8 +144,8 @@ class _Sizing:
         model, self.sizes = self.resized(self.sizes)
         while True:
             # A search ends at the first error of a kind that occurs in its model's `inferred`.
-            guessed = tuple(bound for bound in model.inferred if bound.kind not in self.real)
-            outcome = self.search(evolve(self.check, model=evolve(model, inferred=guessed)))
+            watched = tuple(bound for bound in model.inferred if bound.kind not in self.real)
+            outcome = self.search(evolve(self.check, model=evolve(model, inferred=watched)))
             if outcome.exceeded:  # the engine itself has named the bounds that are too small
                 model = self._with_next_sizes(outcome)
                 continue
@@ -179,7 +181,7 @@ class _Sizing:
         larger = {bound: bound.after(self.sizes[bound]) for bound in miss.exceeded}
         assert all(larger.values()), "an engine names only bounds that are still moderate"
         needed = {bound: larger.get(bound) or size for bound, size in self.sizes.items()}
-        self.sizes = needed if self.foresee is None or self.real else self.foresee(needed, miss)
+        self.sizes = needed if self.guess is None or self.real else self.guess(needed, miss)
         is_guess = self.raised.is_guess or self.sizes != needed
         self.raised = evolve(self.raised, is_raised=True, is_guess=is_guess)
         model, self.sizes = self.resized(self.sizes)
@@ -240,7 +242,7 @@ class _Sizing:
         `as_expected` is None while an expectation is undecided, and false only if the check fails.
         """
         first = self._first_possible_overflow(outcome)
-        if first == inf:
+        if first == inf:  # no value has exceeded any bound, so larger ones would change nothing
             return outcome
         doubted = self._doubted(outcome, first)
         # If the check fails anyway, it is enough to confirm the lengths. To search further could

@@ -29,6 +29,8 @@ def without_storing(
     """
     if not ghosts.positions:
         return search(check)
+    # No guard or property reads these ghosts, and their updates cannot fail. So both models have
+    # the same runs and the same verdicts: see `core/analysis/unread_ghosts.py`.
     outcome = search(evolve(check, model=ghosts.removed_from(check.model)))
     return with_whole_traces(outcome, check, partial(_with_ghosts, ghosts))
 

@@ -77,6 +77,8 @@ def native(
     except (OrderMatters, Unsupported):  # perhaps only symmetry reduction is unsupported
         if not (options.symmetry and symmetry_of(check.model)):
             raise
+    # A member's position can decide which of two runtime errors a step meets first, so one state
+    # cannot always stand for its renamings. The search is then repeated on all of them.
     gc.collect()
     plain = evolve(options, symmetry=False)
     return _freed(_search(check, plain, progress, deadline))

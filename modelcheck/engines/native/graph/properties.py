@@ -112,8 +112,8 @@ class GraphChecker:
     def _check_all(self) -> None:
         # There is no store if the search lacked the memory even to begin.
         if self.run.explored.store is None:
-            assert self.run.why_open is not None
-            self._undecided(self.run.why_open, *self._properties)
+            assert self.run.why_incomplete is not None
+            self._undecided(self.run.why_incomplete, *self._properties)
             return
         possible = [prop for prop in self._properties if isinstance(prop, AlwaysPossible)]
         if possible and not self._lacks_graph(*possible):
@@ -137,7 +137,7 @@ class GraphChecker:
 
         In that case, record the given properties as undecided.
         """
-        reason = self.run.why_open
+        reason = self.run.why_incomplete
         elsewhere = self.run.explored.elsewhere
         if reason is None and not self.run.explored.is_in_memory:
             on_disk = reasons.NeedsAllInMemory(self.run.store.budget)
@@ -291,8 +291,8 @@ class GraphChecker:
                 # `end` is the offending step, or None if the violation is a state.
                 result = evolve(result, reason=wrong_state if path.end is None else wrong_step)
             self.results[refinement.name] = result
-        elif run.why_open is not None:
-            self._undecided(run.why_open, refinement)
+        elif run.why_incomplete is not None:
+            self._undecided(run.why_incomplete, refinement)
         else:
             self.results[refinement.name] = PropertyResult(
                 refinement.name, "refines", Verdict.HOLDS

@@ -1,11 +1,11 @@
 """Emits the code that checks properties and records which of their cases were exercised.
 
-A property is the conjunction of its lines. Each line has three coverage events, which show whether
-it holds only vacuously:
+Each line of a property is a conjunct. A conjunct has three coverage events, which show whether it
+holds only vacuously:
 
     + 0  `chosen` was true: its outermost quantifier had values to range over
     + 1  `triggered` was true: its premise held
-    + 2  `stronger`, the line without its premise, was false: the premise is needed
+    + 2  `stronger`, the conjunct without its premise, was false: the premise is needed
 """
 
 from __future__ import annotations
@@ -26,14 +26,14 @@ from modelcheck.engines.native.lower.reporting import report_event, report_failu
 from modelcheck.engines.native.lower.scope import ErrorSite, Memory, Scope, Value, Word
 from modelcheck.engines.native.lower.terms import branch_on
 
-MOST_LINES = 255
-"""The greatest line number that fits into an event's byte. It stands for all later lines too."""
+MOST_CONJUNCTS = 255
+"""The greatest number of a conjunct that fits into an event's byte. It also means later ones."""
 
 
 def report_unless(c: Context, number: int, parts: Sequence[Term], scope: Scope, holds: str) -> None:
-    """Emit code that jumps to `holds` if all lines of a property hold, else reports a violation.
+    """Emit code that jumps to `holds` if all conjuncts hold, and else reports a violation.
 
-    In code that traces use, the report is the number of the first false line, counted from 1.
+    In code that traces use, the report is the number of the first false conjunct, counted from 1.
     """
     f = c.f
     if not c.target.describes_steps:
@@ -49,7 +49,7 @@ def report_unless(c: Context, number: int, parts: Sequence[Term], scope: Scope, 
         with placed(part.span):
             branch_on(c, part, scope, further, broken)
         f.begin(broken)
-        report_event(c, number, min(index + 1, MOST_LINES))
+        report_event(c, number, min(index + 1, MOST_CONJUNCTS))
         f.jump(after)
         f.begin(further)
     f.jump(holds)
@@ -104,18 +104,18 @@ def _write_property(
 def report_antecedents(
     c: Context, number: int, prop: Invariant | StepProperty, scope: Scope
 ) -> None:
-    """Emit code that reports the coverage events of a property's lines, to detect vacuity."""
+    """Emit code that reports the coverage events of a property's conjuncts, to detect vacuity."""
     by_step = scope.after is not None
-    for index, line in enumerate(lines_of(prop)):
+    for index, conjunct in enumerate(lines_of(prop)):
         event = c.events.of_line(number, index)
-        if line.chosen is not None:
-            _once(c, event, line.chosen, scope, wanted=True)
+        if conjunct.chosen is not None:
+            _once(c, event, conjunct.chosen, scope, wanted=True)
         elif by_step:
             report_event(c, event)
-        if line.triggered is not None:
-            _once(c, event + 1, line.triggered, scope, wanted=True)
-        if line.stronger is not None:
-            _once(c, event + 2, line.stronger, scope, wanted=False)
+        if conjunct.triggered is not None:
+            _once(c, event + 1, conjunct.triggered, scope, wanted=True)
+        if conjunct.stronger is not None:
+            _once(c, event + 2, conjunct.stronger, scope, wanted=False)
 
 
 def _once(c: Context, event: int, condition: Term, scope: Scope, *, wanted: bool) -> None:

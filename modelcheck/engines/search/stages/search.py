@@ -45,7 +45,7 @@ def search_by_stages(
     outcome = search(evolve(check, model=reduced), options, filtered)
     if any(r.kind in _NEED_WHOLE_MODEL and r.verdict is Verdict.FAILS for r in outcome.results):
         return search(check, options, progress)
-    results = tuple(_with_own_line(result, reduced, check.model) for result in outcome.results)
+    results = tuple(_with_own_part(result, reduced, check.model) for result in outcome.results)
     entries = len(check.model.variables) + len(check.model.counters)
     outcome = evolve(outcome, results=results, stats=evolve(outcome.stats, by_stages=True))
     return with_whole_traces(outcome, check, lambda _, state: state[:entries])
@@ -78,8 +78,8 @@ def _trustworthy(so_far: Snapshot) -> Snapshot:
     return so_far
 
 
-def _with_own_line(result: PropertyResult, reduced: Model, whole: Model) -> PropertyResult:
-    """Replace the violated line of an invariant by that line as it is written."""
+def _with_own_part(result: PropertyResult, reduced: Model, whole: Model) -> PropertyResult:
+    """Replace the violated conjunct of an invariant by that conjunct as it is written."""
     if result.part is None:
         return result
     searched = reduced.property(result.name)
