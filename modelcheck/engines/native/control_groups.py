@@ -43,6 +43,8 @@ def processor_quota() -> int | None:
         match [word for name in files for word in _text(group / name).split()]:
             case [quota, period] if quota.isdigit() and period.isdigit() and int(period):
                 quotas.append(max(1, -(-int(quota) // int(period))))
+            case _:
+                pass
     return min(quotas, default=None)
 
 

@@ -17,7 +17,7 @@ from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, 
 from contextlib import ExitStack, closing
 from functools import cached_property, partial
 from pathlib import Path
-from typing import TypeAlias, TypeVar
+from typing import TypeAlias, TypeVar, assert_never
 
 from attrs import evolve
 
@@ -36,6 +36,7 @@ from modelcheck.core.model.model import (
     Model,
     Property,
     Reachable,
+    Refinement,
     SequentiallyConsistent,
     StepProperty,
 )
@@ -407,8 +408,10 @@ class NativeRun:
                 return self._of_safety(number, prop)
             case Reachable():
                 return self._of_reachable(number, prop)
-            case _:
+            case AlwaysPossible() | Liveness() | Refinement():
                 return None
+            case _:
+                assert_never(prop)
 
     def _of_safety(self, number: int, prop: Invariant | StepProperty | Claim) -> PropertyResult:
         kind = KINDS[type(prop)]

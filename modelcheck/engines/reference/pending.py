@@ -8,6 +8,7 @@ obligation, the state alone is enough.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from typing import assert_never
 
 from modelcheck.core.model.model import Obligation
 from modelcheck.core.results.graph import StateGraph
@@ -51,6 +52,8 @@ def pending_graph(
                 first=False,
                 arrive=lambda pending, state: (pending or premise[state]) and not goal[state],
             )
+        case _:
+            assert_never(obligation.kind)
 
 
 def _with_bit(graph: StateGraph, first: bool, arrive: Callable[[bool, int], bool]) -> PendingGraph:

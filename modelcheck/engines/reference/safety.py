@@ -8,6 +8,7 @@ depth are kept.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from typing import assert_never
 
 from attrs import Factory, evolve
 
@@ -16,13 +17,16 @@ from modelcheck.core.interpreter.frame import Evaluator, Failed, Frame
 from modelcheck.core.model.failure import Failure
 from modelcheck.core.model.model import (
     ERROR_KINDS,
+    AlwaysPossible,
     Claim,
     EventPattern,
     Invariant,
     Linearizable,
+    Liveness,
     Probed,
     Property,
     Reachable,
+    Refinement,
     SequentiallyConsistent,
     StepProperty,
 )
@@ -142,8 +146,10 @@ class Safety:
                 targets = self.violated[prop.name] = Targets()
                 holds = _has_order(prop, semantics)
                 self._of_states.append((prop.name, in_property(prop.name), holds, targets, False))
-            case _:
+            case AlwaysPossible() | Liveness() | Refinement():
                 pass  # checked later, on the whole graph
+            case _:
+                assert_never(prop)
 
     def is_found(self, name: str) -> bool:
         """Return true if a violation or witness was seen for the named property or error."""

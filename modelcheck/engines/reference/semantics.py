@@ -306,7 +306,8 @@ def is_disabled(action: Action) -> bool:
     match action.binders, action.guards:
         case (), (Guard(Truth(False), None), *_):
             return True
-    return False
+        case _:
+            return False
 
 
 def _slots(owner: Owner, member: Value | None) -> Sequence[int] | None:

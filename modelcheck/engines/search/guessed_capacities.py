@@ -11,7 +11,7 @@ import time
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from random import Random
-from typing import Any
+from typing import Any, assert_never
 
 from modelcheck.core.analysis.dependencies import positions_read
 from modelcheck.core.analysis.members import types_in
@@ -20,7 +20,20 @@ from modelcheck.core.model.capacities import AMPLE, MODERATE, SIZES, BoundTooLar
 from modelcheck.core.model.failure import Overflow
 from modelcheck.core.model.model import Check, Model
 from modelcheck.core.model.statements import Assign, Change
-from modelcheck.core.model.types import Bag, Map, Option, Range, Seq, Set, Type, Union
+from modelcheck.core.model.types import (
+    Bag,
+    Bool,
+    Int,
+    Map,
+    Nothing,
+    Option,
+    Range,
+    Seq,
+    Set,
+    Sort,
+    Type,
+    Union,
+)
 from modelcheck.core.model.values import State
 from modelcheck.core.model.visit import walk
 from modelcheck.core.results.outcome import Outcome
@@ -300,3 +313,7 @@ def _numbers(type_: Type, value: Any) -> Iterator[tuple[Inferred, int]]:
                 yield type_.inferred, len(value)
             for part in value:
                 yield from _numbers(inner, part)
+        case Bool() | Int() | Range() | Sort() | Nothing():
+            pass
+        case _:
+            assert_never(type_)

@@ -83,6 +83,8 @@ class PositionalNames:
                 return z3.Z3_mk_distinct(_C, count, _array(z3.Ast, arguments))
             case z3.Z3_OP_UNINTERPRETED:
                 function = self._function(function)
+            case _:
+                pass
         return z3.Z3_mk_app(_C, function, count, _array(z3.Ast, arguments))
 
     def _quantifier(self, term: Any, parts: Sequence[Any]) -> Any:

@@ -80,7 +80,8 @@ def known_value(expr: Expr) -> Hashable | None:
             return frozenset(values) if kind == "set" else values
         case tla.RecordOf("|->", entries):
             return known_value(tuple_of(value for _, value in entries))
-    return literal if literal in (TRUE, FALSE, EMPTY_BAG) else None
+        case _:
+            return literal if literal in (TRUE, FALSE, EMPTY_BAG) else None
 
 
 def has_elements(domain: Expr) -> bool:
@@ -90,7 +91,8 @@ def has_elements(domain: Expr) -> bool:
             return low <= high
         case tla.Enumerated(_, items):
             return bool(items)
-    return False
+        case _:
+            return False
 
 
 def truth(value: bool) -> Expr:
@@ -262,6 +264,8 @@ def apply(function: Symbol, *arguments: Expr) -> Expr:
             if numbers and len(numbers) == len(items):
                 choose = min if function is prelude.MIN else max
                 return choose(numbers, key=lambda number: number.value)
+        case _:
+            pass
     return tla.Applied(function, arguments)
 
 

@@ -35,4 +35,5 @@ def _may_branch(expr: tla.Expr) -> bool:
             return _may_branch(right)
         case tla.Applied(operator):
             return _may_branch(operator)
-    return False
+        case _:
+            return False

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from functools import cached_property
-from typing import TypeAlias
+from typing import TypeAlias, assert_never
 
 from modelcheck.support.lazy_attrs import frozen
 
@@ -89,6 +89,8 @@ def _write(layout: LineBlock, lines: list[str], reserved: int) -> None:
                 lines[-1] += flat
             case LineGap():
                 lines.append(" " * (start + part.indent))
+            case _:
+                assert_never(part)
 
 
 def _widths_to_gaps(layout: LineBlock, reserved: int) -> list[int]:

@@ -4,14 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from enum import Enum
+from typing import assert_never
 
 from modelcheck.core.model.model import (
     AlwaysPossible,
+    Invariant,
+    Linearizable,
     Liveness,
     Model,
     Property,
     Reachable,
     Refinement,
+    SequentiallyConsistent,
     StepProperty,
 )
 from modelcheck.engines.tla.fairness import has_too_many_arguments
@@ -74,7 +78,12 @@ def why_left_out(prop: Property, model: Model) -> OmissionKind | None:
             return OmissionKind.GHOST_LOCALS
         case Liveness() if has_too_many_arguments(model):
             return OmissionKind.FAIRNESS
-    return None
+        case Invariant() | StepProperty() | Reachable() | Liveness() | Refinement():
+            return None
+        case Linearizable() | SequentiallyConsistent():
+            return None  # the whole model is rejected instead
+        case _:
+            assert_never(prop)
 
 
 def omissions_of(model: Model) -> Iterator[Omission]:

@@ -80,7 +80,8 @@ def _property(prop: Property, behaviour: TlaBehaviour) -> TlaProperty:
             initial, step = _refinement(prop, behaviour)
             whole = define(build.all_of([initial, _always(step, behaviour)]))
             return TlaProperty(name, "refines", whole, step, initial)
-    raise AssertionError("every other property is left out, or its model is rejected")
+        case _:
+            raise AssertionError("every other property is left out, or its model is rejected")
 
 
 def _always(step: Operator, behaviour: TlaBehaviour) -> Expr:

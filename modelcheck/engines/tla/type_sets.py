@@ -70,6 +70,10 @@ class TypeSets:
                         for variant_field in variant.fields
                     )
                     yield build.implies(values.is_variant(value, type_, variant), fits)
+            case types.Bool() | types.Int() | types.Range() | types.Sort() | types.Nothing():
+                pass
+            case _:
+                assert_never(type_)
 
     def _set(self, type_: Type, use: SetUse, at: Span | None) -> Expr:
         match type_:
@@ -146,7 +150,8 @@ def _lacks_cheap_set(type_: Type) -> bool:
     match type_:
         case types.Option(types.Range(low, high)):
             return high - low > _LONG_RANGE
-    return isinstance(type_, types.Bag)
+        case _:
+            return isinstance(type_, types.Bag)
 
 
 def _capacity(type_: types.Set | types.Bag | types.Seq, use: SetUse) -> Expr | None:

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from enum import Enum, auto
 from functools import partial
+from typing import assert_never
 
 from modelcheck.core.model import statements as stmt
 from modelcheck.core.model.model import Model
@@ -75,6 +76,16 @@ class NewValues:
             case stmt.Repeat(_, body) | stmt.Invoke(stmt.Effect(body=body)):
                 for inner in body:
                     yield from self.writes(inner)
+            case (
+                stmt.Guard()
+                | stmt.Bind()
+                | stmt.CallOperation()
+                | stmt.ReturnOperation()
+                | stmt.AbandonOperation()
+            ):
+                pass
+            case _:
+                assert_never(statement)
 
 
 def with_shared_lets(
@@ -140,7 +151,8 @@ class _Pass:
                 return self._repeat(binders, body, scope, old)
             case stmt.Invoke():
                 return self._invoke(statement, scope, old)
-        raise AssertionError("no other statement writes a variable")
+            case _:
+                raise AssertionError("no other statement writes a variable")
 
     def _choice(self, choice: stmt.Choice, scope: TlaScope, old: Expr) -> Expr:
         condition = scope.of(choice.condition)
@@ -204,4 +216,5 @@ def _changed(change: stmt.Change, old: Expr, scope: TlaScope) -> Expr:
             return build.infix(old, "\\cup" if adds else "\\", value)
         case Bag():
             return build.infix(old, "(+)" if adds else "(-)", value)
-    return build.infix(old, "+" if adds else "-", value)
+        case _:
+            return build.infix(old, "+" if adds else "-", value)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import cache
-from typing import Any
+from typing import Any, assert_never
 
 import attrs
 
@@ -107,3 +107,5 @@ def most_iterations(domain: Domain) -> int:
             return most_numbers(domain)
         case Subsets(whole):
             return most_subsets(most_of_type(whole.type))
+        case _:
+            assert_never(domain)

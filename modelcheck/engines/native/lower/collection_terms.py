@@ -126,6 +126,8 @@ def _literal(c: Context, term: SetOf | BagOf | SeqOf, items: Sequence[Term], sco
             return bag_of(c, element, values)
         case SeqOf():
             return seq_of(c, element, values)
+        case _:
+            assert_never(term)
 
 
 def _map_of(c: Context, term: MapOf, scope: Scope) -> Value:

@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from functools import partial
 from itertools import combinations
+from typing import assert_never
 
 from modelcheck.core.model.terms import Binder, Domain, Interval, Subsets, Term, Universe, Values
 from modelcheck.core.model.types import INT, Bag, Range, Seq, Set, Type
@@ -124,6 +125,8 @@ def each_value(
             _each_number(c, first, last, body, weight)
         case Subsets(whole):
             _each_subset(c, retype(c, c.evaluate(c, whole, scope), whole.type), body, weight)
+        case _:
+            assert_never(domain)
 
 
 def _after_poll(c: Context, body: Callable[[Value], None], weight: int, value: Value) -> None:

@@ -15,6 +15,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import lru_cache
 from itertools import accumulate
+from typing import assert_never
 
 from modelcheck.core.model.types import Bag, Map, Nothing, Option, Seq, Set, Type, Union, Variant
 from modelcheck.core.model.values import cardinality, values_of, variant_cardinality
@@ -348,6 +349,8 @@ def _smaller(type_: Set | Bag | Seq, elements: int, longest: int) -> tuple[int, 
                 goes_on = tails[:-1]
             case Seq():
                 goes_on = tails[:1] * elements
+            case _:
+                assert_never(type_)
         row = list(accumulate(goes_on, initial=0))
         tails = [1 + row[-1] - smaller for smaller in row]
         rows = row + rows

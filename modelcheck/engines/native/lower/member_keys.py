@@ -24,10 +24,24 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import NamedTuple
+from typing import NamedTuple, assert_never
 
 from modelcheck.core.analysis.members import renamed
-from modelcheck.core.model.types import BOOL, Bag, Map, Option, Seq, Set, Sort, Type, Union
+from modelcheck.core.model.types import (
+    BOOL,
+    Bag,
+    Bool,
+    Int,
+    Map,
+    Nothing,
+    Option,
+    Range,
+    Seq,
+    Set,
+    Sort,
+    Type,
+    Union,
+)
 from modelcheck.core.model.values import cardinality, values_of
 from modelcheck.engines.native.ir import Operand, signed
 from modelcheck.engines.native.layout import (
@@ -267,7 +281,8 @@ def _names_at_most_one(symmetry: Symmetry, type_: Type) -> bool:
                 [f.type for f in variant.fields if symmetry.changes(f.type)] for variant in variants
             )
             return all(len(x) == 1 and _names_at_most_one(symmetry, x[0]) for x in changed if x)
-    return isinstance(type_, Sort)
+        case _:
+            return isinstance(type_, Sort)
 
 
 def _own_function(c: Context, name: str, symmetry: Symmetry, coverage: _Coverage) -> None:
@@ -417,3 +432,7 @@ def _each_part(c: Context, value: Value, body: Callable[..., None]) -> None:
             f.loop(
                 0, cardinality(key), lambda i: body(0, at_rank(c, key, i), entry_at(c, value, i))
             )
+        case Bool() | Int() | Range() | Sort() | Nothing():
+            pass
+        case _:
+            assert_never(type_)

@@ -21,7 +21,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from typing import TypeAlias
+from typing import TypeAlias, assert_never
 
 from modelcheck.core.analysis.equations import least_value
 from modelcheck.core.analysis.fingerprint import digest
@@ -268,8 +268,10 @@ def _check_properties_function(c: Context, write_check: CheckWriter) -> None:
                     write_check(c, number, prop)
             case Linearizable() | SequentiallyConsistent():
                 _check_claim(c, number, prop)
-            case _:
+            case StepProperty() | AlwaysPossible() | Liveness() | Refinement():
                 pass
+            case _:
+                assert_never(prop)
     f.ret()
     c.module.add(f)
 

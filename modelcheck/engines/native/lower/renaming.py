@@ -198,6 +198,8 @@ def rename(c: Context, value: Value) -> Value:
             insert = partial(insert_sorted, c, base, count, type_, distinct=False)
             each_element(c, value, lambda element: insert(rename(c, element)))
             return finish_list(c, base, count, type_)
+        case _:
+            pass
     assert isinstance(type_, Seq)
     base = new_buffer(c, type_)
     length = length_of(c, value)

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
-from typing import Any
+from typing import Any, assert_never
 
 from attrs import evolve
 
@@ -106,6 +106,8 @@ def _statement(
             abandon_operation(c, statement, scope, step)
         case Guard():
             raise ValueError("a guard stands before every update, and in no block")
+        case _:
+            assert_never(statement)
     return scope
 
 
@@ -189,8 +191,17 @@ def lose_all(
                 lose_all(c, effect.body, here, evolve(scope, names=names), step)
             case Lose():
                 _forget(c, statement, _lost_slot(c, statement, scope), step)
-            case _:
+            case (
+                Guard()
+                | Assign()
+                | Change()
+                | CallOperation()
+                | ReturnOperation()
+                | AbandonOperation()
+            ):
                 pass
+            case _:
+                assert_never(statement)
     return scope
 
 

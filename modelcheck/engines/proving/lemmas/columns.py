@@ -16,7 +16,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 from math import prod
-from typing import Any, TypeAlias
+from typing import Any, TypeAlias, assert_never
 
 from modelcheck.core.interpreter.choices import subsets
 from modelcheck.core.interpreter.frame import Failed, Frame
@@ -293,6 +293,8 @@ class Columns:
                 whole = self.of(term, names)
             case Subsets(term):
                 whole = self.applied(lambda one: _expanded(subsets(one[0])), [self.of(term, names)])
+            case _:
+                assert_never(domain)
         slots: list[Column] = [{} for _ in range(max(map(len, whole), default=0))]
         for values, mask in whole.items():
             if len(values) > _FEW_VALUES:
@@ -328,6 +330,8 @@ class Columns:
                 keys = [{key: self.all} for key in values_of(term.type.key)]
                 self._kept.append(keys)
                 return self.applied(tuple, [self.of(body, {**names, name: key}) for key in keys])
+            case _:
+                assert_never(term)
 
     def _fold(self, term: Fold, names: Names) -> Column:
         result = self.of(term.initial, names)

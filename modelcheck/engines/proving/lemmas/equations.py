@@ -136,6 +136,8 @@ def merged(used: Sequence[tuple[int, Operand]]) -> list[tuple[int, Term]]:
                 if isinstance(before := terms.get(key, (0, None))[1], Count):
                     others = before.body.operands if isinstance(before.body, Or) else (before.body,)
                     term = Count(binders, Or((*others, body)), type=INT)
+            case _:
+                pass
         terms[key] = factor, term
     return list(terms.values())
 

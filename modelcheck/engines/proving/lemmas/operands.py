@@ -175,6 +175,8 @@ class Operands:
                 case Seq():
                     positions = Interval(literal(1), Size(_or_empty(operand), type=INT))
                     yield *outer, Binder(name, positions, type=INT)
+                case _:
+                    pass
 
     def _has_no_universe(self, type_: Type) -> bool:
         """Return true if a lemma reaches the type's values only through sets that hold them."""
@@ -465,6 +467,8 @@ def components(operand: Operand, hidden: Container[str] = ()) -> Iterator[Operan
                         yield from components(evolve(part, guards=(*guards, test)))
         case Seq():
             yield evolve(operand, term=Size(term, type=INT), indirect=True)
+        case _:
+            pass
 
 
 def _or_empty(collection: Operand) -> Term:
@@ -551,6 +555,8 @@ def _member_types(proof: Proof) -> list[Type]:
             case Map(index, value):
                 visit(index, key=True)
                 visit(value, key=False)
+            case _:
+                pass
 
     for variable in proof.model.variables:
         visit(variable.owner.key, key=True)

@@ -348,6 +348,8 @@ def _conditions(node: Any, known: frozenset[Term], *, strict: bool) -> Iterator[
         case core.Forall() | core.Exists() | core.Count() | core.Sum() | core.Collect():
             tests = [part for binder in node.binders for part in (binder.domain, binder.where)]
             rest = (node.head if isinstance(node, core.Collect) else node.body,)
+        case _:
+            pass
     for condition in tests:
         yield from _conditions(condition, known, strict=strict)
         known = known.union(conjuncts(condition))
@@ -393,6 +395,8 @@ def thresholds(proof: Proof) -> list[Threshold]:
             case core.Compare(_, (_,), (_,)) | core.Equal():
                 if (threshold := _threshold(node)) is not None:
                     found.setdefault((threshold.element, threshold.condition), threshold)
+            case _:
+                pass
     return list(found.values())
 
 

@@ -111,6 +111,8 @@ class Units:
             case core.Call(called, values) | stmt.Invoke(called, values):
                 for parameter, value in zip(called.parameters, values, strict=True):
                     self._join(parameter, unit_of(value))
+            case _:
+                pass
 
     def _unit_of(self, node: object) -> Hashable:
         """Return an expression's key in the union-find, not always a root; None if it has none."""

@@ -183,6 +183,8 @@ class Vocabulary(Operands):
                 # That some message is in flight, whichever, is an `exists` and explains little.
                 is_vague = is_record(element) and not operand.static
                 yield from guarded(IsEmpty(term), operator.not_, operands, weight=is_vague)
+            case _:
+                pass
 
     # --- two operands ---
 
@@ -221,6 +223,8 @@ class Vocabulary(Operands):
                 pass  # the type has one value
             case Sort() | Union() | Option():
                 yield from equal(left, right)
+            case _:
+                pass
 
     def _membership(self, element: Operand, holder: Operand) -> Iterator[Atom]:
         """Yield `x in s` (`sync_replication`). A number must have the items' type or unit."""

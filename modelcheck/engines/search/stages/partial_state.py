@@ -6,19 +6,23 @@ Each answer is right for every state that has the known values. Variables are gi
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import TypeAlias
+from typing import TypeAlias, assert_never
 
 from modelcheck.core.interpreter.partial import PartialEvaluator
 from modelcheck.core.interpreter.terms import Evaluators
 from modelcheck.core.model.model import Action
 from modelcheck.core.model.statements import (
+    AbandonOperation,
     Assign,
+    Bind,
+    CallOperation,
     Change,
     Choice,
     Guard,
     Invoke,
     Lose,
     Repeat,
+    ReturnOperation,
     Statement,
 )
 from modelcheck.core.model.terms import And, If, Or, Read
@@ -73,6 +77,8 @@ class PartialState(PartialEvaluator):
                 for count, guard in enumerate(node.guards, 1):
                     if self._is_false_guard(guard):
                         return *node.binders, *node.body[:count]
+            case _:
+                pass
         return children(node)
 
     def writes(self, block: Sequence[Statement]) -> Iterator[Assign | Change | Lose]:
@@ -90,3 +96,7 @@ class PartialState(PartialEvaluator):
                     yield from self.writes(body)
                 case Invoke(effect):
                     yield from self.writes(effect.body)
+                case Guard() | Bind() | CallOperation() | ReturnOperation() | AbandonOperation():
+                    pass
+                case _:
+                    assert_never(statement)

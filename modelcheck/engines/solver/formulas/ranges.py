@@ -63,6 +63,8 @@ def _numbers(type_: Type, value: Sym) -> Iterator[tuple[Sym, Range]]:
         case Set(element) | Bag(element), Unordered(items=items):
             for _, part in items or ():
                 yield from _numbers(element, part)
+        case _:
+            pass
 
 
 def narrowed(type_: Type, number: Expr, ranges: Mapping[int, Range]) -> Type:

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
-from typing import Any
+from typing import Any, assert_never
 
 from attrs import Factory, field
 
@@ -422,6 +422,8 @@ def _in_domain(domain: Domain, value: Sym, frame: Frame) -> Expr:
             members = frame.value(whole)
             assert isinstance(members, Members) and isinstance(value, Members)
             return is_subset(value, members)
+        case _:
+            assert_never(domain)
 
 
 def _symbol(variable: Variable) -> str:

@@ -30,7 +30,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, cached_property
 from itertools import islice, product
-from typing import TypeAlias
+from typing import TypeAlias, assert_never
 
 from modelcheck.core.analysis.dependencies import variables_read
 from modelcheck.core.model.model import Action, Invariant
@@ -168,6 +168,8 @@ class Conditions:
                 return self._in_vain(condition)
             case "kept":
                 return self._some_step(condition, lambda step: self._keeps(step.after))
+            case _:
+                assert_never(condition.kind)
 
     # --- states ---
 

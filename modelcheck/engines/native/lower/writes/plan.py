@@ -12,16 +12,21 @@ target `m[n]` differs in each iteration, whereas `m[i]` overlaps itself.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TypeAlias
+from typing import TypeAlias, assert_never
 
 from modelcheck.core.model.statements import (
+    AbandonOperation,
     Assign,
     AtField,
+    Bind,
+    CallOperation,
     Change,
     Choice,
+    Guard,
     Invoke,
     Lose,
     Repeat,
+    ReturnOperation,
     Statement,
 )
 from modelcheck.core.model.terms import Make, Name, Number, Term, Truth
@@ -134,8 +139,12 @@ def _sites(
                 names = [name for name, _ in effect.parameters]
                 inner_frame = _Frame(dict(zip(names, arguments, strict=True)), frame)
                 yield from _sites(effect.body, here, inner_frame, around)
-            case _:
+            case (
+                Guard() | Bind() | Lose() | CallOperation() | ReturnOperation() | AbandonOperation()
+            ):
                 pass
+            case _:
+                assert_never(statement)
 
 
 def _resolved_key(term: Term, frame: _Frame) -> _Key:
@@ -242,5 +251,7 @@ def _kinds(body: Sequence[Statement]) -> Iterator[str]:
                 yield from _kinds(inner)
             case Invoke(effect, _):
                 yield from _kinds(effect.body)
-            case _:
+            case Guard() | Bind() | CallOperation() | ReturnOperation() | AbandonOperation():
                 pass
+            case _:
+                assert_never(statement)

@@ -87,6 +87,8 @@ def voter_types(proof: Proof) -> list[Type]:
                 counted += types_in(collection.type.element)
             case Count(binders):
                 counted += (type_ for binder in binders for type_ in types_in(binder.type))
+            case _:
+                pass
     # The quorum of numbered nodes, or of a fixed number of nodes, can be a plain number.
     sized = (t for t in key_types(proof) if is_number(t) or (isinstance(t, Sort) and t.size))
     found += (type_ for type_ in sized if type_ in counted)
