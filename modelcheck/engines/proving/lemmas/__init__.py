@@ -51,7 +51,7 @@ from modelcheck.support.stopping import OutOfTime, WorkLimit
 
 __all__ = ["prove_by_inference", "suggest_lemma"]
 
-LEAST_SUGGESTION_WORK = 450_000
+LEAST_SUGGESTION_WORK = 350_000
 """The work that the search for a suggestion gets even if the table took less, in the units of
 `WorkLimit`: about a processor second."""
 
@@ -171,12 +171,10 @@ def suggest_lemma(
         return Suggestion(declaration(lemma, task.proof), proves)
 
     work = max(table_work // Z3_UNITS, LEAST_SUGGESTION_WORK)
-    kept_for_fallback = work // 4
-    limit = WorkLimit(task.options.deadline.is_over, work - kept_for_fallback)
+    limit = WorkLimit(task.options.deadline.is_over, work)
     options = evolve(_counted(task.options, limit), effort=SolverEffort.LITTLE)
     task = evolve(task, options=options, certificate=None)
     whole = LemmaSearch(task, step, known)
-    is_cut_off = False
     try:
         with limit.applied():
             result = whole.prove(name)
@@ -184,14 +182,13 @@ def suggest_lemma(
             # A rank is checked only later.
             return suggestion(result.lemma, not step.rankings), False
     except OutOfTime:
-        is_cut_off = True
+        return None, True
     except (Violated, Unsupported):
         return None, False
 
     def search(*lemmas: Invariant) -> LemmaSearch:
         return LemmaSearch(task, ProofStep((), lemmas, "induction"), known, whole)
 
-    limit.work = max(limit.work, 0) + kept_for_fallback
     with suppress(Violated, OutOfTime, Unsupported), limit.applied():
         # The fallback leaves the goals aside. It takes a candidate that excludes the first state of
         # the counterexample, and proves that alone, with further lemmas if it needs them.
@@ -199,8 +196,8 @@ def suggest_lemma(
             if (result := search(Invariant("#first", (conjunct,))).prove(name)) is not None:
                 conjuncts = (conjunct, *(result.lemma.parts if result.lemma else ()))
                 lemma = without_implied_lines(task, Invariant(name, conjuncts), known)
-                return suggestion(lemma, proves=False), is_cut_off
-    return None, is_cut_off
+                return suggestion(lemma, proves=False), False
+    return None, False
 
 
 def _unused(stem: str, proof: Proof, skipped: int = 0) -> str:
