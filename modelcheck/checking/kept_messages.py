@@ -20,10 +20,10 @@ from modelcheck.core.analysis.kept_messages.variant import (
     carried_over,
     keeping_messages,
     kept_sets,
-    limits_out_of_sight,
     meets_condition,
     only_loses,
     removals,
+    unseen_limits,
 )
 from modelcheck.core.model.model import Check, Invariant, Model, Reachable, StepProperty
 from modelcheck.core.results.check_result import CheckResult, KeptMessages
@@ -49,7 +49,7 @@ from modelcheck.support.diagnostics import SpecError
 Search: TypeAlias = Callable[[Check, SearchOptions], Outcome]
 """Searches a check as `Variants.find_violation` does. Raises SpecError."""
 
-_MADE_ANEW = ("at-limit", "within-constraint", "constraint-cuts-nothing", "removed-rule")
+_RECOMPUTED_NOTES = ("at-limit", "within-constraint", "constraint-cuts-nothing", "removed-rule")
 """The ids of the notes that depend on the counts or on the verdicts of a search."""
 
 
@@ -160,7 +160,7 @@ def whole_verdict(first: Outcome, kept: KeptMessages) -> CheckResult | None:
         for text in kept.unseen_limits
         if text not in whole.reached_limits
     )
-    earlier = (warning for warning in first.warnings if warning.id not in _MADE_ANEW)
+    earlier = (warning for warning in first.warnings if warning.id not in _RECOMPUTED_NOTES)
     warnings = (*whole.warnings, *unseen, *earlier)
     return evolve(CheckResult.of(whole), warnings=warnings, kept_messages=kept)
 
@@ -222,6 +222,6 @@ def _result(model: Model, kept: frozenset[int], outcome: Outcome) -> KeptMessage
         excludes_errors=NEVER_STUCK in holding and _has_all_safety(model, holding),
         removals=tuple(removal for action, removal in deleted if action.name not in losses),
         losses=tuple(losses),
-        unseen_limits=limits_out_of_sight(model, kept),
+        unseen_limits=unseen_limits(model, kept),
         outcome=outcome,
     )

@@ -33,7 +33,7 @@ from modelcheck.support.limits import INTERRUPTION, Limits, Stop, StopReason
 from modelcheck.support.stopping import OutOfTime, stopping_when
 
 WORK_BEFORE_ATTEMPT = 2_000_000_000
-"""About 20 processor seconds: see `work.py`. A shorter search reports its own counts."""
+"""In word steps (`work.py`), about 20 processor seconds. A shorter search has its own counts."""
 
 WORK_OF_ATTEMPT = 1_000_000_000
 """For all searches with kept messages together."""
@@ -43,7 +43,7 @@ class KeptMessagesAttempt:
     """The search with kept messages for one check.
 
     The check's own search reports through `on_progress`, and asks `has_decided_all_but_goals`. When
-    it has ended, call `finish` if `is_unfinished_after` it, and then `added_to`.
+    it has ended, call `finish` if `needs_finish` says so, and then `added_to`.
 
     result  None unless a search with kept messages was made
     """
@@ -52,7 +52,7 @@ class KeptMessagesAttempt:
         self.result: KeptMessages | None = None
         self._check = check
         self._options = options.search
-        self._may_replace_search = _may_replace_search(check, options)
+        self._needs_whole_search = _needs_whole_search(check, options)
         self._meter = WorkMeter(check.model, options.search)
         self._deadline = Deadline(options.limits.seconds)
         self._has_begun = False
@@ -87,23 +87,24 @@ class KeptMessagesAttempt:
         if work < WORK_BEFORE_ATTEMPT or not has_memory_to_compile():
             return False
         # A time limit is followed by an attempt anyway, so only a pass is worth a part of it.
-        return self._options.limits.seconds is None or self._may_pass
+        return self._options.limits.seconds is None or self._could_give_verdict
 
     @cached_property
-    def _may_pass(self) -> bool:
+    def _could_give_verdict(self) -> bool:
         model = self._check.model
-        is_possible = self._may_replace_search and not whole_graph_properties(model)
-        return is_possible and may_exclude_errors(model)
+        if self._needs_whole_search or whole_graph_properties(model):
+            return False
+        return may_exclude_errors(model)
 
     # --- after it ---
 
-    def is_unfinished_after(self, outcome: Outcome) -> bool:
+    def needs_finish(self, outcome: Outcome) -> bool:
         """Return true if `finish` has a search to make."""
         if is_too_large(outcome):
             return not self._has_final_result and has_memory_to_compile()
         # The search may have ended between two progress reports, which a slower machine would not.
         is_missed = outcome.verdict == "holds" and not (self._has_begun or outcome.stats.cached)
-        return is_missed and self._is_due(self._meter.of(outcome)) and self._may_pass
+        return is_missed and self._is_due(self._meter.of(outcome)) and self._could_give_verdict
 
     def limits_after(self, outcome: Outcome) -> Limits | None:
         """Return the limits of a search after one that the user has limited; else None."""
@@ -126,7 +127,7 @@ class KeptMessagesAttempt:
 
             options = evolve(self._options, limits=limits)
             self.result = search_with_kept_messages(
-                outcome, self._check, options, search, with_errors=self._may_replace_search
+                outcome, self._check, options, search, with_errors=not self._needs_whole_search
             )
 
     def added_to(self, outcome: Outcome) -> CheckResult:
@@ -155,7 +156,11 @@ class KeptMessagesAttempt:
             # The stop condition of the long search would call `on_progress` from within.
             with stopping_when(lambda: searches.report(NOTHING)):
                 kept = search_with_kept_messages(
-                    first, self._check, options, searches.run, with_errors=self._may_replace_search
+                    first,
+                    self._check,
+                    options,
+                    searches.run,
+                    with_errors=not self._needs_whole_search,
                 )
         except (OutOfTime, MemoryError):
             return
@@ -195,10 +200,10 @@ class _MeteredSearches:
         return self.is_spent or (self._progress is not None and self._progress(labelled))
 
 
-def _may_replace_search(check: Check, options: CheckOptions) -> bool:
-    """Return false if the check or an option asks for what only the whole search can tell."""
+def _needs_whole_search(check: Check, options: CheckOptions) -> bool:
+    """Return true if the check or an option asks for what only the whole search can tell."""
     expectations = check.expectations
-    return not (
+    return bool(
         expected_failures(expectations)
         or has_only_scenarios(expectations)
         or any(isinstance(expectation, ExpectCount) for expectation in expectations)

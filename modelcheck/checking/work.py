@@ -1,7 +1,8 @@
 """Estimates the work of a search from its counts, so that no decision about it reads the clock.
 
-The unit is one step from a state of one word without symmetry reduction. A processor does about 100
-million of them in a second, within a factor of three for most models.
+The unit is the *word step*: one step from a state of one word without symmetry reduction. A
+processor does about 100 million of them in a second, within a factor of three for most models.
+`allowance.work_of` has another unit, the state, which suffices for a series of small searches.
 """
 
 from __future__ import annotations
@@ -26,12 +27,12 @@ class WorkMeter:
     options: SearchOptions
 
     def so_far(self, report: Snapshot) -> int:
-        """Return the work of a running search."""
+        """Return the work of a running search, in word steps."""
         stored = report.stored or report.distinct
         return self._work(report.generated, stored, report.distinct, report.words)
 
     def of(self, outcome: Outcome) -> int:
-        """Return the work of a search that has ended."""
+        """Return the work of a search that has ended, in word steps."""
         stats = outcome.stats
         words = stats.measured.words if stats.measured else 0
         return self._work(stats.generated, stored_states(outcome), stats.distinct, words)

@@ -106,7 +106,7 @@ def only_loses(action: Action, kept: Collection[int]) -> bool:
     return action.fault and bool(updates) and all(is_removal(update, kept) for update in updates)
 
 
-def limits_out_of_sight(model: Model, kept: frozenset[int]) -> tuple[str, ...]:
+def unseen_limits(model: Model, kept: frozenset[int]) -> tuple[str, ...]:
     """Return the `limit` guards that may block a step of the model, yet none of the variant."""
     monotonicity = Monotonicity(kept)
     found = []
