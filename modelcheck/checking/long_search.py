@@ -12,6 +12,7 @@ from functools import cached_property
 from attrs import evolve
 
 from modelcheck.checking.kept_messages import (
+    Search,
     may_exclude_errors,
     search_with_kept_messages,
     whole_verdict,
@@ -64,7 +65,7 @@ class KeptMessagesAttempt:
         """Make the attempt if it is due, and pass the report on with what is known to hold."""
         has_ended = so_far.frontier == 0 or so_far.checking is not None
         is_open = not (has_ended or so_far.violated or so_far.sampled)
-        if is_open and not self._has_begun and self._is_due(self._meter.so_far(so_far)):
+        if is_open and self._is_due(self._meter.so_far(so_far)):
             self._attempt(progress, so_far.bytes)
         return progress is not None and progress(evolve(so_far, decided=self._decided(so_far)))
 
@@ -84,10 +85,7 @@ class KeptMessagesAttempt:
         return Decided(result.holding, only_open, listed)
 
     def _is_due(self, work: int) -> bool:
-        if work < WORK_BEFORE_ATTEMPT or not has_memory_to_compile():
-            return False
-        # A time limit is followed by an attempt anyway, so only a pass is worth a part of it.
-        return self._options.limits.seconds is None or self._could_give_verdict
+        return not self._has_begun and work >= WORK_BEFORE_ATTEMPT and has_memory_to_compile()
 
     @cached_property
     def _could_give_verdict(self) -> bool:
@@ -102,9 +100,14 @@ class KeptMessagesAttempt:
         """Return true if `finish` has a search to make."""
         if is_too_large(outcome):
             return not self._has_final_result and has_memory_to_compile()
-        # The search may have ended between two progress reports, which a slower machine would not.
-        is_missed = outcome.verdict == "holds" and not (self._has_begun or outcome.stats.cached)
-        return is_missed and self._is_due(self._meter.of(outcome)) and self._could_give_verdict
+        return outcome.verdict == "holds" and self._was_missed(outcome) and self._could_give_verdict
+
+    def _was_missed(self, outcome: Outcome) -> bool:
+        """Return true if the attempt became due without a progress report to start it.
+
+        The search has then ended between two reports, or its outcome came from the cache.
+        """
+        return self._is_due(self._meter.of(outcome))
 
     def limits_after(self, outcome: Outcome) -> Limits | None:
         """Return the limits of a search after one that the user has limited; else None."""
@@ -116,9 +119,8 @@ class KeptMessagesAttempt:
     def finish(self, outcome: Outcome, progress: Progress) -> None:
         """Make the attempt that was missed, and the one that a limit of the user allows."""
         limits = self.limits_after(outcome)
-        is_missed = not self._has_begun and self._is_due(self._meter.of(outcome))
         # After a full memory, an attempt that had to share it gets all of it.
-        if is_missed or (limits is None and not self._is_out_of_work):
+        if self._was_missed(outcome) or (limits is None and not self._is_out_of_work):
             self._attempt(progress, 0)
         if limits is not None and not self._has_final_result:
 
@@ -126,9 +128,7 @@ class KeptMessagesAttempt:
                 return Variants(options, progress=progress).find_violation(variant)
 
             options = evolve(self._options, limits=limits)
-            self.result = search_with_kept_messages(
-                outcome, self._check, options, search, with_errors=not self._needs_whole_search
-            )
+            self._search(outcome, options, search)
 
     def added_to(self, outcome: Outcome) -> CheckResult:
         """Return the result of the check, given the outcome of its own search."""
@@ -155,13 +155,10 @@ class KeptMessagesAttempt:
         try:
             # The stop condition of the long search would call `on_progress` from within.
             with stopping_when(lambda: searches.report(NOTHING)):
-                kept = search_with_kept_messages(
-                    first,
-                    self._check,
-                    options,
-                    searches.run,
-                    with_errors=not self._needs_whole_search,
-                )
+                # A time limit is followed by an attempt anyway, so only a pass is worth part of it.
+                if self._options.limits.seconds is not None and not self._could_give_verdict:
+                    return
+                self._search(first, options, searches.run)
         except (OutOfTime, MemoryError):
             return
         except Exception as error:  # it must not end the search, or change the exit code
@@ -169,6 +166,12 @@ class KeptMessagesAttempt:
             logging.getLogger("modelcheck").warning(message)
             return
         self._is_out_of_work = searches.is_spent
+
+    def _search(self, first: Outcome, options: SearchOptions, search: Search) -> None:
+        """Search with kept messages. An earlier result stays if this has none or is interrupted."""
+        kept = search_with_kept_messages(
+            first, self._check, options, search, with_errors=not self._needs_whole_search
+        )
         if kept is not None and INTERRUPTION not in kept.outcome.limits:
             self.result = kept
 

@@ -14,6 +14,7 @@ import pytest
 from attrs import evolve
 
 from modelcheck.checking import long_search
+from modelcheck.checking.kept_messages import search_with_kept_messages
 from modelcheck.checking.long_search import KeptMessagesAttempt
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.results import progress
@@ -72,6 +73,9 @@ check six
 WITH_LIVENESS = QUORUM_LOCK.replace(
     "check six", "always possible Owned\n  exists c in Client: majority(c.grants)\n\ncheck six"
 )
+
+SMALL = OVER_NETWORK.replace("1..5", "1..4")
+"""It has 256 states, and 81 if messages stay."""
 
 LONG = evolve(NOTHING, distinct=10**6, generated=10**7, depth=5, frontier=100)
 FEW_FAILS = (PropertyResult("Few", "invariant", Verdict.FAILS, 3),)
@@ -156,7 +160,7 @@ def test_work_decides_the_report_and_the_speed_of_the_machine_does_not(
     monkeypatch.setattr(long_search, "WORK_OF_ATTEMPT", allowed)
     for seconds_between_reports in (-1, inf):
         monkeypatch.setattr(progress, "_BETWEEN_REPORTS_SECONDS", seconds_between_reports)
-        ran = check(OVER_NETWORK.replace("1..5", "1..4"), "--engine", engine)
+        ran = check(SMALL, "--engine", engine)
         assert ran.code == 0 and line in ran.out and "note" not in ran.err
 
 
@@ -216,7 +220,7 @@ def test_an_attempt_that_decides_nothing_advises_a_proof(monkeypatch: pytest.Mon
 def test_a_search_that_the_attempt_cannot_replace_has_the_same_report(
     limit: tuple[str, ...], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    text = OVER_NETWORK.replace("1..5", "1..4").replace("holds", "holds, distinct 256")
+    text = SMALL.replace("holds", "holds, distinct 256")
     report_always(monkeypatch)
     make_long(monkeypatch, inf)
     short = check(text, "--engine", "reference", *limit)
@@ -226,12 +230,15 @@ def test_a_search_that_the_attempt_cannot_replace_has_the_same_report(
     assert (long.code, long.out) == (short.code, short.out)
 
 
-def test_a_bug_in_the_attempt_does_not_change_the_result(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("limit", [(), ("--seconds", "10000")], ids=str)
+def test_a_bug_in_the_attempt_does_not_change_the_result(
+    limit: tuple[str, ...], monkeypatch: pytest.MonkeyPatch
+) -> None:
     make_long(monkeypatch)
     report_always(monkeypatch)
     monkeypatch.delattr("modelcheck.checking.kept_messages.kept_sets")
-    ran = check(OVER_NETWORK, "--engine", "reference")
-    assert ran.code == 0 and "a bug in modelcheck" in ran.err
+    ran = check(SMALL, "--engine", "reference", *limit)
+    assert ran.code == 0 and ran.err.count("a bug in modelcheck") == 1
 
 
 @pytest.mark.parametrize(
@@ -262,3 +269,32 @@ def test_when_the_attempt_is_made(
     reports.clear()
     attempt.on_progress(reports.append, so_far)
     assert reports == [last]
+
+
+def test_a_search_from_the_cache_has_the_same_report(monkeypatch: pytest.MonkeyPatch) -> None:
+    make_long(monkeypatch)
+    monkeypatch.setattr(progress, "_BETWEEN_REPORTS_SECONDS", inf)  # the search gets to its end
+    first, second = (check(SMALL, "--engine", "reference", "--cache", "cache") for _ in range(2))
+    assert f"81 {PASSED}" in first.out and "from the cache" not in first.out
+    assert f"81 {PASSED}" in second.out and "1 from the cache" in second.out
+
+
+def test_ctrl_c_after_a_limit_leaves_no_result(monkeypatch: pytest.MonkeyPatch) -> None:
+    interrupt_after(monkeypatch, long_search, "Variants")
+    ran = check(OVER_NETWORK, "--engine", "reference", "--states", "300")
+    assert ran.code == 130 and "never removed" not in ran.out
+
+
+def test_a_later_search_without_a_result_keeps_the_earlier_one(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    make_long(monkeypatch)
+    monkeypatch.setattr(long_search, "WORK_OF_ATTEMPT", 1)
+    searches = iter([search_with_kept_messages, lambda *_, **__: None])
+    monkeypatch.setattr(
+        long_search,
+        "search_with_kept_messages",
+        lambda *arguments, **named: next(searches)(*arguments, **named),
+    )
+    ran = check(OVER_NETWORK, "--engine", "reference", "--states", "300")
+    assert next(searches, None) is None and "did not finish either" in ran.out
