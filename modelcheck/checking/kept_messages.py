@@ -130,10 +130,13 @@ def variant_of(
     return evolve(narrowed_to(variant, names), span=None)
 
 
-def whole_verdict(first: Outcome, kept: KeptMessages) -> CheckResult | None:
+def whole_verdict(
+    first: Outcome, kept: KeptMessages, *, is_nested: bool = False
+) -> CheckResult | None:
     """Return the result of a check if kept messages decide all but its goals and its scenarios.
 
-    first  the outcome of the check's own search, which must have reached every goal
+    first      the outcome of the check's own search, which must have reached every goal
+    is_nested  true if the variant was searched during that search, whose time then includes it
 
     Returns None if anything stays open or is violated. The counts are those of the variant.
     """
@@ -149,7 +152,9 @@ def whole_verdict(first: Outcome, kept: KeptMessages) -> CheckResult | None:
             results.append(kept.outcome[result.name])
         else:
             return None
-    stats = _counts(first, kept)
+    seconds = first.stats.seconds + (0 if is_nested else kept.outcome.stats.seconds)
+    cached = first.stats.cached and kept.outcome.stats.cached
+    stats = evolve(_counts(first, kept), seconds=seconds, cached=cached)
     outside = kept.outcome.outside
     whole = conclude(first.check, tuple(results), stats, complete=True, limits=(), outside=outside)
     if nothing_to_check(whole) is not None:  # the check's own search would be rejected

@@ -57,6 +57,7 @@ class KeptMessagesAttempt:
         self._meter = WorkMeter(check.model, options.search)
         self._deadline = Deadline(options.limits.seconds)
         self._has_begun = False
+        self._is_nested = True  # until `finish` searches after the check's own search
         self._is_out_of_work = False
 
     # --- during the check's own search ---
@@ -118,6 +119,7 @@ class KeptMessagesAttempt:
 
     def finish(self, outcome: Outcome, progress: Progress) -> None:
         """Make the attempt that was missed, and the one that a limit of the user allows."""
+        self._is_nested = False
         limits = self.limits_after(outcome)
         # After a full memory, an attempt that had to share it gets all of it.
         if self._was_missed(outcome) or (limits is None and not self._is_out_of_work):
@@ -132,8 +134,10 @@ class KeptMessagesAttempt:
 
     def added_to(self, outcome: Outcome) -> CheckResult:
         """Return the result of the check, given the outcome of its own search."""
-        if self.result is not None and (whole := whole_verdict(outcome, self.result)) is not None:
-            return whole
+        if self.result is not None:
+            whole = whole_verdict(outcome, self.result, is_nested=self._is_nested)
+            if whole is not None:
+                return whole
         result = CheckResult.of(outcome)
         is_unfinished = result.was_interrupted or is_too_large(outcome)
         return evolve(result, kept_messages=self.result) if is_unfinished else result

@@ -14,10 +14,11 @@ import pytest
 from attrs import evolve
 
 from modelcheck.checking import long_search
-from modelcheck.checking.kept_messages import search_with_kept_messages
+from modelcheck.checking.kept_messages import search_with_kept_messages, whole_verdict
 from modelcheck.checking.long_search import KeptMessagesAttempt
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.results import progress
+from modelcheck.core.results.conclude import broken_off
 from modelcheck.core.results.outcome import PropertyResult, Verdict
 from modelcheck.core.results.progress import NOTHING, Decided, Snapshot
 from modelcheck.engines.native.options import SearchOptions
@@ -25,6 +26,7 @@ from modelcheck.frontends.commands import terminal
 from modelcheck.support.limits import Limits
 from tests.command import Ran, run
 from tests.forking import finish, start
+from tests.keeping import with_kept_messages
 from tests.loading import load
 
 from .test_kept_messages import OVER_NETWORK
@@ -298,3 +300,24 @@ def test_a_later_search_without_a_result_keeps_the_earlier_one(
     )
     ran = check(OVER_NETWORK, "--engine", "reference", "--states", "300")
     assert next(searches, None) is None and "did not finish either" in ran.out
+
+
+def test_a_pass_that_repeats_its_own_search_is_not_from_the_cache(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    make_long(monkeypatch)
+    report_always(monkeypatch)
+    for _ in range(2):
+        ran = check(SMALL, "--engine", "reference", "--cache", "cache")
+        assert PASSED in ran.out and "from the cache" not in ran.out
+
+
+@pytest.mark.parametrize(("is_nested", "seconds"), [(True, 30), (False, 32)])
+def test_the_time_of_a_pass_counts_each_search_once(is_nested: bool, seconds: int) -> None:
+    small = load(SMALL)["main"]
+    kept = with_kept_messages(small)
+    assert kept is not None
+    variant = evolve(kept.outcome, stats=evolve(kept.outcome.stats, seconds=2))
+    first = broken_off(small, evolve(LONG, seconds=30))
+    whole = whole_verdict(first, evolve(kept, outcome=variant), is_nested=is_nested)
+    assert whole is not None and whole.stats.seconds == seconds
