@@ -75,9 +75,10 @@ def decided_note(so_far: Snapshot, otherwise: str) -> str | None:
     if decided.only_open is None:
         return f"{holding}; {otherwise}"
     is_open = f"only {listed(decided.only_open)} {'is' if len(decided.only_open) == 1 else 'are'}"
-    remedy = _leave_out(decided.only_open, decided.listed)
-    if so_far.goals:
-        remedy = "the search continues"
+    remedy = "the search continues"
+    if others := [name for name in decided.only_open if name not in so_far.goals]:
+        expected = [name for name in decided.listed if name in others]
+        remedy = _leave_out(others, expected, so_far.goals)
     return f"{holding}, and {is_open} still open; {remedy}"
 
 
@@ -108,13 +109,15 @@ def _next_step(first: Outcome, kept: KeptMessages | None) -> str:
     return f"try `modelcheck prove`, or see {_EXPLAIN}"
 
 
-def _leave_out(names: Sequence[str], expected: Sequence[str]) -> str:
+def _leave_out(names: Sequence[str], expected: Sequence[str], goals: Sequence[str] = ()) -> str:
     """Name the remedy. A check cannot leave out a property for which it expects a verdict."""
     edits = [f"add `without {', '.join(names)}` to it"]
     if expected:
         edits.append(f"write `holds` in place of `{', '.join(f'{n} holds' for n in expected)}`")
     them = "it" if len(names) == 1 else "them"
-    return f"to let this check pass, {', '.join(edits)}, and check {them} at a smaller size"
+    condition = f" if it reaches {listed(goals)}" if goals else ""
+    steps = f"{', '.join(edits)}, and check {them} at a smaller size"
+    return f"to let this check pass{condition}, {steps}"
 
 
 def _holding_clause(names: Sequence[str]) -> str:

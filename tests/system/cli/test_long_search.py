@@ -321,3 +321,14 @@ def test_the_time_of_a_pass_counts_each_search_once(is_nested: bool, seconds: in
     first = broken_off(small, evolve(LONG, seconds=30))
     whole = whole_verdict(first, evolve(kept, outcome=variant), is_nested=is_nested)
     assert whole is not None and whole.stats.seconds == seconds
+
+
+def test_the_remedy_for_liveness_is_named_while_a_goal_is_open(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    make_long(monkeypatch)
+    report_always(monkeypatch)
+    both = "reachable Full\n  receiver.got == Id\nalways possible All\n  receiver.got == Id\n"
+    text = SMALL.replace("check main", f"{both}check main").replace("holds", "holds, Full holds")
+    remedy = "to let this check pass if it reaches Full, add `without All` to it, and check it at"
+    assert remedy in check(text, "--engine", "reference").err
