@@ -156,12 +156,6 @@ def test_a_pass_warns_of_an_action_that_is_never_enabled_but_not_of_a_loss() -> 
     assert ran.code == 0 and "`never` is not enabled" in ran.both and "`drop`" not in ran.both
 
 
-def test_a_scenario_that_fails_still_fails_the_check() -> None:
-    scenario = "check main\n  expect holds\n  scenario\n    receive(1)\n"
-    Path("m.model").write_text(OVER_NETWORK.replace("check main\n  expect holds\n", scenario))
-    assert run("check", "m.model", "--engine", "reference", "--states", "300").code == 1
-
-
 TAKING = """protocol Taking
 state
   server

@@ -332,3 +332,12 @@ def test_the_remedy_for_liveness_is_named_while_a_goal_is_open(
     text = SMALL.replace("check main", f"{both}check main").replace("holds", "holds, Full holds")
     remedy = "to let this check pass if it reaches Full, add `without All` to it, and check it at"
     assert remedy in check(text, "--engine", "reference").err
+
+
+def test_a_scenario_that_fails_still_fails_the_check(monkeypatch: pytest.MonkeyPatch) -> None:
+    make_long(monkeypatch)
+    report_always(monkeypatch)
+    ran = check(f"{SMALL}  scenario\n    receive(1)\n", "--engine", "reference", "--format", "json")
+    (said,) = json.loads(ran.out)["files"][0]["checks"]
+    assert said["kept_messages"] == {"holding": ["Few"], "distinct": 81, "gave_verdict": True}
+    assert ran.code == 1 and said["verdict"] == "violated"

@@ -80,8 +80,9 @@ def test_a_long_search_says_at_once_what_holds(
     monkeypatch.setattr(progress, "_BETWEEN_REPORTS_SECONDS", -1)
     monkeypatch.setattr(long_search, "WORK_BEFORE_ATTEMPT", 0)
     project.makefile(".model", pings=OVER_NETWORK.replace("check main", f"{prop}check main"))
-    result = project.runpytest_inprocess("pings.model")
+    result = project.runpytest_inprocess("pings.model", "-rP")
     result.assert_outcomes(passed=1)
+    assert ("243 states if messages are never removed" in result.stdout.str()) == (not prop)
     assert [line for line in result.errlines if line.startswith("note: main")] == notes
 
 
