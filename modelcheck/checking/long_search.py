@@ -1,7 +1,7 @@
 """Tries kept messages once a search is long, or after a limit has stopped it.
 
-Both the start of the attempt and its allowance are amounts of work. So unless the user gives a time
-limit, the report of a check is the same on every machine, apart from times and unfinished counts.
+Both the start of the attempt and its allowance are amounts of work. So without a time limit, and
+with enough memory, a report is the same on every machine, apart from times and unfinished counts.
 """
 
 from __future__ import annotations
@@ -37,7 +37,12 @@ WORK_BEFORE_ATTEMPT = 2_000_000_000
 """In word steps (`work.py`), about 20 processor seconds. A shorter search has its own counts."""
 
 WORK_OF_ATTEMPT = 1_000_000_000
-"""For all searches with kept messages together."""
+"""In word steps, for all variants together.
+
+If an inferred bound grows, the search of a variant starts again, and so do its counts. Each start
+may use what is left, but only the last is charged: the others are known only from progress reports,
+which depend on the speed of the machine.
+"""
 
 
 class KeptMessagesAttempt:
