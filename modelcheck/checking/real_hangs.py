@@ -77,7 +77,7 @@ def _search_with_exits(
     options = evolve(
         options, keep_going=True, until=(), traced=tuple(names), shared=None, checkpoint=None
     )
-    return dispatch.search(check, options, only_counts(progress), deadline)
+    return dispatch.search(check, options, only_counts(progress, "for real hangs"), deadline)
 
 
 def _result_to_report(outcome: Outcome, marked: PropertyResult, second: Outcome) -> PropertyResult:

@@ -123,9 +123,15 @@ class LatestProgress:
         return self(self.last)
 
 
-def only_counts(progress: Progress | None) -> Progress:
-    """Return the callback for a search whose violations may not be those of the user's check."""
-    return lambda so_far: progress is not None and progress(evolve(so_far, violated=()))
+def only_counts(progress: Progress | None, checking: str | None = None) -> Progress:
+    """Return the callback for a search whose violations may not be those of the user's check.
+
+    checking  labels the reports that have no label, so that nobody takes them for the main search
+    """
+    return lambda so_far: (
+        progress is not None
+        and progress(evolve(so_far, violated=(), checking=so_far.checking or checking))
+    )
 
 
 class Reports:

@@ -13,10 +13,12 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck.checking import long_search
+from modelcheck.checking import long_search, real_hangs
 from modelcheck.checking.kept_messages import search_with_kept_messages, whole_verdict
 from modelcheck.checking.long_search import KeptMessagesAttempt
 from modelcheck.checking.options import CheckOptions
+from modelcheck.core.analysis.exits import with_exits
+from modelcheck.core.model.model import Model
 from modelcheck.core.results import progress
 from modelcheck.core.results.conclude import broken_off
 from modelcheck.core.results.outcome import PropertyResult, Verdict
@@ -29,7 +31,7 @@ from tests.forking import finish, start
 from tests.keeping import with_kept_messages
 from tests.loading import load
 
-from .test_kept_messages import OVER_NETWORK
+from .test_kept_messages import HOLDS_CHECK, OVER_NETWORK, TAKING
 
 pytestmark = pytest.mark.usefixtures("here", "interruptible")
 
@@ -78,6 +80,14 @@ WITH_LIVENESS = QUORUM_LOCK.replace(
 
 SMALL = OVER_NETWORK.replace("1..5", "1..4")
 """It has 256 states, and 81 if messages stay."""
+
+HANG_AT_LIMIT = """\
+action finish
+  limit len(server.log) < 1
+  server.up := false
+always possible Done
+  not server.up
+"""
 
 LONG = evolve(NOTHING, distinct=10**6, generated=10**7, depth=5, frontier=100)
 FEW_FAILS = (PropertyResult("Few", "invariant", Verdict.FAILS, 3),)
@@ -341,3 +351,16 @@ def test_a_scenario_that_fails_still_fails_the_check(monkeypatch: pytest.MonkeyP
     (said,) = json.loads(ran.out)["files"][0]["checks"]
     assert said["kept_messages"] == {"holding": ["Few"], "distinct": 81, "gave_verdict": True}
     assert ran.code == 1 and said["verdict"] == "violated"
+
+
+def test_the_attempt_does_not_start_in_the_search_for_real_hangs(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def long_from_here(model: Model) -> Model:
+        make_long(monkeypatch)
+        return with_exits(model)
+
+    report_always(monkeypatch)
+    monkeypatch.setattr(real_hangs, "with_exits", long_from_here)
+    ran = check(TAKING + HANG_AT_LIMIT + HOLDS_CHECK, "--engine", "reference")
+    assert long_search.WORK_BEFORE_ATTEMPT == 1 and "at this size" not in ran.both
