@@ -34,7 +34,7 @@ def assumptions(proof: Proof, sizes: Iterable[SizeCondition]) -> Iterator[str]:
     yield from (f"axiom {axiom.name}" for axiom in proof.axioms)
     yield from limit_clauses(proof)
     yield from (f"{action.name} at most {action.at_most}" for action in proof.assumed_budgets)
-    if any(argument.rankings for argument in proof.steps):  # nothing else uses an open budget
+    if any(step.rankings for step in proof.steps):  # nothing else uses an open budget
         yield from (f"{a.name} eventually stops" for a in model.actions if a.has_open_budget)
     yield from uncrashed_in_modules(model)
     yield from model.assumptions

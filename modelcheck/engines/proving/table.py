@@ -239,7 +239,7 @@ class Table:
         """Try briefly to derive each conjunct from earlier proof steps, which saves its induction.
 
         That seldom succeeds. So only the shared solver is asked, an invariant is given up at its
-        first conjunct that does not follow, and a failure is not repeated after those steps are
+        first conjunct that does not follow, and a failure is not repeated after those proof steps are
         edited.
         """
         memory = self.task.options.memory or Memory()

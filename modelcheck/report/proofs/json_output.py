@@ -41,9 +41,9 @@ def record(proof_result: ProofResult) -> dict[str, Any]:
         "checks_not_finished": list(proof_result.unfinished_checks),
         "default": _default(proof_result),
         "pipeline": None,
-        "module_lemmas": [_goal_result(result) for result in proof_result.module_results],
-        "arguments": [_goal_result(result) for result in proof_result.goal_results],
-        "runtime_errors": _goal_result(proof_result.runtime_errors),
+        "module_lemmas": [_step_result(result) for result in proof_result.module_results],
+        "arguments": [_step_result(result) for result in proof_result.goal_results],
+        "runtime_errors": _step_result(proof_result.runtime_errors),
     }
 
 
@@ -61,7 +61,7 @@ def _default(proof_result: ProofResult) -> dict[str, Any] | None:
     }
 
 
-def _goal_result(result: StepResult) -> dict[str, Any]:
+def _step_result(result: StepResult) -> dict[str, Any]:
     partial = result.partial if result.verdict is ProofVerdict.UNKNOWN else None
     return {
         "goals": list(result.proof_step.names),

@@ -17,7 +17,7 @@ from modelcheck.conformance.drive.planning.orders import orders
 from modelcheck.conformance.drive.races.outcomes import (
     OperationPair,
     RaceOutcomes,
-    query_of,
+    pair_of,
     symptoms,
 )
 from modelcheck.conformance.drive.races.racer import Avoided, Plan
@@ -120,7 +120,7 @@ class SerialJudge:
         """Note what a run has tried."""
         self.schedules += 1
         if len(overlap.phases) == 1 and len(overlap.others) <= 1:
-            self.pairs.add(query_of(overlap))
+            self.pairs.add(pair_of(overlap))
         if overlap.repeats_caller:
             self.has_repeated_caller = True
             others = (other for stop in record.stops for other in stop.others)
@@ -131,7 +131,7 @@ class SerialJudge:
         if not (names := self._new_names(found)):
             return
         overlap = _overlap(found)
-        pair = query_of(overlap)
+        pair = pair_of(overlap)
         hints = list(self._hints(found.records[-1]))
         if (entries := self._unstable_order(found)) is not None:
             description = f"two serial runs of {', '.join(map(str, entries)) or 'no call'} differ"

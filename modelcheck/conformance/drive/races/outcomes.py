@@ -82,7 +82,7 @@ class OperationPair(NamedTuple):
         return Counter(self.names) <= Counter(_participants(overlap))
 
 
-def query_of(overlap: Overlap) -> OperationPair:
+def pair_of(overlap: Overlap) -> OperationPair:
     """Return the pair under which the races of an overlap are reported."""
     names = tuple(sorted(set(_participants(overlap))))
     return OperationPair(names * 2 if len(names) == 1 else names)
@@ -125,7 +125,7 @@ class RaceOutcomes:
             new = [s for s in order if self._names.isdisjoint(f"{p}:{s}" for p in included)]
             if not new:
                 return ()
-            candidates.append(tuple(dict.fromkeys(f"{query_of(overlap)}:{s}" for s in new)))
+            candidates.append(tuple(dict.fromkeys(f"{pair_of(overlap)}:{s}" for s in new)))
         return min(candidates, key=lambda names: (not self._waivers.issuperset(names), len(names)))
 
     def add(self, pair: OperationPair, outcome: FailedRun) -> None:

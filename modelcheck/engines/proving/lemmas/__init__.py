@@ -38,7 +38,7 @@ from modelcheck.core.model.model import Invariant
 from modelcheck.core.model.proof import Proof, ProofStep
 from modelcheck.core.results.proof import ProofVerdict, StepResult, Suggestion
 from modelcheck.engines.proving.lemmas.instance import Violated
-from modelcheck.engines.proving.lemmas.partial import salvage, without_implied_lines
+from modelcheck.engines.proving.lemmas.partial import salvage, without_implied_conjuncts
 from modelcheck.engines.proving.lemmas.quorum.prove import by_quorum
 from modelcheck.engines.proving.lemmas.search import LemmaSearch
 from modelcheck.engines.proving.lemmas.sizes import Sizes
@@ -195,7 +195,7 @@ def suggest_lemma(
         for conjunct in search().against(example):
             if (result := search(Invariant("#first", (conjunct,))).prove(name)) is not None:
                 conjuncts = (conjunct, *(result.lemma.parts if result.lemma else ()))
-                lemma = without_implied_lines(task, Invariant(name, conjuncts), known)
+                lemma = without_implied_conjuncts(task, Invariant(name, conjuncts), known)
                 return suggestion(lemma, proves=False), False
     return None, False
 

@@ -84,7 +84,7 @@ def salvage(
         for group in _proved_groups(search, relevant, task.options):
             proved += group
     others = [clause for clause in needed if clause not in proved]
-    found = without_implied_lines(task, _lemma(search, proved_name, proved), search.known)
+    found = without_implied_conjuncts(task, _lemma(search, proved_name, proved), search.known)
     unproved = _lemma(search, unproved_name, others if stall else others[:_MOST_UNPROVED])
     open_goal = None if stall is None else _stalled_query(search, stall, unproved)
     open_goal = open_goal or _breaking_step(search, task, found)
@@ -95,12 +95,12 @@ def salvage(
     if open_goal is not None and open_goal.is_inferred:
         # The report refers to the open conjunct as the first.
         conjuncts = dict.fromkeys((unproved.parts[open_goal.conjunct], *unproved.parts))
-        unproved = without_implied_lines(
+        unproved = without_implied_conjuncts(
             task, evolve(unproved, parts=tuple(conjuncts)), known, kept=1
         )
         open_goal = evolve(open_goal, claim=unproved, conjunct=0)
     else:
-        unproved = without_implied_lines(task, unproved, known)
+        unproved = without_implied_conjuncts(task, unproved, known)
     if not (found.parts or unproved.parts or open_goal):
         return None
     proof = task.proof
@@ -112,7 +112,7 @@ def salvage(
     )
 
 
-def without_implied_lines(
+def without_implied_conjuncts(
     task: Task, lemma: Invariant, known: tuple[Invariant, ...], kept: int = 0
 ) -> Invariant:
     """Remove each conjunct that follows for any size from the others and the known invariants.
@@ -126,7 +126,7 @@ def without_implied_lines(
     with suppress(OutOfTime, Unsupported), options.stopping():
         for position in reversed(range(kept, len(conjuncts))):
             options.check_time()
-            conjunct = Invariant("#line", (conjuncts[position],))
+            conjunct = Invariant("#conjunct", (conjuncts[position],))
             others = Invariant("#others", (*conjuncts[:position], *conjuncts[position + 1 :]))
             induction = task.induction(ProofStep((conjunct,), (), "induction"), (*known, others))
             answers = (ask(query, options) for query in induction.corollary_queries())

@@ -61,7 +61,7 @@ _FAILED_QUERY_WORK = 80_000
 def by_quorum(
     task: Task, samples: Samples, goals: Sequence[Goal], known: tuple[Invariant, ...]
 ) -> StepResult | None:
-    """Prove as many of the goals as possible; the result's argument has these. None if none.
+    """Prove as many of the goals as possible; the result's proof step has these. None if none.
 
     A goal that a random run breaks is left to the ordinary search. Raises Disagreement.
     Cost: none without `voter_types`; otherwise three compilations, and seconds of solving.

@@ -174,7 +174,7 @@ def test_only_the_lines_that_follow_for_any_size_are_left_out() -> None:
     proof = open_proof(file_with(text).resolved, "AnySize")
     (lemma,) = proof.steps[0].lemmas
     task = Task(proof, lambda _: None, NO_SELF_CHECK)
-    left = salvaging.without_implied_lines(task, lemma, ())
+    left = salvaging.without_implied_conjuncts(task, lemma, ())
     assert left.parts == (lemma.parts[0], lemma.parts[2], lemma.parts[3])
 
 
