@@ -1,6 +1,6 @@
 """Runs a proof or a bounded check: combines the solver with searches of finite instances.
 
-Start at `decision.py`, which alone says when a proof is `proved`, with `non_vacuity.py` and
+Start at `decision.py`, which says when a proof is `proved`, with `non_vacuity.py` and
 `self_check.py`. `prove.py` and `table.py` choose what to try, and `lemmas/` infers lemmas.
 `explanation.py` and what it imports explain a failure. `bounded.py` runs a bounded check.
 

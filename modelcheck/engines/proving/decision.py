@@ -11,8 +11,11 @@ A proof is `proved` if all of this has happened:
 4. The self-check has found no violation in small instances.
 
 The other modules of this package choose what to try and with how much work, and explain failures.
-They call this one, and never hand it an answer: it asks the solver itself. The only exception is
-the argument of an election (`lemmas/quorum/prove.py`), which proves its goals in another model.
+They call this one, and never hand it an answer: it asks the solver itself.
+
+There is one exception. The argument of an election (`lemmas/quorum/prove.py`) proves its goals in
+another model, and `confirm_inference` believes it. So for those goals, `prove_by_inference` is
+trusted to pass `assumed` on to that proof, and to return the goals that it has proved.
 """
 
 from __future__ import annotations
@@ -47,6 +50,9 @@ from modelcheck.engines.solver.queries import (
 from modelcheck.engines.solver.rank.prover import Prover
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.lazy_attrs import define
+
+_GRACE = 2.0
+"""The seconds that `confirm_inference` gets even after the deadline."""
 
 _IN_SELF_CHECK = (
     "during the self-check; the solver has proved every line, but a proof is accepted only after "
@@ -142,7 +148,7 @@ class Decision:
     known     the declared invariants that it assumes
     inferred  the lemmas that inference has found. Finite instances lack them, so a proof step
               whose `obligations` get counterexamples does not assume them
-    _assumed  the obligations of the proof steps that later ones assume, whether or not proved
+    _relied_on  the obligations of the proof steps that later ones assume, whether or not proved
     _built_in  the proved lemmas of modules and limits; None until they have been tried
     """
 
@@ -152,8 +158,9 @@ class Decision:
     inferred: tuple[Invariant, ...] = ()
     _results: dict[int, StepResult] = Factory(dict)
     _obligations: dict[int, Obligations] = Factory(dict)
-    _assumed: dict[int, Obligations] = Factory(dict)
+    _relied_on: dict[int, Obligations] = Factory(dict)
     _built_in: list[StepResult] | None = None
+    _unproved_modules: list[ProofStep] = Factory(list)
     _alive: dict[str, int] | None = None
     _sizes: tuple[SizeCondition, ...] = ()
     _initial_values: StepResult | None = None
@@ -165,9 +172,14 @@ class Decision:
         return (*self._task.proof.steps, self._task.proof.runtime_errors)
 
     @property
+    def assumed(self) -> tuple[Invariant, ...]:
+        """All invariants that the current proof step may assume."""
+        return _with(self.known, self.inferred)
+
+    @property
     def assumes_an_open_step(self) -> bool:
         """True if the current proof step can be no more than `conditional` at present."""
-        return not all(obligations.is_proved for obligations in self._assumed.values())
+        return not all(obligations.is_proved for obligations in self._relied_on.values())
 
     def find_live_instance(self) -> None:
         """Look for an instance that shows that the claim is not vacuous."""
@@ -179,9 +191,9 @@ class Decision:
         They are proved anew for each protocol, because a protocol can write a module's variables.
         The proof goes on without one that is false or hard: it may not be needed.
         """
-        # No verdict of these lemmas is `conditional`, so they must assume only what is proved.
-        if self._built_in is not None or self.assumes_an_open_step:
+        if self._built_in is not None:
             return False
+        assert not self.assumes_an_open_step  # their results do not record what they assume
         self._built_in = []
         task = evolve(self._task, options=evolve(self._task.options, effort=SolverEffort.USUAL))
         for step in (*task.proof.module_lemmas, *task.proof.limit_lemmas):
@@ -191,8 +203,9 @@ class Decision:
             if (result := engine.try_induction(task, step, self.known, solve)) is not None:
                 self._built_in.append(result)
                 self.known = _with(self.known, step.goals)
-            else:
+            elif step in task.proof.module_lemmas:
                 task.options.check_time()
+                self._unproved_modules.append(step)
         return bool(self._built_in)
 
     def prove_initial_values(self) -> bool:
@@ -208,10 +221,10 @@ class Decision:
         self._obligations[self.number] = Obligations(self._task, induction, self._earlier_queries())
         return self._obligations[self.number]
 
-    def try_induction(self, solve: Callable[[Query, ProofOptions], Answer] = ask_cheaply) -> bool:
+    def try_induction(self, *, is_brief: bool = True) -> bool:
         """Try an induction that ends at the first query that is not proved."""
-        assumed = _with(self.known, self.inferred)
-        result = engine.try_induction(self._task, self._steps[self.number], assumed, solve)
+        solve = ask_cheaply if is_brief else ask
+        result = engine.try_induction(self._task, self._steps[self.number], self.assumed, solve)
         return result is not None and self._accept(result)
 
     def confirm_inference(self, claimed: StepResult) -> bool:
@@ -221,11 +234,15 @@ class Decision:
         """
         step = self._steps[self.number]
         elected = [g for g in step.claims if claimed.quorum and g.name in claimed.quorum.goals]
-        assumed = _with(self.known, (*self.inferred, *elected))
+        assumed = _with(self.assumed, elected)
         lemmas = () if claimed.lemma is None else (claimed.lemma,)
         goals = tuple(goal for goal in step.claims if goal not in (*assumed, *elected))
-        task = evolve(self._task, certificate=None)  # inference has written these queries
-        if engine.try_induction(task, ProofStep(goals, lemmas, "induction"), assumed, ask) is None:
+        # A lemma that was found at the deadline is still worth showing.
+        options = evolve(self._task.options, deadline=self._task.options.deadline.at_least(_GRACE))
+        task = evolve(self._task, options=options, certificate=None)  # inference has written that
+        with options.stopping():
+            result = engine.try_induction(task, ProofStep(goals, lemmas, "induction"), assumed, ask)
+        if result is None:
             return False
         self.inferred = _with(self.inferred, lemmas)
         return self._accept(evolve(claimed, verdict=ProofVerdict.PROVED))
@@ -271,8 +288,8 @@ class Decision:
         """
         obligations = self._obligations.get(self.number)
         if obligations is not None and (obligations.is_proved or assume_open):
-            self._assumed[self.number] = obligations
-        if self.number in self._assumed or self._result_of(self.number).is_proved:
+            self._relied_on[self.number] = obligations
+        if self.number in self._relied_on or self._result_of(self.number).is_proved:
             self.known = _with(self.known, self._steps[self.number].claims)
         self.number += 1
 
@@ -310,7 +327,7 @@ class Decision:
             # Where no step can have a runtime error, nothing is asked, and so nothing is assumed.
             is_trivial = number == len(self._steps) - 1 and not result.queries
             yield _conditional(result) if is_conditional and not is_trivial else result
-            is_conditional |= number in self._assumed and not self._assumed[number].is_proved
+            is_conditional |= number in self._relied_on and not self._relied_on[number].is_proved
 
     def result(
         self, explain: Callable[[int, StepResult], StepResult], stopped: str | None
@@ -327,8 +344,6 @@ class Decision:
             results.append(decided if is_success else explained)
         *written, errors = results
         built_in = self._built_in or []
-        proved_steps = [result.proof_step for result in built_in]
-        tried = () if self._built_in is None else self._task.proof.module_lemmas
         if not errors.is_proved:  # the others cover only the steps that have no runtime error
             written = [*map(_conditional, written)]
             built_in = [*map(_conditional, built_in)]
@@ -342,7 +357,7 @@ class Decision:
             stopped=stopped,
             size_conditions=self._sizes,
             module_results=tuple(built_in),
-            unproved_module_steps=tuple(step for step in tried if step not in proved_steps),
+            unproved_module_steps=tuple(self._unproved_modules),
         )
         if result.verdict is ProofVerdict.PROVED and not self._is_concluded:
             return evolve(result, stopped="the self-check has not been made")

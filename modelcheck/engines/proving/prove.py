@@ -1,7 +1,7 @@
 """Runs a proof: chooses what to try for each proof step, and in which order.
 
-Nothing here can make a proof `proved`; `decision.py` decides that. The choices only affect how soon
-the user has an answer:
+`decision.py` decides whether it is `proved`, and says where it trusts its caller. The choices here
+only affect how soon the user has an answer:
 
 - Every proof step by induction first gets a table in which each query has had little work
   (`table.py`). Open queries are retried afterwards, and only while the proof may still succeed.
@@ -21,7 +21,7 @@ from attrs import evolve
 
 from modelcheck.core.model.model import Invariant
 from modelcheck.core.model.proof import CheckModels, CheckScope, Instances, Proof, ProofStep
-from modelcheck.core.results.proof import Interrupted, ProofResult
+from modelcheck.core.results.proof import Interrupted, ProofResult, ProofVerdict, StepResult
 from modelcheck.engines.proving.decision import Decision
 from modelcheck.engines.proving.explanation import Explanation
 from modelcheck.engines.proving.hints import StrategyHints
@@ -30,12 +30,13 @@ from modelcheck.engines.proving.table import Table
 from modelcheck.engines.proving.violations import FalseGoal, Violations
 from modelcheck.engines.solver.certificate import Certificate
 from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.queries import TIME_UP, ProofOptions, SolverEffort, ask
+from modelcheck.engines.solver.queries import TIME_UP, ProofOptions, SolverEffort
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.stopping import OutOfTime
 
 _FALSE_GOAL = "a goal is false, so the rest of the proof was skipped"
+_NOT_CONFIRMED = "a lemma was found, but a second induction with it has not succeeded"
 
 
 def prove(
@@ -154,10 +155,12 @@ class _Run:
     def _try_inference(self, step: ProofStep) -> None:
         if not self._assumptions_are_proved() or self._is_proved_without_inference():
             return
-        assumed = (*self.decision.known, *self.decision.inferred)
-        result, violated_at = prove_by_inference(self.task, step, assumed)
-        if not (result.is_proved and self.decision.confirm_inference(result)):
-            self.explanation.explain_inference(result, violated_at)
+        result, violated_at = prove_by_inference(self.task, step, self.decision.assumed)
+        if result.is_proved:
+            if self.decision.confirm_inference(result):
+                return
+            result = StepResult(step, ProofVerdict.UNKNOWN, (), reason=_NOT_CONFIRMED)
+        self.explanation.explain_inference(result, violated_at)
 
     def _is_proved_without_inference(self) -> bool:
         """Try a plain induction, and then one with the lemmas of the modules.
@@ -180,7 +183,7 @@ class _Run:
             return
         # A table's counterexamples would mislead here: the instances lack the inferred lemmas, and
         # the proof step that has failed may be just what is missing.
-        if (decision.inferred or lacks_an_invariant) and decision.try_induction(ask):
+        if (decision.inferred or lacks_an_invariant) and decision.try_induction(is_brief=False):
             return
         if lacks_an_invariant:
             return
@@ -188,8 +191,7 @@ class _Run:
         table = self._fill_table(step)
         self._retry_open_queries()
         if may_infer and table.broken and not self.explanation.violations.found:
-            assumed = (*decision.known, *decision.inferred)
             step = evolve(step, method="inference", k=1)
-            result, _ = prove_by_inference(self.task, step, assumed)
+            result, _ = prove_by_inference(self.task, step, decision.assumed)
             if result.is_proved and decision.confirm_inference(result):
                 del self.explanation.tables[decision.number]  # it only lacked the inferred lemmas

@@ -1,7 +1,8 @@
 """Automatic lemma discovery: proofs `by inference`, and suggestions after a failed induction.
 
 A lemma counts only after `decision.py` has proved it by induction, so the search is not trusted.
-The exception is the proof of an election, in `quorum/prove.py` and `quorum/remembered.py`.
+The exception is the proof of an election, in `quorum/prove.py` and `quorum/remembered.py`, with the
+lines of `prove_by_inference` that call it and return its result.
 
 Start at `search.py`. `atoms.py` and `clauses.py` define what a candidate is, and `vocabulary.py`
 lists its kinds. `samples.py` collects reachable states, `rows.py` evaluates candidates in them, and

@@ -93,7 +93,19 @@ def test_inference_is_believed_only_if_its_lemma_completes_the_induction(
     monkeypatch.setattr(prove, "prove_by_inference", claiming)
     options = ProofOptions(self_check=False)
     file = opened(CHAIN.format(steps="B by inference\n  A, C by induction"))
-    assert bool(run_proofs(file, None, options)[0]) == (lemma == "A")
+    (result,) = run_proofs(file, None, options)
+    assert bool(result) == (lemma == "A")
+    assert ("a second induction" in (result.goal_results[0].reason or "")) == (lemma != "A")
+
+
+def test_liveness_is_not_proved_by_its_lemmas_alone(monkeypatch: pytest.MonkeyPatch) -> None:
+    text = (
+        "protocol Switch\nstate\n  v\n    on: bool = false\nfair action flip\n  v.on := true\n"
+        "liveness On\n  eventually v.on\nproof Any\n  On by rank if v.on then 0 else 1\n"
+    )
+    assert run_proofs(opened(text))
+    monkeypatch.setattr(Decision, "prove_rankings", lambda _: None)
+    assert not run_proofs(opened(text))
 
 
 @pytest.mark.parametrize(("assume_open", "second"), [(True, "conditional"), (False, "unknown")])
