@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
-
 import pytest
 
 from modelcheck.engines.proving.solver_trace import Disagreement
@@ -11,16 +9,17 @@ from modelcheck.engines.solver.induction import Induction
 from modelcheck.frontends.running.proofs import run_proofs
 from tests.corpus import ROOT
 from tests.loading import load_once
-from tests.unit.engines.solver.proof_checks import broken_variants
+from tests.unit.engines.solver.proof_checks import SETTINGS, broken_variants
 
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", ["fencing/tas_epoch", "exactly_once/two_phase_sink"])
-def test_a_search_contradicts_it(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_self_check_contradicts_it(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Induction, "situation", lambda *_: None)
     path = ROOT / "protocols" / f"{name}.model"
     variants = broken_variants(path)
     assert variants
     for variant in variants:
-        with suppress(Disagreement):
-            assert not run_proofs(load_once(path), variant.proof, settings=variant.switches)
+        # With these options, no search that a check suggests can come before the self-check.
+        with pytest.raises(Disagreement, match="the solver proves it, but"):
+            run_proofs(load_once(path), variant.proof, SETTINGS, settings=variant.switches)

@@ -143,13 +143,14 @@ def _smallest(proof: Proof, instances: Instances) -> Iterator[tuple[dict[str, in
 def _with_three_members(
     task: Task, smallest: Sequence[tuple[dict[str, int], Proof]]
 ) -> Iterator[tuple[dict[str, int], Proof]]:
-    """Yield the last of the smallest instances with three members in each sort and group.
+    """Yield for each setting of the Booleans an instance with three members in each group.
 
     Of two members, a majority is all of them. So a bug in an election or a quorum needs three.
     """
     proof = task.proof
     groups = dependencies(tuple(owner.key for owner in proof.model.owners if owner.key is not None))
-    for sizes, _ in smallest[-1:]:
+    by_truths = {tuple(sizes[name] for name in proof.truths): sizes for sizes, _ in smallest}
+    for sizes in by_truths.values():
         members = {name: LARGEST for name in (*proof.sorts, *groups) if sizes.get(name) == SMALL}
         if members and (whole := task.instances(sizes | members)) and (ready := searchable(whole)):
             yield sizes | members, ready
