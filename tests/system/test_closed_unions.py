@@ -53,7 +53,9 @@ def test_each_match_on_a_property_or_statement_rejects_other_variants() -> None:
     places = [
         f"{path.relative_to(ROOT)}:{line}"
         for path, text in texts.items()
-        if " match " in text and "lemmas" not in path.parts  # no verdict trusts their inference
+        # Of lemma inference, a verdict trusts only the proof of an election.
+        if " match " in text
+        and ("lemmas" not in path.parts or path.name in ("prove.py", "remembered.py"))
         for line in lines_with_open_matches(text)
     ]
     assert places == []

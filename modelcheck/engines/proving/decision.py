@@ -6,9 +6,11 @@ A proof is `proved` if all of this has happened:
 2. Each proof step is proved, in the order of the file. By induction, that means that Z3 has found
    every query of `solver/induction.py` unsatisfiable. A proof step assumes only the invariants of
    the proof steps before it, and the lemmas of modules and limits, which are proved the same way.
-3. A last, implicit proof step has ruled out runtime errors. The others treat a step with an error
-   as disabled, which is right in every run up to its first error. So this is not circular.
-4. The self-check has found no violation in small instances.
+   One `by rank` also needs the conditions of `solver/rank/`.
+3. A last, implicit proof step has ruled out runtime errors, in the initial values and in each step.
+   The others treat a step with an error as disabled, which is right in every run up to its first
+   error. So this is not circular.
+4. The self-check has found no violation in small instances. Only tests switch it off.
 
 The other modules of this package choose what to try and with how much work, and explain failures.
 They call this one, and never hand it an answer: it asks the solver itself.
@@ -93,9 +95,10 @@ class Obligations:
             yield query
         self._has_all_queries = True
 
-    def consequences(self, invariants: Iterable[Invariant]) -> Iterator[Query]:
-        """Build for each conjunct the query that derives it from the earlier proof steps."""
-        for query in self.induction.consequence_queries(tuple(invariants)):
+    def consequences(self, name: str) -> Iterator[Query]:
+        """Build the queries that derive each conjunct of an invariant from earlier proof steps."""
+        named = [invariant for invariant in self.induction.invariants if invariant.name == name]
+        for query in self.induction.consequence_queries(named):
             self._consequences.add(query)
             yield query
 
@@ -143,6 +146,9 @@ class Obligations:
 @define(eq=False)
 class Decision:
     """What is proved so far. Its methods try the current proof step, and `advance` ends that.
+
+    Call `find_live_instance`; try each written proof step and `advance`; `prove_initial_values`;
+    try the last proof step; `conclude`. If a call is left out, the proof is not `proved`.
 
     number    that of the current proof step, from 0. The last one rules out runtime errors
     known     the declared invariants that it assumes

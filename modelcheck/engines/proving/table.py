@@ -33,7 +33,6 @@ from math import inf
 
 from attrs import Factory, evolve, field
 
-from modelcheck.core.model.model import Invariant
 from modelcheck.core.model.proof import ProofStep
 from modelcheck.core.model.terms import Term
 from modelcheck.core.results.proof import Counterexample, ProofVerdict, QueryResult, StepResult
@@ -173,7 +172,7 @@ class Table:
         if self._is_proved_with(query, SolverEffort.LEAST):
             return
         options = self._options_for(SolverEffort.LITTLE)
-        if any(invariant.lemma for invariant in self._invariants(query.name)):
+        if any(i.lemma and i.name == query.name for i in self.obligations.induction.invariants):
             options = evolve(options, work=_SHORTCUT_WORK)  # lemmas seldom follow from earlier ones
         self._derive_from_known(query.name, {query.conjunct}, options)
         if query in self.open_queries and not self._is_proved_with(query, SolverEffort.LITTLE):
@@ -239,14 +238,14 @@ class Table:
         """Try briefly to derive each conjunct from earlier proof steps, which saves its induction.
 
         That seldom succeeds. So only the shared solver is asked, an invariant is given up at its
-        first conjunct that does not follow, and a failure is not repeated after those proof steps are
-        edited.
+        first conjunct that does not follow, and a failure is not repeated after those proof steps
+        are edited.
         """
         memory = self.task.options.memory or Memory()
         premises = tuple(invariant.name for invariant in self.obligations.induction.known)
         options = evolve(self._options_for(SolverEffort.LEAST), threads=1)
         for invariant in self.obligations.induction.invariants:
-            for query in self.obligations.consequences([invariant]):
+            for query in self.obligations.consequences(invariant.name):
                 # The last assertion says that the conjunct fails, so it identifies the formula.
                 attempt = premises, memory.addresses(query.assertions[-1:])
                 if attempt in memory.done:
@@ -289,10 +288,6 @@ class Table:
     def _options_for(self, effort: SolverEffort) -> ProofOptions:
         return evolve(self.task.options, effort=effort, hint=self.hints.strategy_for)
 
-    def _invariants(self, name: str) -> list[Invariant]:
-        """List the goal or lemma of this name; [] if it is no invariant."""
-        return [claim for claim in self.obligations.induction.invariants if claim.name == name]
-
     def _derive(self, name: str, effort: SolverEffort) -> None:
         """Try to derive the undecided conjuncts of an invariant from other invariants."""
         own = [query for query in self.open_queries if query.name == name]
@@ -310,8 +305,7 @@ class Table:
 
     def _derive_from_known(self, name: str, conjuncts: set[int], options: ProofOptions) -> None:
         """Try to derive these conjuncts of an invariant from earlier proof steps."""
-        every = self.obligations.consequences(self._invariants(name))
-        queries = (query for query in every if query.conjunct in conjuncts)
+        queries = (q for q in self.obligations.consequences(name) if q.conjunct in conjuncts)
         for query, answer in self.obligations.ask(queries, options):
             if answer.status == "unsat":
                 self.hints.record(query, answer)

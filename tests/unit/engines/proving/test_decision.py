@@ -126,7 +126,7 @@ def test_it_becomes_proved_when_the_open_queries_are() -> None:
     assert verdicts(decision) == ["proved", "proved", "unknown"]
 
 
-def test_a_pair_of_another_proof_step_counts_for_nothing() -> None:
+def test_a_query_of_another_proof_step_counts_for_nothing() -> None:
     other = decision_of("A, B by induction").obligations()
     own = decision_of("B by induction").obligations()
     list(own.queries())
