@@ -1,6 +1,7 @@
 """Uses the solver to choose finite instances of a proof: sizes, numbers, open sets and maps.
 
-No verdict rests on these choices. They only determine where to look for counterexamples.
+No verdict rests on these choices. They only determine where to look for counterexamples. But every
+proof trusts `allowed_state` and `size_formula`, which its queries assume.
 """
 
 from __future__ import annotations
