@@ -52,7 +52,7 @@ from modelcheck.support.stopping import OutOfTime, WorkLimit
 
 __all__ = ["prove_by_inference", "suggest_lemma"]
 
-LEAST_SUGGESTION_WORK = 350_000
+LEAST_SUGGESTION_WORK = 450_000
 """The work that the search for a suggestion gets even if the table took less, in the units of
 `WorkLimit`: about a processor second."""
 
@@ -172,10 +172,12 @@ def suggest_lemma(
         return Suggestion(declaration(lemma, task.proof), proves)
 
     work = max(table_work // Z3_UNITS, LEAST_SUGGESTION_WORK)
-    limit = WorkLimit(task.options.deadline.is_over, work)
+    kept_for_fallback = work // 4
+    limit = WorkLimit(task.options.deadline.is_over, work - kept_for_fallback)
     options = evolve(_counted(task.options, limit), effort=SolverEffort.LITTLE)
     task = evolve(task, options=options, certificate=None)
     whole = LemmaSearch(task, step, known)
+    is_cut_off = False
     try:
         with limit.applied():
             result = whole.prove(name)
@@ -183,13 +185,14 @@ def suggest_lemma(
             # A rank is checked only later.
             return suggestion(result.lemma, not step.rankings), False
     except OutOfTime:
-        return None, True
+        is_cut_off = True
     except (Violated, Unsupported):
         return None, False
 
     def search(*lemmas: Invariant) -> LemmaSearch:
         return LemmaSearch(task, ProofStep((), lemmas, "induction"), known, whole)
 
+    limit.work = max(limit.work, 0) + kept_for_fallback
     with suppress(Violated, OutOfTime, Unsupported), limit.applied():
         # The fallback leaves the goals aside. It takes a candidate that excludes the first state of
         # the counterexample, and proves that alone, with further lemmas if it needs them.
@@ -197,8 +200,8 @@ def suggest_lemma(
             if (result := search(Invariant("#first", (conjunct,))).prove(name)) is not None:
                 conjuncts = (conjunct, *(result.lemma.parts if result.lemma else ()))
                 lemma = without_implied_conjuncts(task, Invariant(name, conjuncts), known)
-                return suggestion(lemma, proves=False), False
-    return None, False
+                return suggestion(lemma, proves=False), is_cut_off
+    return None, is_cut_off
 
 
 def _unused(stem: str, proof: Proof, skipped: int = 0) -> str:
