@@ -27,6 +27,7 @@ def test_only_options_that_cannot_change_a_result_are_left_out() -> None:
         "hand_over",
         "hunt",
         "met",
+        "needs_only_goals",  # a search that it ends is not stored
     }
 
 
