@@ -147,7 +147,7 @@ def test_a_lemma_that_repeats_a_goal_is_left_out() -> None:
     again = "lemma Again\n  forall node in Node: node.n <= TOP\n"
     other = "lemma Other\n  forall node in Node: node.n >= 0\n"
     check = SMALL.replace("Bounded holds", "Bounded holds, Again holds, Other holds")
-    (line,) = chosen(COUNTER + again + other + check).arguments
+    (line,) = chosen(COUNTER + again + other + check).steps
     assert (line.names, [each.name for each in line.lemmas]) == (("Bounded",), ["Other"])
 
 

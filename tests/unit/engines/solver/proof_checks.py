@@ -129,7 +129,7 @@ def judge_counterexample(each: Counterexample) -> None:
     broken = each.model.property(each.name)
     if isinstance(broken, Invariant):
         last = each.trace.states[-1]
-        assert not all(semantics.evaluate(p, last) for p in broken.parts[: each.line + 1])
+        assert not all(semantics.evaluate(p, last) for p in broken.parts[: each.conjunct + 1])
 
 
 def is_not_violated_without_a_lemma(

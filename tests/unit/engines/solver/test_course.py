@@ -197,7 +197,7 @@ def test_an_answer_does_not_wait_for_all_questions(threads: int) -> None:
             yield build_query("a step", "Line", next(made), [True])
 
     answers = ask_all(endless(), ProofOptions(threads=threads))
-    assert [next(answers)[0].line for _ in range(3)] == [0, 1, 2]
+    assert [next(answers)[0].conjunct for _ in range(3)] == [0, 1, 2]
     answers.close()
     assert next(made) < 20
 
@@ -205,5 +205,5 @@ def test_an_answer_does_not_wait_for_all_questions(threads: int) -> None:
 def test_a_line_is_asked_about_after_the_actions_that_write_what_it_reads() -> None:
     proof = fencing()
     asked = Induction(proof, proof.steps[0]).queries()
-    steps = [(str(each.about), each.line) for each in asked if each.about != BaseCase()]
+    steps = [(str(each.about), each.conjunct) for each in asked if each.about != BaseCase()]
     assert steps == [("grant", 1), ("write", 0), ("write", 1)]

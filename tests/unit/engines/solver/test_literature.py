@@ -62,8 +62,8 @@ def test_a_protocol_holds_in_its_check_and_is_proved_with_its_lemmas(name: str) 
 def test_without_its_lemmas_a_file_has_the_same_goal_and_no_hint(name: str) -> None:
     text = without_lemmas(WITH_LEMMAS[name].read_text("utf-8"))
     bare = loader.load_source(loader.decode("bare.model", text.encode()))
-    (after,) = open_proof(bare.resolved, PROOF).arguments
-    (before,) = open_proof(loader.load_file(WITH_LEMMAS[name]).resolved, PROOF).arguments
+    (after,) = open_proof(bare.resolved, PROOF).steps
+    (before,) = open_proof(loader.load_file(WITH_LEMMAS[name]).resolved, PROOF).steps
     assert after.method == "inference"
     assert [each.name for each in after.goals] == [each.name for each in before.goals]
     assert "\nlemma " not in text
@@ -164,7 +164,7 @@ def last_step_is_proved(broken: Broken, seconds: float = 1) -> bool:
     proof = open_proof(broken.file.resolved, broken.file.proofs[0].name)
     argument = evolve(proof.steps[0], goals=claims_of(proof), lemmas=(), k=1)
     lines = {(each.name, line) for each in argument.goals for line in range(len(each.parts))}
-    questions = Induction(proof, argument).queries(done=lines - {(broken.claim, broken.conjunct)})
+    questions = Induction(proof, argument).queries(done=lines - {(broken.claim, broken.line)})
     about = InductiveStep(broken.action)
     asked = next((each for each in questions if each.about == about), None)
     return asked is None or ask(asked, SETTINGS.within(seconds)).status == "unsat"

@@ -59,7 +59,7 @@ def reduced_step(last: str) -> tuple[Query, Reduced | None]:
 def test_the_needed_conjuncts_include_one_that_only_three_nodes_need() -> None:
     whole, smaller = reduced_step("not v.b")
     assert smaller is not None
-    assert [line.span and line.span.text for line in smaller.lines] == ["not v.a", "not v.b"]
+    assert [part.span and part.span.text for part in smaller.conjuncts] == ["not v.a", "not v.b"]
     kept = (formula for at, formula in enumerate(whole.assertions) if at not in smaller.left_out)
     query = evolve(whole, assertions=tuple(kept))
     assert "noise" in whole.text() and "noise" not in query.text()

@@ -143,7 +143,7 @@ def test_goals_may_be_steps_and_parts_of_templates() -> None:
     )
     text += "\nuse Once as Sink\n\nproof P\n  for any Node, MAX\n"
     text += "  FenceNeverFalls, Sink.OneEffect by induction\n"
-    (argument,) = of(text, "P").arguments
+    (argument,) = of(text, "P").steps
     step, part = argument.goals
     assert isinstance(step, StepProperty) and isinstance(part, Invariant)
     assert part.name == "Sink.OneEffect"
@@ -229,7 +229,7 @@ def test_numbers_with_open_bounds_are_numbers() -> None:
     text = TOKENS + "\nlet larger(a: 0..MAX, b: int) = if a > b then a else b\n"
     text += "\ninvariant Compared\n  larger(store.fence, service.granted) + 1 > 0\n"
     text += "\nproof P\n  for any Node, MAX\n  Compared by induction\n"
-    (argument,) = of(text, "P").arguments
+    (argument,) = of(text, "P").steps
     call = argument.goals[0].parts[0].left[0].left  # type: ignore[union-attr]
     assert call.function.parameters == (("a", UP_TO_MAX), ("b", UP_TO_MAX))
     assert call.type in (UP_TO_MAX, INT)

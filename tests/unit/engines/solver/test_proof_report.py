@@ -108,7 +108,7 @@ def test_a_false_lemma_is_said_to_prove_nothing() -> None:
     grant = Step(model.actions[0], (0,), Process("Node", 0))
     trace = Trace(((0, 0, (0,)), (0, 0, (1,))), (grant,))
     met = Counterexample(INSTANCE, model, trace, "TokenWasGranted", 0, True, Reach.REACHABLE)
-    first, second = fencing().arguments
+    first, second = fencing().steps
     proved = evolve(
         everything_proved(),
         goal_results=(
@@ -127,7 +127,7 @@ def test_a_step_that_breaks_a_step_property_does_not_keep_it() -> None:
     write = Step(model.actions[1], (0,), Process("Node", 0))
     trace = Trace(((1, 1, (0,)), (1, 0, (0,))), (write,))
     met = Counterexample(INSTANCE, model, trace, "FenceNeverFalls", 0, False, Reach.UNKNOWN)
-    first, second = fencing().arguments
+    first, second = fencing().steps
     concluded = (
         StepResult(first, ProofVerdict.PROVED, ()),
         StepResult(second, ProofVerdict.NOT_INDUCTIVE, (), (met,)),

@@ -121,7 +121,7 @@ def test_a_line_that_is_undefined_in_a_reachable_state_is_false() -> None:
 
 def test_a_line_may_rely_on_the_line_above_it_to_be_defined() -> None:
     result = table_of(copies("v.b == 0 or len(v.log) > 0\n  v.b == 0 or first(v.log)"))
-    assert [each.line for each in result.goal_results[0].counterexamples if each.initial] == [0]
+    assert [each.conjunct for each in result.goal_results[0].counterexamples if each.initial] == [0]
 
 
 def test_a_later_line_assumes_one_that_has_failed_and_is_not_called_proved() -> None:
