@@ -127,8 +127,10 @@ def _run_compiler(text: str, *arguments: str) -> tuple[int, bytes]:
             stderr=subprocess.DEVNULL,
             start_new_session=True,  # Ctrl-C must reach only the parent
         )
-        with contextlib.closing(OrphanGuard(process.pid)):
+        with contextlib.ExitStack() as guards:
             try:
+                # Starting the guard takes milliseconds, in which Ctrl-C may come.
+                guards.enter_context(contextlib.closing(OrphanGuard(process.pid)))
                 while process.poll() is None:
                     current_budget().check()
                     current_budget().count_subprocess(process.pid)

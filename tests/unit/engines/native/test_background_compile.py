@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import signal
-import threading
 import time
 from pathlib import Path
 
@@ -33,21 +32,22 @@ def test_what_is_compiled_apart_runs_here(monkeypatch: pytest.MonkeyPatch) -> No
 
 
 @pytest.mark.skipif(os.name == "nt", reason="a script as a program")
+@pytest.mark.parametrize("moment", ["OrphanGuard", "Budget.count_subprocess"])
 def test_an_interruption_does_not_wait_for_the_compiler(
-    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, interruptible: None
+    moment: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, interruptible: None
 ) -> None:
     compiler = tmp_path / "compiler"
     compiler.write_text(f"#!/bin/sh\ntouch {tmp_path}/begun\nexec sleep 100\n", "utf-8")
     compiler.chmod(0o755)
     monkeypatch.setattr(background_compile.sys, "executable", str(compiler))
 
-    def interrupt() -> None:
+    def interrupt(*_: object) -> None:
         while not (tmp_path / "begun").exists():
             time.sleep(0.01)
-        os.kill(os.getpid(), signal.SIGINT)
+        signal.raise_signal(signal.SIGINT)
 
     others = set(psutil.Process().children())  # what earlier tests keep, such as workers
-    threading.Thread(target=interrupt).start()
+    monkeypatch.setattr(f"{background_compile.__name__}.{moment}", interrupt)
     with pytest.raises(KeyboardInterrupt):
         compile_ir(ADD.format("7"), 2)
     _, alive = psutil.wait_procs(set(psutil.Process().children()) - others, timeout=30)
