@@ -45,7 +45,7 @@ def test_the_words_that_begin_declarations_and_statements_are_in_the_grammar() -
 
 
 def test_the_shipped_tables_are_for_this_grammar() -> None:
-    header = parser.TABLES.read_text("utf-8").partition("\n")[0]
+    header = parser.TABLES.read_bytes().partition(b"\n")[0].decode()
     digest = parser.tables_header().split()[-1]
     assert header.endswith(digest), "run `python -m modelcheck.language.parse.parser`"
 
@@ -70,6 +70,15 @@ def test_the_shipped_tables_are_those_that_lark_composes() -> None:
             else:
                 assert (target, target.alias) == (wanted, wanted.alias)
     assert len(same) == len(composed.states)
+
+
+def test_the_lexer_of_each_state_finds_the_tokens_that_larks_own_finds() -> None:
+    symbols = (each.pattern.value for each in parser.grammar().terminals)
+    words = [*sorted(parser.keywords()), *symbols, ":=", "<=", "+", "-", "12", '"a"', "\n ", "é"]
+    texts = [lark.TextSlice.cast_from(word + after) for word in words for after in (" x", "_X(")]
+    for lexer in set(parser.grammar().parser.lexer.lexer.lexers.values()):
+        assert [lexer.match(t, 0) for t in texts] == [lexer.scanner.match(t, 0) for t in texts]
+        assert not lexer.callback, "a pattern matches a symbol too, which `_Lexer` ignores"
 
 
 @pytest.mark.parametrize(
