@@ -1,6 +1,6 @@
 """The entry point for `python -m modelcheck`."""
 
-from modelcheck.frontends.cli import main
+from modelcheck.frontends.cli import entry_point
 
 if __name__ == "__main__":
-    main()
+    entry_point()

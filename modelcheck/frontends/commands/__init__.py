@@ -6,5 +6,6 @@ loader.py        turns arguments into loaded files, and the checks or proofs sel
 console.py       takes all results and errors of a command; start here for output and exit codes
 terminal.py      writes to the standard streams
 interruption.py  Ctrl-C, SIGTERM and the time limits
+process.py       garbage collection, and the exit of the process
 parallel/        runs checks in worker processes
 """
