@@ -18,7 +18,8 @@ nav:
   - Start here: []
   - More guides: []
   - Reference:
-      - The language: []
+      - The language:
+          - Operations of modules: reference/operations.md
       - Commands and results:
           - Commands: reference/commands.md
           - Diagnostics: reference/diagnostics.md

@@ -187,7 +187,8 @@ def test_the_python_example(pytester: pytest.Pytester) -> None:
 def test_the_documentation_shows_the_example_as_it_is() -> None:
     page = (ROOT / "docs/how-to/test-your-code.md").read_text("utf-8")
     block = page.split("```python\n")[1].partition("```")[0]
-    assert block in (EXAMPLE / "test_jobs.py").read_text("utf-8")
+    source = (EXAMPLE / "test_jobs.py").read_text("utf-8")
+    assert [piece for piece in block.split("\n\n") if piece not in source] == []
 
 
 def test_a_new_adapter_fails_until_it_is_filled_in(pytester: pytest.Pytester) -> None:

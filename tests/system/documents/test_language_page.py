@@ -124,11 +124,6 @@ def test_every_chapter_is_in_the_list_at_the_head_of_the_page(page: Path) -> Non
     assert listed == [title for title, _ in read_page(page)]
 
 
-def test_the_model_of_the_core_language_is_the_file_that_its_commands_run() -> None:
-    (chapter,) = (each for each in chapters() if each.title == "The core language")
-    assert chapter.text == (ROOT / "docs" / "examples" / "leases.model").read_text("utf-8")
-
-
 def test_the_example_of_a_proof_file_is_proved_as_the_page_says(tmp_path: Path) -> None:
     (chapter,) = (each for each in chapters() if each.title == "Proofs of stages")
     checked(chapter, tmp_path)

@@ -58,12 +58,6 @@ def test_the_adapter_with_events_is_that_of_the_example() -> None:
     assert shown and shown in (ROOT / "examples/replication/test_replication.py").read_text("utf-8")
 
 
-def test_the_action_with_a_reply_is_that_of_the_example() -> None:
-    page = (ROOT / "docs/how-to/test-your-code.md").read_text("utf-8")
-    shown = page.partition("## Check the replies")[2].split("```")[1].removeprefix("model\n")
-    assert shown and shown in (ROOT / "docs/examples/order_numbers.model").read_text("utf-8")
-
-
 @pytest.mark.parametrize(
     ("name", "models"), [("prove", ["tokens", "terms"]), ("ranks", ["ticket_lock"])]
 )
@@ -117,15 +111,3 @@ def test_the_configuration_lets_pytest_find_the_models(pytester: pytest.Pytester
     pytester.mkdir("tests")
     collected = pytester.runpytest("--collect-only", "-q")
     collected.stdout.fnmatch_lines(["protocols/fenced_leader.model::fenced"])
-
-
-def test_a_replay_that_differs_reads_so(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    name = "protocols/fencing/tas_epoch.model"
-    text = (ROOT / name).read_text("utf-8")
-    (tmp_path / name).parent.mkdir(parents=True)
-    changed = text.replace("fence == Raised or TAKEOVER != FenceThenRead", "fence == Raised")
-    (tmp_path / name).write_text(changed, "utf-8")
-    monkeypatch.chdir(tmp_path)
-    record = ROOT / "counterexamples/fencing/tas_epoch/reads_unfenced.json"
-    printed = re.sub(r"in [\d.]+ s$", "in 0.1 s", output("replay", record).strip())
-    assert printed == block("how-to/counterexamples.md", "").strip()

@@ -164,7 +164,7 @@ def test_an_option_of_check_is_in_the_documentation(name: str) -> None:
         wanted["how-to/pytest.md"] = f"`modelcheck_{name}`"
     for page, text in wanted.items():
         if text not in (DOCS / page).read_text("utf-8"):
-            pytest.fail(f"add {text} to the table in docs/{page}")
+            pytest.fail(f"add {text} to docs/{page}")
 
 
 # --- effects -------------------------------------------------------------------------

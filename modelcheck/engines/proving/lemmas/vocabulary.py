@@ -1,5 +1,15 @@
 """Generates the atoms of candidate lemmas.
 
+An atom is a condition that can:
+
+- compare two values that the file relates, also with an offset: `now < sent + DURATION`;
+- test membership in a set, or state that two sets are disjoint or that one is within the other;
+- repeat a condition of a guard, an update or a goal with other values, or call a `let` of the file;
+- state that some member, message or quorum satisfies a condition: `exists n in Node: k in n.owns`.
+
+Inference also tries linear equations and bounds on numbers, lengths, sizes, counts and sums, such
+as `free + held + sold == STOCK`.
+
 *Light* atoms are those of weight 0.
 
 A name such as `ticket_lock` is a benchmark protocol that is not proved without the atoms described.
