@@ -104,7 +104,7 @@ def _diagnostics() -> str:
 def _operations() -> str:
     """What `modelcheck explain` says about each module that the page of modules introduces."""
     guide = (ROOT / "docs" / "reference" / "modules.md").read_text("utf-8")
-    parts = ["# Operations of modules"]
+    parts = ["# Library operations"]
     parts.append(
         "The parameters, operations, lemmas and assumptions of each "
         "[library module](../docs/reference/modules.md)."

@@ -19,7 +19,7 @@ nav:
   - More guides: []
   - Reference:
       - The language:
-          - Operations of modules: reference/operations.md
+          - Library operations: reference/operations.md
       - Commands and results:
           - Commands: reference/commands.md
           - Diagnostics: reference/diagnostics.md
