@@ -8,8 +8,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck.core.model.model import Check
-from modelcheck.engines.native.lower.claims import field_bytes
-from modelcheck.engines.native.passes import components, edges
+from modelcheck.engines.native.passes import edges
 from modelcheck.engines.native.passes.edges import KeptEdges
 from modelcheck.language.loading import loader
 from modelcheck.support.limits import Limits
@@ -53,7 +52,7 @@ def test_any_share_of_the_edges_may_be_kept(
     # With small chunks, the long lists do not fit. One entry in the cache makes all misses collide.
     for chunk, recent in ((1 << 18, 1 << 12), (256, 1), (64, 8), (0, 1 << 12)):
         monkeypatch.setattr(edges, "_CHUNK_BYTES", chunk)
-        monkeypatch.setattr(components, "_RECENT_WORDS", recent)
+        monkeypatch.setattr(edges, "_RECENT_WORDS", recent)
         kept.clear()
         assert not list(differences(plain_search(check, keep_going=True), right)), chunk
         totals.append(sum(kept))
@@ -91,7 +90,7 @@ check c
 """
 
 
-@pytest.mark.parametrize("leaves", [31, 32, 33, 65])
+@pytest.mark.parametrize("leaves", [127, 128, 129, 511, 512, 513, 1025])
 def test_more_successors_and_states_than_are_handled_together(leaves: int, kept: list[int]) -> None:
     compare(check_of(STAR.format(leaves=leaves)), NEVER, threads=(1,))
     assert kept == [leaves + 1]
@@ -114,23 +113,12 @@ check c
 """
 
 
-@pytest.mark.parametrize(("low", "high", "size"), [(0, 255, 1), (0, 256, 2), (-1, 255, 8)])
-def test_instances_that_differ_only_in_high_bits(
-    low: int, high: int, size: int, kept: list[int]
-) -> None:
+@pytest.mark.parametrize(("low", "high"), [(0, 128), (0, 255), (0, 256), (-1, 127), (-1, 255)])
+def test_instances_that_differ_only_in_high_bits(low: int, high: int, kept: list[int]) -> None:
     """If both instances had the same key, the first one's loop would count as fair."""
     check = check_of(TWO_INSTANCES.format(low=low, high=high))
-    assert field_bytes(check.model) == size
     assert plain_search(check)["Ends"].verdict.value == "holds"
     assert kept == [2]
-
-
-def test_a_key_that_does_not_fit_is_not_truncated(
-    kept: list[int], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr("modelcheck.engines.native.graph.liveness.field_bytes", lambda _: 1)
-    assert plain_search(check_of(TWO_INSTANCES.format(low=0, high=256))).verdict == "holds"
-    assert kept == [0]
 
 
 def test_edges_give_way_to_memory_that_is_needed(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -15,7 +15,6 @@ from modelcheck.core.results.reasons import TraceTooLong
 from modelcheck.engines.native.graph import liveness, loop_search
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.passes import components
-from modelcheck.engines.native.passes.passes import Bitmap
 from modelcheck.engines.search.native import native
 from modelcheck.language.loading import loader
 from modelcheck.support.limits import Limits
@@ -128,15 +127,9 @@ def test_a_store_in_which_everything_collides(seed: int) -> None:
 def test_without_room_for_unvisited_successors_they_are_looked_up_again(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    whole = components.ComponentFinder.components
-
-    def cramped(self: components.ComponentFinder, *arguments: object) -> Bitmap:
-        self.c.unvisited_capacity = 1
-        return whole(self, *arguments)  # type: ignore[arg-type]
-
     cases = [random_case(seed, FORMULAS)[2] for seed in range(300, 306)]
     roomy = [plain_search(check, keep_going=True) for check in cases]
-    monkeypatch.setattr(components.ComponentFinder, "components", cramped)
+    monkeypatch.setattr(components, "_MOST_UNVISITED", 1)
     for check, outcome in zip(cases, roomy, strict=True):
         assert plain_search(check, keep_going=True).results == outcome.results
 

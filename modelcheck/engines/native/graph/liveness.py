@@ -36,17 +36,15 @@ from modelcheck.engines.native.graph.claims import BoundObligation, Family, fami
 from modelcheck.engines.native.graph.loop_search import LoopBuilder, TooFar
 from modelcheck.engines.native.graph.pending import Stem, search_again, shortest_pending
 from modelcheck.engines.native.kernel.abi import Struct, struct
-from modelcheck.engines.native.lower.claims import Predicate, field_bytes, key_words, lower_claims
-from modelcheck.engines.native.passes.components import ComponentFinder, stepping_place
+from modelcheck.engines.native.lower.claims import Predicate, key_words, lower_claims
+from modelcheck.engines.native.passes.components import ComponentFinder
 from modelcheck.engines.native.passes.monitor import PassMonitor
-from modelcheck.engines.native.passes.passes import Bitmap, Passes
+from modelcheck.engines.native.passes.passes import Bitmap
 from modelcheck.engines.native.passes.possible import compile_possible, make_indexed, spread_back
 from modelcheck.engines.native.passes.predicates import PassCode, Truths
 from modelcheck.engines.native.search.levels import Range
 from modelcheck.engines.native.search.marks import Goal, Test
 from modelcheck.support.lazy_attrs import frozen
-
-_STACK_WORDS = 1 << 15
 
 
 @frozen(eq=False)
@@ -90,11 +88,7 @@ class FairRuns:
                 search_steps=search_steps,
             )
             strong = any(action.fairness and action.fairness.strong for action in model.actions)
-            constants = {
-                "KEY_WORDS": key_words(model),
-                "FIELD_BYTES": field_bytes(model),
-                "HAS_STRONG": strong,
-            }
+            constants = {"KEY_WORDS": key_words(model), "HAS_STRONG": strong}
             return PassCode("components", write, shape, threads, **constants)
 
         code = run.compiled(("liveness", names, shape, threads), compile_predicates)
@@ -204,7 +198,7 @@ class Obligations:
 
     @cached_property
     def _finder(self) -> ComponentFinder:
-        finder = ComponentFinder(self.runs.code, self.run.store)
+        finder = ComponentFinder(self.runs.code, self.run.store, self.runs.monitor)
         return self._memory.enter_context(closing(finder))
 
     @cached_property
@@ -213,38 +207,11 @@ class Obligations:
 
         Computing it also fills `_pending`.
         """
-        runs = self.runs
         roots = self._bitmap(0)
         nowhere = self._bitmap(0)
         obligations = [self._obligation(claim, nowhere) for claim in self.claims]
         dirty = self._bitmap(self._pending_any(self.claims))
-        edges = self._finder.edges
-        places = [stepping_place(runs.code.program, edges) for _ in runs.code.places]
-        for c in (place.c for place in places):
-            c.allocate("obligations", len(obligations))[:] = [o.address for o in obligations]
-            c.allocate("pending", len(obligations))
-            c.obligation_count = len(obligations)
-            c.dirty = dirty.address
-            c.roots = roots.address
-        counts = self.run.explored.counts
-        # The first argument is the average number of steps from a state, rounded up.
-        edges.open(-(-counts.generated // max(1, counts.distinct)), self.run.history_bytes())
-        with closing(Passes(self.run.store, places, runs.monitor, runs.code.code)) as passes:
-            # A worklist computes the least fixed point of this rule: a claim that is pending in a
-            # state is pending in each successor that does not satisfy its goal. A state is dirty
-            # until it has passed on all its claims. Bits of `_pending` are only ever set, so the
-            # loop ends, and the result does not depend on the order of the threads.
-            #
-            # A run can stay for ever only in a state that enables no fairness instance, or on a
-            # cycle. Where a claim is pending, the sweep makes a root of each such state, and of the
-            # source of each step to a lower or equal index. Every cycle has such a step.
-            while dirty:
-                passes.go("sweep", self.run.store.used())
-                # What one pass in the order of the arena has left over is followed depth first.
-                for place in places:
-                    stack = place.c.allocate("unvisited", _STACK_WORDS)
-                    place.c.unvisited_capacity = 2 * len(stack)
-        edges.trim()
+        self._finder.sweep(obligations, dirty, roots, self.run.explored, self.run.history_bytes())
         return roots
 
     def _obligation(self, claim: BoundObligation, nowhere: Bitmap) -> Struct:
@@ -284,7 +251,7 @@ class Obligations:
         # With one family, `broken` walks these same states, so a walk here would save nothing.
         if len(set(self._families.values())) == 1:
             return pending
-        fair = self._finder.components(self._bitmap(pending), roots, None, self.runs.monitor)
+        fair = self._finder.components(self._bitmap(pending), roots, None)
         with closing(fair):
             return fair.bits
 
@@ -325,7 +292,7 @@ class Obligations:
             within = self._bitmap(allowed, memory)
             must = self._bitmap(open_, memory)
             # The states of those fair components of `within` that contain a state of `must`.
-            fair = self._finder.components(within, self._roots, must, self.runs.monitor)
+            fair = self._finder.components(within, self._roots, must)
             if not memory.enter_context(closing(fair)):
                 return None
             # The converse does not hold: members may take turns at waiting. Once its members are

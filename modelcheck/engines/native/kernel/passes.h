@@ -77,9 +77,13 @@ u64 evaluate(Pass *pass, u64 first, u64 end) {
     if (LOAD(&pass->store->stop, RELAXED)) return STOPPED;
     const u64 *state = state_at(pass->store, index, pass->buffer);
     check_properties(state, pass->hits);
-    bool outside = !inside(state);
+    bool outside = HAS_CONSTRAINT && !inside(state);
+    /* Other threads can touch only the first and the last word of the range. */
+    bool is_own = index / 64 > first / 64 && index / 64 < end / 64;
     for (u64 i = 0; i < pass->predicates; i++) {
-      if (outside || !pass->hits[i]) add_shared(pass->truths[i], index);
+      bool holds = outside | !pass->hits[i];
+      if (is_own) pass->truths[i][index / 64] |= (u64)holds << index % 64;
+      if (!is_own && holds) add_shared(pass->truths[i], index);
       pass->hits[i] = 0;
     }
   }

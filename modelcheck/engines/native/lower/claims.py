@@ -20,7 +20,7 @@ from modelcheck.core.model.model import Invariant, Model, Reachable, Refinement
 from modelcheck.core.model.terms import And
 from modelcheck.core.model.types import Bag, Int, Map, Option, Range, Seq, Set, Type
 from modelcheck.engines.native.kernel.abi import C
-from modelcheck.engines.native.layout import WORD, StateLayout, layout_of, width
+from modelcheck.engines.native.layout import StateLayout, layout_of
 from modelcheck.engines.native.lower.bits import constant_value
 from modelcheck.engines.native.lower.context import Context, SearchSteps
 from modelcheck.engines.native.lower.mapping import abstract_of, map_function
@@ -60,22 +60,6 @@ def key_words(model: Model) -> int:
     return max((instance_words(action) for action in model.actions), default=0)
 
 
-def field_bytes(model: Model) -> int:
-    """Return the bytes that suffice for any word of a step's label: see `kernel/components.c`."""
-    bits = (2 * len(model.actions) + 1).bit_length()
-    for action in model.actions:
-        if action.fairness:
-            for position in action.fairness.per:
-                match action.binders[position].type:
-                    case Range(low, high) if low >= 0:  # a key holds the number, not its offset
-                        bits = max(bits, high.bit_length())
-                    case Int() | Range():
-                        bits = WORD
-                    case type_:
-                        bits = max(bits, width(type_))
-    return -(-min(bits, WORD) // 8)
-
-
 def lower_claims(
     model: Model,
     predicates: Sequence[Predicate],
@@ -88,7 +72,7 @@ def lower_claims(
 ) -> Program:
     """Lower a model to LLVM IR, with the predicates appended to its properties as invariants.
 
-    fair          make each step call `@fair`; see `kernel/components.c`
+    fair          make each step call `@fair`; see `kernel/edges.h`
     search_steps  the compiled steps of a search of the model, to call instead of new ones
 
     Raises Unsupported.

@@ -3,190 +3,230 @@
 A component is fair if it takes each weakly fair instance that is enabled in all its states, and
 each strongly fair one that is enabled in any.
 
-A *walk* is the kernel's depth-first search for components. This module allocates its arrays (the
-fields of the struct `c`), and repeats it as strong fairness requires.
+A *sweep* finds where claims are pending. A *walk* is the kernel's depth-first search for
+components. This module allocates their arrays, and repeats a walk as strong fairness requires.
 """
 
 from __future__ import annotations
 
 import ctypes
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, closing
-from functools import partial
 
 from modelcheck.engines.native.budget import OutOfMemory
-from modelcheck.engines.native.kernel.abi import C, KernelStatus
+from modelcheck.engines.native.kernel.abi import Struct, struct
 from modelcheck.engines.native.lower.claims import key_words
 from modelcheck.engines.native.lower.program import Program
 from modelcheck.engines.native.memory import Region
-from modelcheck.engines.native.passes.edges import KeptEdges
+from modelcheck.engines.native.passes.edges import EdgeBatch, KeptEdges
 from modelcheck.engines.native.passes.monitor import PassMonitor
-from modelcheck.engines.native.passes.passes import Bitmap, Pass
+from modelcheck.engines.native.passes.passes import Bitmap, Passes
 from modelcheck.engines.native.passes.predicates import PassCode
-from modelcheck.engines.native.search.prepare import shape_of
+from modelcheck.engines.native.search.explored import Explored
+from modelcheck.engines.native.search.levels import Levels, Range
 from modelcheck.engines.native.search.store import Store
-from modelcheck.engines.native.threads import ThreadPool, stoppable
 
 _FIRST_INSTANCES = 64
-_RECENT_WORDS = 1 << 12
 _MOST_UNVISITED = 1 << 27
 MOST_STATES = 1 << 30
 
-_LAST_LABEL = (1 << 32) - 1
-"""Labels of components count down from here; the numbers of states count up from 1."""
+_STAGE_STEPS = 1 << 17
+"""A sweep takes small levels together, until they have about this many steps."""
+
+_CREDIT = 1 / 16
+"""The share of its states that a thread may give up, beyond as many as it has completed."""
 
 
-def stepping_place(program: Program, edges: KeptEdges) -> Pass:
-    """Allocate the kernel's `Components` struct, with the buffers for expanding a state."""
-    place = Pass(shape_of(program), "Components")
-    place.c.allocate("takers", C.TOGETHER)
-    place.c.allocate("found", C.TOGETHER // 2)
-    place.c.allocate("misses", C.TOGETHER * C.MISS_WORDS)
-    entry_words = 1 + program.layout.words + -(-program.symmetry.members // 8)
-    place.c.recent_count = max(1, _RECENT_WORDS // entry_words)
-    place.c.allocate("recent", place.c.recent_count * entry_words)
-    place.c.allocate("names", C.TOGETHER * program.symmetry.members // 8 + 1)
-    place.c.allocate("step_label", 1 + key_words(program.model))
-    place.c.edges = edges.c.address
-    return place
+class _Walker:
+    """One thread's kernel struct `Components`, for sweeps and walks. Raises OutOfMemory."""
+
+    def __init__(self, program: Program, batch: EdgeBatch) -> None:
+        self.c = struct("Components", batch=batch.c.address)
+        self.batch = batch
+        self._key_words = key_words(program.model)
+        if members := program.symmetry.members:
+            self.c.allocate("loop_table", members**2 * (members + 1) // 8 + 1)
+            self.c.allocate("loops", members**2)
+        self._make_instances(_FIRST_INSTANCES)
+
+    def enlarge(self) -> None:
+        """Enlarge whatever is crowded. Raises OutOfMemory."""
+        self.batch.enlarge()
+        if self.c.crowded:
+            self._make_instances(2 * self.c.instance_capacity)
+
+    def _make_instances(self, capacity: int) -> None:
+        """Allocate an empty table and empty sets for the given number of fairness instances."""
+        self.c.allocate("table", 2 * capacity * (2 + self._key_words))
+        for name in ("strong", "enabled", "always", "sometimes", "taken"):
+            self.c.allocate(name, capacity // 64)
+        self.c.instance_capacity = capacity
+        self.c.instances = 0
+        self.c.crowded = False
+        self.c.at = 0
 
 
 class ComponentFinder:
     """Finds fair strongly connected components in a state store, one walk at a time.
 
-    Raises OutOfMemory.
+    Raises OutOfMemory. The methods also raise OutOfTime, after which it can only be closed. A
+    KeyboardInterrupt stops them and propagates.
 
     compiled  includes the kernel's `components`
-    edges     the edges that a sweep may keep for the walks
-    marks     a u32 for each state, which is the same within a component of the last walk
+    marks     a u32 for each state, which tells the fair components of the last walk apart
 
     Memory: 4 bytes per state, and up to 12 more during a walk, depending on the length of its path.
     Symmetry adds 4 bytes per state, and one per state and sort member. Time: each state is expanded
     once, and once more if its component has other states. That is cheap if its edges are kept.
     """
 
-    def __init__(self, compiled: PassCode, store: Store) -> None:
-        self.code = compiled.code
+    def __init__(self, compiled: PassCode, store: Store, monitor: PassMonitor) -> None:
         program = compiled.program
-        self.store = store
-        self.size = store.c.next
-        if self.size > MOST_STATES:
+        self._code = compiled.code
+        self._store = store
+        self._monitor = monitor
+        self._size = size = store.c.next
+        if size > MOST_STATES:
             raise OutOfMemory(f"liveness is decided on up to {MOST_STATES:,} states")
-        self._key_words = key_words(program.model)
-        self.edges = KeptEdges(store, program)
         self._memory = ExitStack()
-        self.marks = self._region(4 * self.size)
-        self._path = self._region(8 * self.size)
-        self._unvisited = self._region(4 * self.size)
-        self.c = c = stepping_place(program, self.edges).c
-        c.store = store.c.address
-        c.marks = self.marks.address
-        c.frames = self._path.address
-        c.stack = self._path.address + self._path.size
-        c.unvisited = self._unvisited.address
-        c.unvisited_capacity = min(self.size, _MOST_UNVISITED)
-        if members := program.symmetry.members:
-            c.tree = self._region(4 * self.size).address
-            c.in_tree = self._region(self.size // 8 + 8).address
-            c.to_root = self._region(members * self.size).address
-            c.allocate("loop_table", members**2 * (members + 1) // 8 + 1)
-            c.allocate("loops", members**2)
-        self._make_instances(_FIRST_INSTANCES)
+        self._edges = self._memory.enter_context(closing(KeptEdges(store, program)))
+        self._walkers = [
+            _Walker(
+                program, self._memory.enter_context(closing(EdgeBatch(store, program, self._edges)))
+            )
+            for _ in compiled.places
+        ]
+        members = program.symmetry.members
+        self.marks = self._region(4 * size, is_dense=True)
+        self._path = self._region(8 * size)
+        self._unvisited = self._region(4 * (size + 2 * len(self._walkers)))
+        self._tree = self._region(4 * size if members else 0)
+        self._set(
+            marks=self.marks.address, to_root=self._region(members * size, is_dense=True).address
+        )
 
-    def _region(self, size: int) -> Region:
-        self.store.reserve(size)
-        self._memory.callback(self.store.reserve, -size)
-        return self._memory.enter_context(closing(Region.of(size, reserved=True)))
+    def _region(self, size: int, *, is_dense: bool = False) -> Region:
+        """Allocate an array. One that `is_dense` is used all over, in random order."""
+        self._store.reserve(size)
+        self._memory.callback(self._store.reserve, -size)
+        region = self._memory.enter_context(closing(Region.of(size, reserved=True)))
+        if is_dense:
+            region.use_huge_pages()
+        return region
 
     def close(self) -> None:
         """Free the component search's arrays, and return their bytes to the store's budget."""
-        self.edges.close()
         self._memory.close()
 
-    def _make_instances(self, capacity: int) -> None:
-        """Allocate an empty table and empty sets for the given number of fairness instances."""
-        self.c.instance_capacity = capacity
-        self.c.instances = 0
-        self.c.crowded = False
-        self.c.at = 0
-        self.c.allocate("table", 2 * capacity * (2 + self._key_words))
-        for name in ("strong", "enabled", "always", "sometimes", "taken"):
-            self.c.allocate(name, capacity // 64)
+    def _set(self, **fields: int) -> None:
+        """Set fields of every thread's struct."""
+        for walker in self._walkers:
+            for field, value in fields.items():
+                setattr(walker.c, field, value)
+
+    def _divide_stacks(self, threads: int) -> None:
+        """Divide the stacks and the visit numbers equally among the first `threads` threads."""
+        span = self._size // threads
+        for number, walker in enumerate(self._walkers[:threads]):
+            c = walker.c
+            c.span = span
+            c.base = number * span
+            c.credit = int(_CREDIT * span)
+            c.frames = self._path.address + 8 * c.base
+            c.stack = c.frames + 8 * span
+            c.tree = self._tree.address + 4 * c.base
+            c.unvisited = self._unvisited.address + 4 * (c.base + 2 * number)
+            c.unvisited_capacity = min(span, _MOST_UNVISITED)
+
+    def _passes(self) -> closing[Passes]:
+        return closing(Passes(self._store, self._walkers, self._monitor, self._code))
+
+    def _enlarge(self) -> None:
+        for walker in self._walkers:
+            walker.enlarge()
+
+    # --- sweeping ---
+
+    def sweep(
+        self,
+        obligations: Sequence[Struct],
+        dirty: Bitmap,
+        roots: Bitmap,
+        explored: Explored,
+        beside: int,
+    ) -> None:
+        """Complete the sets of states in which the obligations are pending, and keep their edges.
+
+        dirty   the states in which some obligation is pending so far; it is emptied
+        roots   receives a state of every fair component in which an obligation is pending
+        beside  the bytes outside the store that also count against its budget
+        """
+        for walker in self._walkers:
+            walker.c.allocate("obligations", len(obligations))[:] = [o.address for o in obligations]
+        self._set(obligation_count=len(obligations), dirty=dirty.address, roots=roots.address)
+        self._divide_stacks(len(self._walkers))
+        degree = max(1, -(-explored.counts.generated // max(1, explored.counts.distinct)))
+        self._edges.open(degree, beside)
+        with self._passes() as passes:
+            # A worklist computes the least fixed point of this rule: a claim that is pending in a
+            # state is pending in each successor that does not satisfy its goal. A state is dirty
+            # until it has passed on all its claims. Pending bits are only ever set, so the loop
+            # ends, and the result does not depend on the order of the threads.
+            #
+            # Claims mostly spread from one level to the next. A thread that ran ahead would find
+            # nothing dirty, so all finish a stage before the next begins. A state that gets dirty
+            # below the horizon goes onto the stack of the thread, unless that is full.
+            while dirty:
+                for stage in _stages(explored.levels, _STAGE_STEPS // degree + 1):
+                    self._set(horizon=max(end for _, end in stage))
+                    passes.go("sweep", stage, enlarge=self._enlarge)
+        self._edges.trim()
 
     # --- walking ---
 
-    def components(
-        self, allowed: Bitmap, roots: Bitmap, must: Bitmap | None, monitor: PassMonitor
-    ) -> Bitmap:
+    def components(self, allowed: Bitmap, roots: Bitmap, must: Bitmap | None) -> Bitmap:
         """Return the states in the fair components of `allowed` that are reachable from `roots`.
 
         must  if given, a component must contain one of these states
-
-        Raises OutOfTime, OutOfMemory. A KeyboardInterrupt stops the walk and propagates.
         """
-        c = self.c
-        store = self.store
-        fair = Bitmap(store, self.size)
-        ctypes.memset(self.marks.address, 0, self.marks.size)
-        c.label = _LAST_LABEL
-        c.fair = fair.address
-        c.must = 0 if must is None else must.address
-        c.words = fair.words
-        c.depth = c.stacked = c.unvisited_count = 0  # the walk before may have been stopped
-        c.phase = C.VISIT
-        before: Bitmap | None = None
+        fair = Bitmap(self._store, self._size)
+        self._set(fair=fair.address, must=0 if must is None else must.address)
         # Each round is one level of the recursion of Emerson and Lei ("Modalities for model
         # checking", 1987). If a component never takes a strongly fair instance that it enables, a
         # fair run can stay only in those of its states that disable the instance. They go into
         # `left`, and may fall apart into smaller components. That instance is enabled in none of
         # these, so there is at most one more round than there are strongly fair instances.
-        while True:
-            left = Bitmap(store, self.size)
-            c.allowed = allowed.address
-            c.roots = roots.address
-            c.left = left.address
-            c.root_word = 0
-            c.order = 1
-            # Labels are not reused, since the marks of earlier rounds must stay valid. A round uses
-            # up to `MOST_STATES` labels and as many visit numbers, which must not meet.
-            if c.label < 2 * MOST_STATES:
-                raise OutOfMemory("there are too many components")
-            self._walk(monitor)
-            if before is not None:
-                before.close()
-            if not left:
-                left.close()
-                return fair
-            self.code.native.function("forget", 1)(c.address)
-            # The paths from the old roots may be cut now, so every state is a root.
-            allowed = roots = before = left
-
-    def _walk(self, monitor: PassMonitor) -> None:
-        """Run the kernel's walk to its end, enlarging the table of fairness instances as needed."""
-        c = self.c
-        store = self.store
-        monitor.total = store.inserted
-        tier_up = store.tier_up(self.code)
-
-        def stop() -> None:
-            store.c.stop = 1
-
-        def tick() -> None:
-            monitor.done = c.order
-            tier_up.tick()
-            if monitor.is_over():
-                stop()
-                pool.cancellation.cancel()
-            elif native is not self.code.native:
-                stop()  # called again, the walk goes on with the faster code
-
-        with closing(ThreadPool(1, stop, tick)) as pool:
+        with self._passes() as passes, ExitStack() as memory:
+            left = memory.enter_context(closing(Bitmap(self._store, self._size)))
+            within = memory.enter_context(closing(Bitmap(self._store, self._size)))
+            within.bits = allowed.bits
+            self._set(allowed=within.address, left=left.address)
             while True:
-                store.c.stop = 0
-                native = self.code.native
-                walk = stoppable(native.function("components", 1))
-                (status,) = pool.run([partial(walk, c.address)])
-                if status is KernelStatus.DONE:
-                    return
-                monitor.check()
-                if status is KernelStatus.NEED_CAPACITY:
-                    self._make_instances(2 * c.instance_capacity)
+                self._set(roots=roots.address)
+                self._walk(passes)
+                assert not roots.bits & within.bits, "the walk has completed every root"
+                if not left:
+                    return fair
+                # The fair components are found again, so that `marks` has their labels in the end.
+                within.bits = left.bits | fair.bits
+                left.bits = 0
+                # The paths from the old roots may be cut now, so every state is a root.
+                roots = within
+
+    def _walk(self, passes: Passes) -> None:
+        """Search with all threads, and then with one, which completes what they have given up."""
+        ctypes.memset(self.marks.address, 0, self.marks.size)
+        for threads in sorted({len(self._walkers), 1}, reverse=True):
+            self._divide_stacks(threads)
+            states = self._store.used()
+            passes.go("components", states, down=True, alone=threads == 1, enlarge=self._enlarge)
+
+
+def _stages(levels: Levels, least: int) -> Iterator[list[Range]]:
+    """Yield the arena ranges of consecutive levels, of at least `least` states except the last."""
+    first = 0
+    while levels.within(first) < levels.states:
+        end = bisect_left(range(len(levels)), levels.within(first) + least, key=levels.within)
+        yield levels.spanning(first, end)
+        first = end

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import ctypes
 from collections import deque
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
+from typing import Protocol
 
 from modelcheck.engines.native.budget import OutOfTime
-from modelcheck.engines.native.kernel.abi import C, KernelStatus, struct
+from modelcheck.engines.native.kernel.abi import C, KernelStatus, Struct, struct
 from modelcheck.engines.native.memory import Region
 from modelcheck.engines.native.passes.monitor import PassMonitor
 from modelcheck.engines.native.search.levels import Range, chunks, length
@@ -18,16 +19,24 @@ from modelcheck.engines.native.threads import ThreadPool, stoppable
 from modelcheck.engines.native.tier_up import TieredCode
 
 CHUNK = 1 << 14
-_FEW = 1 << 12
+_CHUNKS_OF_A_THREAD = 8
+"""A short pass is cut into smaller chunks, so that its threads end at about the same time."""
+_FEW = 1 << 11
 """A pass over at most this many states uses a single thread."""
 _WORD_BYTES = 8
 
 
-class Pass:
-    """One thread's buffers for a pass over the stored states: a kernel `Pass` or `Components`."""
+class Place(Protocol):
+    """One thread's data for a pass. `c` is the first argument of the kernel's function."""
 
-    def __init__(self, shape: KernelShape, kind: str = "Pass") -> None:
-        self.c = struct(kind)
+    c: Struct
+
+
+class Pass:
+    """One thread's buffers for a pass over the stored states: a kernel `Pass`."""
+
+    def __init__(self, shape: KernelShape) -> None:
+        self.c = struct("Pass")
         self.c.allocate("out", C.TOGETHER * shape.words + 1)
         self.c.allocate("buffer", shape.words + 1)
         self.hits, self.counts = shape.allocate_reports(self.c)
@@ -45,13 +54,14 @@ class Passes:
     def __init__(
         self,
         store: Store,
-        places: Sequence[Pass],
+        places: Sequence[Place],
         monitor: PassMonitor,
         code: TieredCode,
         *called: TieredCode,
     ) -> None:
         self.code = code
         self._tier_up = store.tier_up(code, *called)
+        self._can_resume = False
         self.store = store
         self.places = places
         self.monitor = monitor
@@ -65,45 +75,65 @@ class Passes:
         self.pool.close()
 
     def go(
-        self, name: str, ranges: Iterable[Range], *, down: bool = False, alone: bool = False
+        self,
+        name: str,
+        ranges: Sequence[Range],
+        *,
+        down: bool = False,
+        alone: bool = False,
+        enlarge: Callable[[], None] | None = None,
     ) -> None:
-        """Run the kernel function `name` over all states in `ranges`, in reverse order if `down`.
+        """Run the kernel function `name` over all states in `ranges`, from the end if `down`.
 
-        alone  use a single thread, with the first of `places`
+        alone    use a single thread, with the first of `places`
+        enlarge  enlarges whatever is full, while no thread runs. It is given for a function that
+                 can be resumed by another call with the same arguments
 
-        Raises OutOfTime.
+        Raises OutOfTime, and what `enlarge` raises.
         """
         self.monitor.check()
-        left = deque(chunks(ranges, CHUNK))
-        if down:
-            left.reverse()
         self.store.c.stop = 0
-        for place in self.places:
-            place.c.down = down
-        self.monitor.total = length(left)
+        self.monitor.total = total = length(ranges)
         self.monitor.done = 0
-        places = self.places[:1] if alone or self.monitor.total <= _FEW else self.places
+        self._can_resume = enlarge is not None
+        places = self.places[:1] if alone or total <= _FEW else self.places
+        size = CHUNK if len(places) == 1 else total // (_CHUNKS_OF_A_THREAD * len(places)) + 1
+        left = deque(chunks(ranges, min(size, CHUNK)))
+        take = left.pop if down else left.popleft
+        begun = dict[Place, Range]()
 
-        def work(place: Pass) -> int:
+        def work(place: Place) -> int:
             while True:
                 try:
-                    first, stop = left.popleft()
+                    first, stop = begun.pop(place, None) or take()
                 except IndexError:
                     return KernelStatus.DONE
-                if stoppable(self.code.native.function(name, 3))(place.c.address, first, stop):
+                function = stoppable(self.code.native.function(name, 3))
+                if function(place.c.address, first, stop) != KernelStatus.DONE:
+                    begun[place] = first, stop
+                    self._stop()
                     return KernelStatus.STOPPED
                 self.monitor.done += stop - first
 
-        if KernelStatus.STOPPED in self.pool.run([partial(work, place) for place in places]):
-            raise OutOfTime
-        self._tier_up.tick()
-        self.monitor.check()
+        while True:
+            self.pool.run([partial(work, place) for place in places])
+            self.store.c.stop = 0
+            self._tier_up.tick()
+            self.monitor.check()
+            if not begun:
+                return
+            if enlarge is None:
+                raise OutOfTime
+            enlarge()
 
     def _tick(self) -> None:
+        native = self.code.native
         self._tier_up.tick()
         if self.monitor.is_over():
             self._stop()
             self.pool.cancellation.cancel()
+        elif self._can_resume and native is not self.code.native:
+            self._stop()  # one call may do most of the work, and is resumed with the faster code
 
     def _stop(self) -> None:
         self.store.c.stop = 1

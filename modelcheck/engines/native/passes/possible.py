@@ -95,6 +95,7 @@ def _sweep(passes: Passes, *, down: bool) -> bool:
     """Add the states that have a successor in the set; return true if any were added."""
     for place in passes.places:
         place.c.changed = 0
+        place.c.down = down
     passes.go("spread_back", passes.store.used(), down=down)
     return any(place.c.changed for place in passes.places)
 
