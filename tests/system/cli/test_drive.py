@@ -187,8 +187,11 @@ def test_the_python_example(pytester: pytest.Pytester) -> None:
 def test_the_documentation_shows_the_example_as_it_is() -> None:
     page = (ROOT / "docs/how-to/test-your-code.md").read_text("utf-8")
     block = page.split("```python\n")[1].partition("```")[0]
-    source = (EXAMPLE / "test_jobs.py").read_text("utf-8")
-    assert [piece for piece in block.split("\n\n") if piece not in source] == []
+    rest = (EXAMPLE / "test_jobs.py").read_text("utf-8")
+    # The page leaves out some methods. The others must be in the order of the source.
+    for piece in block.split("\n\n"):
+        _, found, rest = rest.partition(piece)
+        assert found, piece
 
 
 def test_a_new_adapter_fails_until_it_is_filled_in(pytester: pytest.Pytester) -> None:
