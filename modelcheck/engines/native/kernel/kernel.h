@@ -92,12 +92,19 @@ static INLINE void zero(void *to, u64 words) {
   __builtin_memset(to, 0, 8 * words);
 }
 
+/* Most states have one or two words.  Until `words` is a constant, these save a library call. */
 static INLINE void copy(u64 *to, const u64 *from, u64 words) {
-  __builtin_memcpy(to, from, 8 * words);
+  if (words != 1 && words != 2) {
+    __builtin_memcpy(to, from, 8 * words);
+    return;
+  }
+  to[0] = from[0];
+  to[words - 1] = from[words - 1];
 }
 
 static INLINE bool equal(const u64 *a, const u64 *b, u64 words) {
-  return words == 1 ? *a == *b : __builtin_memcmp(a, b, 8 * words) == 0;
+  if (words != 1 && words != 2) return __builtin_memcmp(a, b, 8 * words) == 0;
+  return a[0] == b[0] && a[words - 1] == b[words - 1];
 }
 
 /* Maps a random word to 0 .. n - 1 without a division.  The mapping is monotonic. */

@@ -75,6 +75,7 @@ from modelcheck.engines.native.lower.parts import (
     word_of,
 )
 from modelcheck.engines.native.lower.renaming import (
+    FEW,
     byte_of,
     changed_entries,
     copy_of,
@@ -310,7 +311,11 @@ def _own_function(c: Context, name: str, symmetry: Symmetry, coverage: _Coverage
             _each_part(c, value, partial(mark, bit))
 
     for sort in symmetry.sorts:
-        f.loop(0, cardinality(sort), partial(gather, sort))
+        if cardinality(sort) <= FEW:
+            for member in range(cardinality(sort)):
+                gather(sort, member)
+        else:
+            f.loop(0, cardinality(sort), partial(gather, sort))
     for number, (offset, type_) in enumerate(coverage.single):
         mark(WORD - 1 - number, 0, read_value(c, "%s", offset, type_))
     f.ret()

@@ -10,7 +10,7 @@ copies of the variables of an `each` group. Sorted lists are sorted again.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from functools import partial
+from functools import partial, reduce
 
 from modelcheck.core.model.types import BOOL, Bag, Map, Option, Seq, Set, Sort, Type, Union
 from modelcheck.core.model.values import cardinality
@@ -59,6 +59,10 @@ from modelcheck.engines.native.lower.parts import (
 from modelcheck.engines.native.lower.scope import Value, Word
 from modelcheck.engines.native.lower.steps import copy_state
 from modelcheck.engines.native.lower.values import each_element, map_of
+
+FEW = 4
+"""Code for each of this many members is written without a loop. It is hardly longer, and several
+times as fast before it is optimised."""
 
 
 def rename_state_function(c: Context) -> None:
@@ -187,6 +191,11 @@ def rename(c: Context, value: Value) -> Value:
         case Map():
             first = entry_offset(type_, 0)
             return _rename_entries(c, type_, partial(entry_at, c, value), first, stride_of(type_))
+        case Set(Sort() as sort) if is_bit_set(type_) and cardinality(sort) <= FEW:
+            code = code_of(c, value)
+            present = (f.mask(f.lshr(code, i), 1) for i in range(cardinality(sort)))
+            moved = (f.shl(bit, _rename_rank(c, sort, i)) for i, bit in enumerate(present))
+            return from_code(c, type_, reduce(f.or_, moved))
         case Set(element) if is_bit_set(type_):
             bits = new_buffer(c, type_)
             each_rank(
@@ -232,11 +241,19 @@ def _rename_entries(
     c: Context, type_: Map, entry: Callable[[Operand], Value], first: int, stride: int
 ) -> Value:
     """Emit the renaming of a map or group whose entry i begins at bit `first + i * stride`."""
+
+    def renamed(index: Operand) -> tuple[Value, Operand]:
+        new = rename(c, entry(index))
+        return new, offset_of(c, first, stride, _rename_rank(c, type_.key, index))
+
+    if is_small(type_) and cardinality(type_.key) <= FEW:
+        entries = map(renamed, range(cardinality(type_.key)))
+        moved = (c.f.shl(code_of(c, new), at) for new, at in entries)
+        return from_code(c, type_, reduce(c.f.or_, moved))
     base = new_buffer(c, type_)
 
     def move(index: Operand) -> None:
-        new = rename(c, entry(index))
-        at = offset_of(c, first, stride, _rename_rank(c, type_.key, index))
+        new, at = renamed(index)
         if is_small(new.type):
             _or_into(c, base, type_, at, code_of(c, new), abs(stride))
         else:
