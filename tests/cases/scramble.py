@@ -30,6 +30,7 @@ _OPTIONAL_TYPE = re.compile(r"\w+ \| None")
 """The builder of syntax trees looks up the annotations of fields by their text."""
 
 _LLVM_MODULES = (
+    "engines.native.compiler",
     "engines.native.ir",
     "engines.native.jit",
     "engines.native.kernel.",

@@ -1,25 +1,31 @@
 """Compiles large LLVM modules in a subprocess, which can be killed and frees its memory on exit.
 
 The optimising compiler leaves about 15 MB behind in the process it runs in, as much as a search
-of 700,000 small states needs. Run as a program, this module is the subprocess: it reads LLVM IR
-from stdin and writes an object file to stdout.
+of 700,000 small states needs. The subprocess runs `compiler.py`.
 """
 
 from __future__ import annotations
 
 import contextlib
+import marshal
 import os
 import subprocess
 import sys
 import tempfile
-import time
 from collections.abc import Sequence
 from functools import cache, lru_cache
-from hashlib import sha256
-from threading import Thread
 
-from modelcheck.engines.native.budget import Budget, OutOfMemory, current_budget
-from modelcheck.engines.native.jit import BadIR, Native, cache_key, link, object_code
+from modelcheck.engines.native import compiler
+from modelcheck.engines.native.budget import OutOfMemory, current_budget
+from modelcheck.engines.native.jit import (
+    Native,
+    cache_key,
+    kernel_of,
+    link,
+    object_code,
+    require_room,
+)
+from modelcheck.engines.native.memory import resident_bytes
 from modelcheck.support.cache import cached
 from modelcheck.support.effort import charged_to, count_one
 from modelcheck.support.orphan_guard import OrphanGuard
@@ -28,11 +34,10 @@ _BETWEEN_LOOKS_SECONDS = 0.05
 
 _MANY_LINES = 5_000
 _MANY_UNOPTIMISED_LINES = 100_000
-"""Lines of IR that take about a second to compile, with and without optimisation. A subprocess
-needs half of that to start."""
+"""Lines of IR that take about a second to compile, with and without optimisation."""
 
-_OUT_OF_MEMORY = 3
-"""The exit code of a compiler process that has exceeded its memory budget."""
+_BYTES_AT_START = 80 << 20
+"""The memory of the subprocess before it compiles. Most of it is LLVM's code, which is shared."""
 
 _KEPT = 4
 
@@ -99,28 +104,24 @@ def object_code_in_subprocess(
 
     Raises NoCompiler, BadIR, OutOfMemory, and OutOfTime according to the current budget.
     """
+    require_room(text, level)
+    job = marshal.dumps((compiler.version(), text, kernel_of(parts), level))
     with contextlib.suppress(OSError, ValueError, MemoryError):
-        status, code = _run_compiler(text, str(level), str(memory), _digest(level, parts), *parts)
-        if status == _OUT_OF_MEMORY:
-            raise OutOfMemory("the compiler needs more memory")
+        status, code = _run_compiler(job, memory)
         if status == 0 and code:
             return code
     current_budget().check()  # it may have given up because the work has ended
     raise NoCompiler
 
 
-def _digest(level: int, parts: Sequence[str]) -> str:
-    return sha256(str(cache_key("", level, parts)).encode()).hexdigest()
-
-
-def _run_compiler(text: str, *arguments: str) -> tuple[int, bytes]:
-    """Run the compiler subprocess on `text`, and return its exit code and output."""
+def _run_compiler(job: bytes, memory: float) -> tuple[int, bytes]:
+    """Run the compiler subprocess, and return its exit code and output. Raises as its caller."""
     # Files, not pipes: a full pipe would block, and this thread has to watch the budget.
     with tempfile.TemporaryFile() as module, tempfile.TemporaryFile() as output:
-        module.write(text.encode())
+        module.write(job)
         module.seek(0)
         process = subprocess.Popen(
-            [sys.executable, "-P", "-m", __name__, *arguments],
+            [sys.executable, "-P", "-m", compiler.__name__],
             env=os.environ | {"PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path))},
             stdin=module,
             stdout=output,
@@ -134,6 +135,8 @@ def _run_compiler(text: str, *arguments: str) -> tuple[int, bytes]:
                 while process.poll() is None:
                     current_budget().check()
                     current_budget().count_subprocess(process.pid)
+                    if resident_bytes(process.pid) > _BYTES_AT_START + memory:
+                        raise OutOfMemory("the compiler needs more memory")
                     with contextlib.suppress(subprocess.TimeoutExpired):
                         process.wait(_BETWEEN_LOOKS_SECONDS)
             finally:
@@ -141,43 +144,3 @@ def _run_compiler(text: str, *arguments: str) -> tuple[int, bytes]:
                 process.wait()
         output.seek(0)
         return process.returncode, output.read()
-
-
-def _watch(budget: Budget) -> None:
-    """Exit this process when it exceeds its memory budget."""
-    try:
-        while True:
-            budget.check()
-            time.sleep(_BETWEEN_LOOKS_SECONDS)
-    except OutOfMemory:
-        os._exit(_OUT_OF_MEMORY)
-    finally:
-        os._exit(1)
-
-
-def main() -> int:
-    """Run the compiler subprocess: compile the IR on stdin, and write an object file to stdout.
-
-    The command-line arguments are the optimisation level, the memory limit in bytes, a digest of
-    the parent's compiler and kernel, and the kernel files to link in. Returns the exit code.
-    """
-    written_level, memory, digest, *parts = sys.argv[1:]
-    level = int(written_level)
-    object_code("define void @warm() { ret void }", level)  # load LLVM before measuring
-    budget = Budget(memory=float(memory))
-    text = sys.stdin.buffer.read().decode()
-    try:
-        if digest != _digest(level, parts):  # the installed version has changed
-            return 1
-        Thread(target=_watch, args=(budget,), daemon=True).start()
-        code = object_code(text, level, parts)
-    except BadIR:
-        return 1
-    except OutOfMemory:
-        return _OUT_OF_MEMORY
-    sys.stdout.buffer.write(code)
-    return 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())

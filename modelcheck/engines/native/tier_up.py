@@ -21,8 +21,9 @@ from typing import NamedTuple
 
 from modelcheck.engines.native.background_compile import compile_ir, optimise_ir
 from modelcheck.engines.native.budget import Budget, OutOfTime
+from modelcheck.engines.native.compiler import LIGHT
 from modelcheck.engines.native.ir import Module
-from modelcheck.engines.native.jit import LIGHT, Native, cache_key
+from modelcheck.engines.native.jit import Native, cache_key
 from modelcheck.engines.native.link import text_for_kernel, with_kernel
 from modelcheck.engines.native.lower import exported_steps
 from modelcheck.engines.native.lower.program import Program
@@ -46,9 +47,8 @@ _MOST_SMALL_LINES = 10_000
 wait until the last one is due, and then follow each other."""
 
 _PATIENCE_AFTER_LIGHT = 3
-"""The last tier gains little over the middle one, so small code must first run for this many times
-its cost. That does not apply to a middle tier from the cache, since such work is being repeated,
-nor under symmetry reduction, where the middle tier took up to half as long again as the last."""
+"""The last tier saves at most a third of the middle one's time, and the optimiser takes a core from
+the search. So small code must first run for this many times its cost."""
 
 _TRUSTED = 30
 """Early estimates are poor, so the remaining time counts as at most this times the time so far."""
@@ -102,7 +102,6 @@ class TieredCode:
         self._is_small = self._lines <= _MOST_SMALL_LINES
         self._job: _Job | None = None
         self._source: _Source | None = None
-        self._has_switched = False
         self._levels = list[int]()  # those that are still to come
         if write is not None and level == 0:
             self._levels = [LIGHT, FOR_LONG_SEARCHES]
@@ -133,7 +132,7 @@ class TieredCode:
         """
         if self.is_final or self.is_optimising:
             return False
-        if self._is_small and self._has_switched and not self.shape.symmetry:
+        if self._is_small and LIGHT not in self._levels:
             return self.spent >= _PATIENCE_AFTER_LIGHT * self.cost
         return self.spent + min(remaining, _TRUSTED * self.spent) / 2 >= self.cost
 
@@ -160,7 +159,6 @@ class TieredCode:
             return False
         self._use(job.result.result())
         del self._levels[0]
-        self._has_switched = True
         return True
 
     def _use(self, native: Native) -> None:

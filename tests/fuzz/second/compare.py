@@ -13,8 +13,8 @@ from modelcheck import SpecError
 from modelcheck.core.model.model import Check
 from modelcheck.core.results.outcome import Verdict
 from modelcheck.core.results.trace import Trace
+from modelcheck.engines.native.compiler import LIGHT
 from modelcheck.engines.native.engine import NativeRun
-from modelcheck.engines.native.jit import LIGHT
 from modelcheck.engines.native.lower.program import lower
 from modelcheck.engines.native.search import prepare
 from modelcheck.engines.native.tier_up import FOR_LONG_SEARCHES

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.engines.native import jit
+from modelcheck.engines.native import compiler, jit
 from modelcheck.language.loading import loader
 from modelcheck.language.parse import stored
 from modelcheck.support import cache
@@ -67,9 +67,9 @@ def test_old_entries_go(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.parametrize("part", [0, 1])
 def test_another_processor_has_other_keys(part: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    key, processor = jit.cache_key("", 0, ()), list(jit._processor())
+    key, processor = jit.cache_key("", 0, ()), list(compiler.processor())
     processor[part] = "other"
-    monkeypatch.setattr(jit, "_processor", lambda: processor)
+    monkeypatch.setattr(compiler, "processor", lambda: processor)
     assert jit.cache_key("", 0, ()) != key
 
 

@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+import marshal
+import math
 import os
 import signal
+import subprocess
+import sys
 import time
 from pathlib import Path
 
 import psutil
 import pytest
 
-from modelcheck.engines.native import background_compile
+from modelcheck.engines.native import background_compile, compiler
 from modelcheck.engines.native.background_compile import NoCompiler, compile_ir, optimise_ir
 
 ADD = "define i64 @add(i64 %a, i64 %b) {{\n  %c = add i64 %a, {}\n  ret i64 %c\n}}\n"
@@ -32,14 +36,14 @@ def test_what_is_compiled_apart_runs_here(monkeypatch: pytest.MonkeyPatch) -> No
 
 
 @pytest.mark.skipif(os.name == "nt", reason="a script as a program")
-@pytest.mark.parametrize("moment", ["OrphanGuard", "Budget.count_subprocess"])
+@pytest.mark.parametrize("moment", ["OrphanGuard", "resident_bytes"])
 def test_an_interruption_does_not_wait_for_the_compiler(
     moment: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, interruptible: None
 ) -> None:
-    compiler = tmp_path / "compiler"
-    compiler.write_text(f"#!/bin/sh\ntouch {tmp_path}/begun\nexec sleep 100\n", "utf-8")
-    compiler.chmod(0o755)
-    monkeypatch.setattr(background_compile.sys, "executable", str(compiler))
+    script = tmp_path / "compiler"
+    script.write_text(f"#!/bin/sh\ntouch {tmp_path}/begun\nexec sleep 100\n", "utf-8")
+    script.chmod(0o755)
+    monkeypatch.setattr(background_compile.sys, "executable", str(script))
 
     def interrupt(*_: object) -> None:
         while not (tmp_path / "begun").exists():
@@ -66,5 +70,13 @@ def test_only_code_that_is_waited_for_is_compiled_here_if_no_process_starts(
 
 @pytest.mark.slow
 def test_a_compiler_of_another_version_declines() -> None:
-    for digest, status in ((background_compile._digest(2, ()), 0), ("other", 1)):
-        assert background_compile._run_compiler(ADD.format("1"), "2", "inf", digest)[0] == status
+    for version, status in ((compiler.version(), 0), (("other",), 1)):
+        job = marshal.dumps((version, ADD.format("1"), [], 2))
+        assert background_compile._run_compiler(job, math.inf)[0] == status
+
+
+@pytest.mark.slow
+def test_the_compiler_starts_without_the_rest_of_the_engine() -> None:
+    script = f"import sys, {compiler.__name__}; print(*sys.modules)"
+    loaded = subprocess.check_output([sys.executable, "-c", script], text=True).split()
+    assert not {"attrs", "psutil", "modelcheck.engines.native.kernel.abi"} & set(loaded)

@@ -177,7 +177,7 @@ def test_both_tiers_of_large_code_are_due_at_the_cost_of_the_last(
 
 
 @pytest.mark.slow
-def test_the_last_tier_waits_for_long_or_repeated_work(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_last_tier_waits_for_long_work(monkeypatch: pytest.MonkeyPatch) -> None:
     model = check_of(FLIP).model
     first = prepare(model).program
     change_over_early(monkeypatch)
@@ -185,12 +185,11 @@ def test_the_last_tier_waits_for_long_or_repeated_work(monkeypatch: pytest.Monke
         pass
     repeated = prepare(model).program
     assert repeated.native is not repeated.first, "it begins with the middle tier"
-    first.spent = repeated.spent = first.cost
-    assert repeated.is_due() and not first.is_due(math.inf)
-    with mock.patch.object(first, "shape", symmetry=True):
-        assert first.is_due()
-    first.spent *= 3
-    assert first.is_due()
+    for code in (first, repeated):
+        code.spent = code.cost
+        assert not code.is_due(math.inf)
+        code.spent *= 3
+        assert code.is_due()
 
 
 def test_searches_that_share_code_add_up_their_times(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -9,7 +9,7 @@ import threading
 import pytest
 
 from modelcheck.engines.native import warm_up
-from modelcheck.engines.native.jit import BadIR
+from modelcheck.engines.native.compiler import BadIR
 
 
 @pytest.mark.filterwarnings("error")

@@ -27,6 +27,7 @@ import llvmlite.binding as llvm
 from modelcheck.checking.search import search
 from modelcheck.checking.simulation import run_simulation
 from modelcheck.engines.native import jit, memory
+from modelcheck.engines.native.compiler import _initialize
 from modelcheck.engines.native.kernel.abi import FOLDER
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.shape import Tuning
@@ -65,7 +66,7 @@ def region(size: int, **_: bool) -> Any:
 def compiler(source: Path, flags: list[str], scratch: Path) -> Any:
     """What stands in for `compile_ir`."""
     numbers = count()
-    jit._initialize()
+    _initialize()
     target = llvm.Target.from_default_triple()
     machine = target.create_target_machine(opt=0, reloc="pic", codemodel="small")
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.engines.native import jit
+from modelcheck.engines.native import compiler, jit
 from modelcheck.engines.native.kernel import abi, build
 
 ROOT = Path(__file__).resolve().parents[5]
@@ -72,7 +72,10 @@ def test_nothing_in_it_names_a_processor(part: str) -> None:
 
 
 def test_an_interrupted_compiler_leaves_no_module_to_the_garbage_collector() -> None:
-    with pytest.raises(KeyboardInterrupt), jit._linked("", ["search"], 0) as (module, _):
+    with (
+        pytest.raises(KeyboardInterrupt),
+        compiler.linked("", jit.kernel_of(["search"]), 0) as (module, _),
+    ):
         raise KeyboardInterrupt
     assert module.closed
 
@@ -80,5 +83,5 @@ def test_an_interrupted_compiler_leaves_no_module_to_the_garbage_collector() -> 
 def test_bitcode_of_another_source_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(jit, "CHECKSUM", "0")
     jit._bitcode.cache_clear()
-    with pytest.raises(jit.BadIR, match=r"kernel\.build"):
+    with pytest.raises(compiler.BadIR, match=r"kernel\.build"):
         jit.object_code("", 0, ["search"])

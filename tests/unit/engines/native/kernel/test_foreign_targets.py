@@ -68,7 +68,7 @@ def test_the_code_needs_only_known_symbols_of_the_system(
     def machine(level: int) -> llvm.TargetMachine:
         return target.create_target_machine(cpu=processor, opt=level, jit=True)
 
-    with patch.object(jit, "_machine", machine):
+    with patch("modelcheck.engines.native.compiler.target_machine", machine):
         for number, module in enumerate(modules):
             (tmp_path / f"{number}.o").write_bytes(jit.object_code(*module))
 

@@ -14,7 +14,7 @@ from attrs import evolve
 from modelcheck.core.model.model import Check, Invariant, Model, Refinement
 from modelcheck.core.model.terms import Compare, Name, Number
 from modelcheck.core.model.types import Range
-from modelcheck.engines.native import background_compile, jit
+from modelcheck.engines.native import background_compile, compiler
 from modelcheck.engines.native.histories import Marker, histories_of
 from modelcheck.engines.native.lower import fragments, program, steps, stored
 from modelcheck.engines.native.lower.claims import Predicate, lower_claims, lower_walks
@@ -210,9 +210,11 @@ def test_another_processor_compiles_the_cached_ir_again(
         "object_code",
         lambda text, *how: (compiled.append(text), object_code(text, *how))[1],
     )
-    name, features = jit._processor()
+    name, features = compiler.processor()
     for processor, expected in ((name, 1), (name, 1), ("generic", 2)):
-        monkeypatch.setattr(jit, "_processor", lambda processor=processor: (processor, features))
+        monkeypatch.setattr(
+            compiler, "processor", lambda processor=processor: (processor, features)
+        )
         background_compile.compile_ir.cache_clear()
         assert plain_search(check_of(TEXT.replace("s.x >= 2", "true"))).as_expected
         assert (lowerings, sum("@step" in each for each in compiled)) == (ALL, expected)

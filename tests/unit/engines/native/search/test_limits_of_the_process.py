@@ -163,7 +163,7 @@ sys.exit(main())
         ("builtins:SystemError", 24, 3, "out of memory"),
         ("builtins:SystemError", 1000, 70, "this is a bug"),
         ("builtins:AssertionError", 24, 70, "this is a bug"),
-        ("modelcheck.engines.native.jit:BadIR", 24, 70, "this is a bug"),
+        ("modelcheck.engines.native.compiler:BadIR", 24, 70, "this is a bug"),
         ("modelcheck.engines.proving.bounded:NotARun", 24, 70, "this is a bug"),
         ("modelcheck.engines.proving.solver_trace:Disagreement", 24, 70, "this is a bug"),
     ],
