@@ -62,6 +62,12 @@ _EXTRA_LINES = 1 << 16
 That saves rehashing, on which a search of a few million states would spend a tenth of its time.
 """
 
+_SMALL_DICTIONARY = 1 << 19
+"""With an ample budget, a dictionary of fewer values doubles. All threads wait while it grows."""
+
+_MOST_THREADS_TO_SPREAD = 2
+"""One thread rehashes the table in place about as fast as two fill it again from the arena."""
+
 _SPARE_SEGMENTS = 32
 """When the arena grows, one spare segment is added per this many existing segments."""
 
@@ -319,7 +325,8 @@ class Store:
         for c, words in self._dictionaries:
             if c.count < load * c.capacity:
                 continue
-            capacity = int(c.capacity * _GROWTH) + self.shape.block
+            doubles = c.capacity < _SMALL_DICTIONARY and self.budget >= _AMPLE_BYTES
+            capacity = int(c.capacity * (2 if doubles else _GROWTH)) + self.shape.block
             # The bytes for one value, and for its two 32-bit slots in the dictionary's hash table.
             bytes_per_value = 8 * (words + 1)
             if capacity >> NUMBER_BITS:
@@ -417,6 +424,8 @@ class Store:
             self._check((lines - self.lines) * _LINE_BYTES)
         old = self.lines
         in_place = lines * _LINE_BYTES <= self._table.size
+        # Long indices leave too few bits of the hash in a slot to find its new line.
+        has_long_indices = self.indexed and lines * _LINE_SLOTS >= self.shape.tuning.short
         # The table is only an index of the arena, so it can be destroyed and rebuilt without losing
         # a state. If the rebuild is interrupted, `sound` stays false: a lookup could then take a
         # visited state for a new one.
@@ -433,9 +442,8 @@ class Store:
                 self.sound = True
                 raise
             self._refill(pool, clear=0)
-        elif self.indexed and lines * _LINE_SLOTS >= self.shape.tuning.short:
+        elif has_long_indices or len(self.workers) > _MOST_THREADS_TO_SPREAD:
             self._set_lines(lines)
-            # Long indices leave too few bits of the hash in a slot to find its new line.
             self._refill(pool, clear=old)
         else:
             self._set_lines(lines)
