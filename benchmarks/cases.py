@@ -47,6 +47,7 @@ class Program:
 
     read     raises Failed, ValueError or LookupError if the output is not that of a good run
     build    commands that generate and compile; they are part of a first run only
+    before   commands that fill the cache before the first run, and are not timed
     needs    executables without which the program is left out
     is_ours  whether it runs modelcheck, and so is also run with the commit of `--against`
     """
@@ -57,6 +58,7 @@ class Program:
     build: tuple[Command, ...] = ()
     needs: tuple[str, ...] = ()
     is_ours: bool = False
+    before: tuple[Command, ...] = ()
 
 
 def _no_files(directory: Path) -> None:

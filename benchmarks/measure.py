@@ -79,6 +79,7 @@ def _add_round(series: Series, expected: Figures, inputs: Path, settings: Settin
     with tempfile.TemporaryDirectory(prefix="benchmark-") as scratch:
         directory = Path(shutil.copytree(inputs, scratch, symlinks=True, dirs_exist_ok=True))
         try:
+            _prepare(program.before, series.version, directory, settings.limit)
             for runs, build in wanted:
                 run = _run(program, build, series.version, directory, settings.limit)
                 _compare(run.figures, expected, must_report=program.is_ours)
@@ -87,20 +88,31 @@ def _add_round(series: Series, expected: Figures, inputs: Path, settings: Settin
             series.problem = str(failure)
 
 
-def _run(
-    program: Program, build: tuple[Command, ...], version: Version, directory: Path, limit: float
-) -> Run:
-    environment = os.environ | {
+def _environment(version: Version, directory: Path) -> dict[str, str]:
+    return os.environ | {
         "PYTHONPATH": os.pathsep.join([str(version.root), str(ROOT)]),
         "XDG_CACHE_HOME": str(directory / CACHE),
     }
-    shutil.rmtree(directory / WRITTEN, ignore_errors=True)
+
+
+def _prepare(
+    commands: tuple[Command, ...], version: Version, directory: Path, limit: float
+) -> list[processes.Finished]:
+    """Run commands that must succeed. Raises Failed."""
     steps = []
-    for command in build:
-        steps.append(processes.run(command, directory, environment, limit))
+    for command in commands:
+        steps.append(processes.run(command, directory, _environment(version, directory), limit))
         if steps[-1].code != 0:
             raise Failed(f"`{command[0]}` failed:\n{steps[-1].last_output}")
-    last = processes.run(program.command, directory, environment, limit)
+    return steps
+
+
+def _run(
+    program: Program, build: tuple[Command, ...], version: Version, directory: Path, limit: float
+) -> Run:
+    shutil.rmtree(directory / WRITTEN, ignore_errors=True)
+    steps = _prepare(build, version, directory, limit)
+    last = processes.run(program.command, directory, _environment(version, directory), limit)
     steps.append(last)
     written = sum(e.stat().st_size for e in (directory / WRITTEN).rglob("*") if e.is_file())
     try:

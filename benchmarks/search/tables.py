@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
+from pathlib import Path
 
 from attrs import asdict, evolve
 
@@ -13,6 +14,7 @@ from benchmarks.search.tools import (
     all_checks,
     check,
     failing_check,
+    has_promela,
     peers,
     pipeline_audit,
     reducing_spin,
@@ -24,6 +26,18 @@ from benchmarks.search.watch import EDITS
 
 INSTANCES = known()
 KEPT = MODELS.with_name("kept_messages")
+OTHER_MODEL = MODELS.with_name("first_runs") / "fills_the_cache.model"
+TIMED = (
+    "twophase-n9",
+    "paxos-a3b4v2",
+    "fenced-n3e3w2l3",
+    "kafka-p2r2e4t2l3",
+    "mutex-c7",
+    "filter-n5",
+    "chain-w15k3",
+    "window-l50000",
+    "replicated_log-e3n3",
+)
 STARTERS = sorted(
     each.stem for each in (ROOT / "modelcheck" / "frontends" / "starters").glob("*.model")
 )
@@ -50,6 +64,28 @@ def against_spin(name: str) -> Case:
     """Return the case of `against_peers` for an instance that is too large for the other tools."""
     case = against_peers(name)
     return evolve(case, programs=(case.programs[0], tuned_spin(INSTANCES[name])))
+
+
+def as_installed(name: str) -> Case:
+    """Return the case that compares our defaults with Spin, in three states of the cache."""
+    instance = INSTANCES[name]
+    ours = check(instance.path, instance.check)
+    # Like any earlier work, this leaves the kernel in the cache, but no code of this model.
+    earlier = all_checks(OTHER_MODEL).command
+    programs = (
+        evolve(ours, label="new model", before=(earlier,)),
+        evolve(ours, label="empty cache"),
+        evolve(ours, label="second run", before=(earlier, ours.command)),
+        *([tuned_spin(instance)] if has_promela(instance) else []),
+    )
+    return Case(name, programs, {"verdict": "holds", **asdict(instance.counts)})
+
+
+def with_threads(path: Path, name: str) -> Case:
+    """Return the case that searches every state with two threads and with one."""
+    one, two = (check(path, f"{name} --symmetry off -j {n}", f"`-j {n}`") for n in (1, 2))
+    programs = tuple(evolve(program, before=(one.command,)) for program in (two, one))
+    return Case(f"{path.stem}-{name}", programs, {"verdict": "holds"})
 
 
 def against_checkers(name: str) -> Case:
@@ -142,6 +178,20 @@ def resolving(name: str, *files: str) -> Case:
 
 
 TABLES = (
+    Table(
+        "spin",
+        ("distinct", "stored", "search s"),
+        (_quick(as_installed("twophase-n3")), *map(as_installed, TIMED)),
+    ),
+    Table(
+        "threads",
+        ("stored", "search s"),
+        (
+            _quick(with_threads(MODELS / "twophase.model", "n3")),
+            *(with_threads(INSTANCES[name].path, INSTANCES[name].check) for name in TIMED),
+            with_threads(MODELS / "stack.model", "b21"),
+        ),
+    ),
     Table(
         "comparison",
         ("distinct", "stored"),

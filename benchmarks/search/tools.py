@@ -24,7 +24,7 @@ _TLC_UNITS = {"ms": 0.001, "s": 1.0, "min": 60.0, "h": 3600.0, "d": 86400.0}
 
 def peers(instance: Instance) -> Iterator[Program]:
     """Yield each other tool that has a model of the instance. Each searches with one thread."""
-    if _promela_file(instance).exists():
+    if has_promela(instance):
         yield tuned_spin(instance)
     if _murphi_file(instance).exists():
         yield _rumur()
@@ -153,6 +153,11 @@ def read_check(output: Output) -> Figures:
 
 def _promela_file(instance: Instance) -> Path:
     return PEERS / "promela" / f"{instance.model}.pml"
+
+
+def has_promela(instance: Instance) -> bool:
+    """Return true if Spin has a model of the instance."""
+    return _promela_file(instance).exists()
 
 
 def tuned_spin(instance: Instance) -> Program:
