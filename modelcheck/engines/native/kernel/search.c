@@ -723,18 +723,6 @@ void first_initial(const Store *store, Initial *all, u64 index, u64 *out) {
 
 /* --- Growing the table --- */
 
-/* Zeroes table lines.  The job has one range, of lines instead of states.
-   Returns DONE or STOPPED. */
-u64 clear(Thread *t, Job *job) {
-  while (has_chunk(t, job)) {
-    if (must_stop(t)) return STOPPED;
-    u64 *first_line = t->store->table + LINE_SLOTS * (*job->starts + t->position);
-    zero(first_line, LINE_SLOTS * (t->end - t->position));
-    t->position = t->end;
-  }
-  return DONE;
-}
-
 /* Returns the first empty slot in or after this line. */
 static INLINE u64 *free_slot(const Store *store, u64 *line) {
   for (;; line = next_line(store, line)) {

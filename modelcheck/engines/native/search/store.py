@@ -32,7 +32,7 @@ from modelcheck.engines.native.memory import (
     allocate,
     state_words,
 )
-from modelcheck.engines.native.search.levels import Range, without
+from modelcheck.engines.native.search.levels import Range, chunks, without
 from modelcheck.engines.native.shape import KernelShape
 from modelcheck.engines.native.symmetry import Group
 from modelcheck.engines.native.threads import ThreadPool
@@ -65,8 +65,11 @@ That saves rehashing, on which a search of a few million states would spend a te
 _SMALL_DICTIONARY = 1 << 19
 """With an ample budget, a dictionary of fewer values doubles. All threads wait while it grows."""
 
-_MOST_THREADS_TO_SPREAD = 2
-"""One thread rehashes the table in place about as fast as two fill it again from the arena."""
+_MOST_THREADS_TO_SPREAD = 3
+"""Only one thread can rehash in place. Refilling from the arena is up to three times the work."""
+
+_LINES_CLEARED_AT_ONCE = 1 << 15
+"""One huge page, so that two threads seldom wait for the same one."""
 
 _SPARE_SEGMENTS = 32
 """When the arena grows, one spare segment is added per this many existing segments."""
@@ -129,6 +132,12 @@ def job_of(ranges: Sequence[Range], chunk: int) -> Struct:
     job.allocate("sums", len(sums) + 2)[:-2] = sums
     job.allocate("starts", len(ranges) + 2)[:-2] = [start for start, _ in ranges]
     return job
+
+
+def _run(pool: ThreadPool, calls: Sequence[Callable[[], int]]) -> None:
+    """Run calls that rebuild the hash table, one per thread. Raises RebuildStopped."""
+    if any(status is not KernelStatus.DONE for status in pool.run(calls)):
+        raise RebuildStopped
 
 
 class Store:
@@ -447,7 +456,7 @@ class Store:
             self._refill(pool, clear=old)
         else:
             self._set_lines(lines)
-            self._run(pool, "clear", [(old, lines)])  # all threads fetch the new pages
+            self._clear(pool, old, lines)  # all threads fetch the new pages
             # Here a slot alone determines its line, so rehashing need not read the arena.
             spread = self.program.native.function("spread", 2)
             (status,) = pool.run([partial(spread, self.workers[0].c.address, old)])
@@ -468,17 +477,25 @@ class Store:
     def _refill(self, pool: ThreadPool, clear: int) -> None:
         """Clear the first `clear` lines of the table, then insert every stored state."""
         if clear:
-            self._run(pool, "clear", [(0, clear)])
-        self._run(pool, "refill", self.used(), self.indexed)
-
-    def _run(self, pool: ThreadPool, name: str, ranges: Sequence[Range], *more: int) -> None:
-        """Run a kernel job on all threads, without disturbing the level they are expanding."""
-        function = self.program.native.function(name, 2 + len(more))
-        job = job_of(ranges, 1 << 14)
+            self._clear(pool, 0, clear)
+        refill = self.program.native.function("refill", 3)
+        # Structs of their own leave undisturbed the level that the threads are expanding.
+        job = job_of(self.used(), 1 << 14)
         threads = [struct("Thread", store=self.c.address) for _ in self.workers]
-        statuses = pool.run([partial(function, t.address, job.address, *more) for t in threads])
-        if any(status is not KernelStatus.DONE for status in statuses):
-            raise RebuildStopped
+        _run(pool, [partial(refill, t.address, job.address, self.indexed) for t in threads])
+
+    def _clear(self, pool: ThreadPool, first: int, end: int) -> None:
+        """Zero the table's lines in `range(first, end)` with all threads."""
+        left = iter(list(chunks([(first, end)], _LINES_CLEARED_AT_ONCE)))  # threads can share it
+
+        def clear() -> int:
+            for start, stop in left:
+                if self.c.stop:
+                    return KernelStatus.STOPPED
+                ctypes.memset(self.c.table + start * _LINE_BYTES, 0, (stop - start) * _LINE_BYTES)
+            return KernelStatus.DONE
+
+        _run(pool, [clear] * len(self.workers))
 
     # --- candidates, for a search on disk ---
 
