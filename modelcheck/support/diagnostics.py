@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager
-from difflib import get_close_matches
 from enum import Enum
 
 from attrs import Factory, evolve, field
@@ -140,6 +139,8 @@ class Collector:
 
 def near(name: str, candidates: Iterable[str]) -> list[str]:
     """At most four of the candidates that resemble `name`, nearest first."""
+    from difflib import get_close_matches  # slow to load
+
     by_lower: dict[str, str] = {}
     for candidate in candidates:
         by_lower.setdefault(candidate.lower(), candidate)

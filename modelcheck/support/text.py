@@ -25,7 +25,7 @@ WIDTH = 100
 # Cf holds the bidirectional overrides and the joiners; Zl and Zp break lines.
 _HIDDEN = frozenset({"Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"})
 _SIGNS = (" + ", " - ", " ++ ")  # a line does not end between a sign and its element
-_WORD = re.compile(r"(?:[“（]*[\u4e00-\u9fff]|[^\s\u4e00-\u9fff]+)[，。；：？！、”）]*\s*")
+_WORD = r"(?:[“（]*[\u4e00-\u9fff]|[^\s\u4e00-\u9fff]+)[，。；：？！、”）]*\s*"  # slow to compile
 
 
 def _shown(character: str) -> str:
@@ -140,7 +140,7 @@ def wrap_prose(text: str, width: int) -> list[str]:
     line stays whole.
     """
     lines = [""]
-    for word in _WORD.findall(text):
+    for word in re.findall(_WORD, text):
         if lines[-1] and cell_len((lines[-1] + word).rstrip()) > width:
             lines.append("")
         lines[-1] += word

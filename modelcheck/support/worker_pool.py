@@ -9,7 +9,6 @@ from __future__ import annotations
 import multiprocessing
 import os
 import signal
-import sys
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future, ProcessPoolExecutor
@@ -27,11 +26,6 @@ _is_working = False
 """In a worker process, true while it runs a task. `_working_lock` protects it."""
 
 _working_lock = threading.Lock()
-
-
-def can_fork() -> bool:
-    """Return true on Linux in a process without threads. A fork is not safe otherwise."""
-    return sys.platform == "linux" and threading.active_count() == 1
 
 
 class WorkerPool(Generic[S]):

@@ -19,7 +19,8 @@ from modelcheck.checking.audit_progress import AuditProgress, Monitor
 from modelcheck.engines.native.memory import address_space_is_limited
 from modelcheck.engines.native.process_count import process_count
 from modelcheck.support.deadline import Deadline
-from modelcheck.support.worker_pool import WorkerPool, can_fork
+from modelcheck.support.forking import can_fork
+from modelcheck.support.worker_pool import WorkerPool
 
 T = TypeVar("T")
 

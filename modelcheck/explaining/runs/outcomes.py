@@ -2,13 +2,15 @@
 
 Only `gist`, `explanation` and `edits` are filled in, on which no verdict depends. An outcome that
 has all that is wanted is returned as it is, so a front end may ask again at no cost.
+
+Most checks have no run to show, so the modules that explain one are loaded only when there is one.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import Any, TypeAlias, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar, cast
 
 from attrs import evolve
 
@@ -18,18 +20,13 @@ from modelcheck.core.results.expectations import should_hold
 from modelcheck.core.results.leading_run import preferred_run
 from modelcheck.core.results.neighbour import Neighbour
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult
-from modelcheck.core.results.runs.explained import Edits
 from modelcheck.core.results.runs.wanted import Wanted
 from modelcheck.core.results.selection import most_relevant, unexpected_violations
-from modelcheck.explaining.diagnose.baseline_search import SearchedBaselines
-from modelcheck.explaining.diagnose.deciding_step import (
-    changed_since_base,
-    edit_behind_failure,
-    has_edits,
-)
-from modelcheck.explaining.runs.guards import with_guard_values
-from modelcheck.explaining.runs.results import explain_result, with_gist
 from modelcheck.support.stopping import if_time_allows
+
+if TYPE_CHECKING:
+    from modelcheck.core.results.runs.explained import Edits
+    from modelcheck.explaining.diagnose.baseline_search import SearchedBaselines
 
 _Outcome = TypeVar("_Outcome", bound=Outcome)
 _Value = TypeVar("_Value")
@@ -39,13 +36,13 @@ _Explain: TypeAlias = Callable[[Check, PropertyResult], PropertyResult]
 def explain_runs(outcome: _Outcome, wanted: Wanted) -> _Outcome:
     """Return an outcome in which the `wanted` runs are explained. It may read Git."""
     searched: SearchedBaselines = []
-    explain = partial(explain_result, searched=searched)
-    outcome = _with_every(outcome, lambda check, result: with_gist(check.model, result))
+    explain = partial(_explained, searched=searched)
+    outcome = _with_every(outcome, _with_gist)
     unexpected = unexpected_violations(outcome)
     for violation in unexpected:
         # A violation that an edit is blamed for leads, and that decides even the result line.
         check = preferred_run(outcome, violation).outcome.check
-        if wanted >= Wanted.UNEXPECTED or (len(unexpected) > 1 and has_edits(check)):
+        if wanted >= Wanted.UNEXPECTED or (len(unexpected) > 1 and _has_edits(check)):
             outcome = _with_preferred(outcome, violation, explain)
     if wanted >= Wanted.LEADING:
         for violation in unexpected_violations(outcome)[:1]:
@@ -62,7 +59,7 @@ def explain_runs(outcome: _Outcome, wanted: Wanted) -> _Outcome:
 def explain_leading_run(outcome: _Outcome) -> _Outcome:
     """Explain the run that every view shows first, even if it is expected or a witness."""
     for result in most_relevant(outcome):
-        outcome = _with_preferred(outcome, result, explain_result)
+        outcome = _with_preferred(outcome, result, _explained)
     return outcome
 
 
@@ -76,6 +73,26 @@ def keeping_explanations(earlier: CheckResult, outcome: CheckResult) -> CheckRes
         return _with_explanation(cause.outcome, known.outcome[name])
 
     return _with_causes(outcome, of_cause)
+
+
+def _explained(
+    check: Check, result: PropertyResult, searched: SearchedBaselines | None = None
+) -> PropertyResult:
+    from modelcheck.explaining.runs.results import explain_result
+
+    return explain_result(check, result, searched=searched)
+
+
+def _with_gist(check: Check, result: PropertyResult) -> PropertyResult:
+    from modelcheck.explaining.runs.results import with_gist
+
+    return with_gist(check.model, result)
+
+
+def _has_edits(check: Check) -> bool:
+    from modelcheck.explaining.diagnose.deciding_step import has_edits
+
+    return has_edits(check)
 
 
 def _updated(value: _Value, **fields: Any) -> _Value:
@@ -143,6 +160,8 @@ def _with_preferred(outcome: _Outcome, result: PropertyResult, explain: _Explain
 
 
 def _for_a_page(check: Check, result: PropertyResult) -> PropertyResult:
+    from modelcheck.explaining.runs.guards import with_guard_values
+
     explanation = result.explanation
     if explanation is None or explanation.trace is None:
         return result
@@ -153,6 +172,9 @@ def _for_a_page(check: Check, result: PropertyResult) -> PropertyResult:
 
 
 def _edits(outcome: Outcome, searched: SearchedBaselines) -> Edits:
+    from modelcheck.core.results.runs.explained import Edits
+    from modelcheck.explaining.diagnose.deciding_step import changed_since_base, edit_behind_failure
+
     check = outcome.check
     changed = tuple(changed_since_base(check))
     runs = [preferred_run(outcome, result).result for result in unexpected_violations(outcome)]
@@ -199,5 +221,5 @@ def _with_other_instances(outcome: _Outcome, wanted: Wanted) -> _Outcome:
 def _with_violation(neighbour: Neighbour) -> Neighbour:
     if neighbour.outcome is None or neighbour.violation is None:
         return neighbour
-    violation = explain_result(neighbour.outcome.check, neighbour.violation)
+    violation = _explained(neighbour.outcome.check, neighbour.violation)
     return _updated(neighbour, violation=_attached(neighbour.violation, violation))

@@ -10,7 +10,6 @@ from typing import Any
 
 from modelcheck.core.results.outcome import Outcome, Verdict
 from modelcheck.core.results.reasons import NotWithinSteps, Reason, UndecidedReason
-from modelcheck.report.checks import json_output
 from modelcheck.report.checks.simulation import partial_verdict
 from modelcheck.report.reasons import reason_text
 from modelcheck.support.text import plural
@@ -45,6 +44,8 @@ def result_text(outcome: Outcome, bound: int, *, is_brief: bool = False) -> str:
 
 def record(outcome: Outcome, bound: int) -> dict[str, Any]:
     """Return the result of a bounded search as JSON data; see docs/reference/json.md."""
+    from modelcheck.report.checks import json_output  # slow to load
+
     entry = json_output.check(outcome)
     # A bounded search does not count states.
     entry |= {"verdict": _verdict_word(outcome, bound), "distinct": None, "depth": None}

@@ -11,7 +11,6 @@ from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.neighbour import Neighbour, NeighbourVerdict, OneMore
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.report.checks.words import clause
-from modelcheck.report.trace import violation
 
 
 def _with(neighbour: Neighbour) -> str:
@@ -49,6 +48,8 @@ def objection_paragraphs(outcome: Outcome, width: int) -> Iterator[str]:
     """Yield the run of the first neighbour that withholds the pass, and the ways to answer it."""
     for neighbour in _objections(outcome)[:1]:
         if neighbour.outcome is not None and neighbour.violation is not None:
+            from modelcheck.report.trace import violation  # slow to load
+
             yield violation.report(
                 neighbour.outcome, neighbour.violation, command=neighbour.command, width=width
             )

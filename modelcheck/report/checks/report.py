@@ -23,7 +23,6 @@ from modelcheck.report.checks.other_runs import (
 from modelcheck.report.checks.unfinished import estimate_lines, spread_lines
 from modelcheck.report.reports import Problem, Report, ReportOptions, assemble
 from modelcheck.report.status import INDENT, UNALIGNED, Columns
-from modelcheck.report.trace import violation
 from modelcheck.support.diagnostics import Diagnostic
 from modelcheck.support.text import wrap
 
@@ -234,6 +233,8 @@ def traces(
 
     full, only  as for `violation.report`
     """
+    from modelcheck.report.trace import violation  # slow to load
+
     for group in violation.by_trace(results):
         for result in group:
             yield violation.report(

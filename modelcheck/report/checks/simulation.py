@@ -21,7 +21,6 @@ from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, V
 from modelcheck.core.results.reasons import NoFormula, SolverGaveUp, UndecidedReason
 from modelcheck.core.results.sample import SimulationResult
 from modelcheck.core.results.selection import irrelevant_violations, relevant_results
-from modelcheck.report.checks import json_output
 from modelcheck.report.checks.summary import also
 from modelcheck.report.checks.words import expectation, few, finding, unmet
 from modelcheck.report.reasons import stopped_by
@@ -143,6 +142,8 @@ def origin(result: PropertyResult) -> list[str]:
 
 def record(sampled: SimulationResult) -> dict[str, Any]:
     """Return the result of a simulation as JSON data; see docs/reference/json.md."""
+    from modelcheck.report.checks import json_output  # slow to load
+
     outcome = sampled.outcome
     entry = json_output.check(outcome)
     verdict = "sampled"

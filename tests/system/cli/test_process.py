@@ -37,3 +37,47 @@ def test_the_objects_of_an_adapter_are_finalised(tmp_path: Path) -> None:
     before = f"import modelcheck.conformance\nlog = open({str(log)!r}, 'w')\nlog.write('a')"
     assert run_after(before, "--version").returncode == 0
     assert log.read_text("utf-8") == "a"
+
+
+_COUNTER = """\
+protocol Counter
+state
+  s
+    up: bool = false
+action flip
+  s.up := not s.up
+invariant Down
+  {claim}
+check only_one
+  expect holds
+"""
+_FOR_OTHER_COMMANDS = {
+    "multiprocessing",
+    "z3",
+    "modelcheck.auditing",
+    "modelcheck.conformance",
+    "modelcheck.engines.reference.engine",
+    "modelcheck.frontends.commands.parallel.pool",
+    "modelcheck.report.checks.json_output",
+}
+_FOR_FAILURES = {
+    "modelcheck.core.results.runs.explained",
+    "modelcheck.explaining.diagnose.deciding_step",
+    "modelcheck.explaining.runs.results",
+    "modelcheck.report.trace.table",
+}
+
+
+@pytest.mark.parametrize(
+    ("claim", "code", "needed"), [("s.up or not s.up", 0, set()), ("not s.up", 1, _FOR_FAILURES)]
+)
+def test_a_check_loads_only_what_it_needs(
+    tmp_path: Path, claim: str, code: int, needed: set[str]
+) -> None:
+    """Each of these modules brings several others, and imports are most of a short check."""
+    path = tmp_path / "counter.model"
+    path.write_text(_COUNTER.format(claim=claim), "utf-8")
+    before = "import atexit, sys\natexit.register(lambda: print(*sys.modules, file=sys.stderr))"
+    done = run_after(before, "check", str(path))
+    assert done.returncode == code, done.stdout
+    assert set(done.stderr.split()) & (_FOR_OTHER_COMMANDS | _FOR_FAILURES) == needed

@@ -107,9 +107,6 @@ def run(
     from attrs import evolve
 
     from modelcheck.engines.native.options import Hunting
-    from modelcheck.frontends.commands.check import Checking
-    from modelcheck.frontends.commands.loader import Loader
-    from modelcheck.language.loading.file import File
 
     search = evolve(options.search, cache=cache, hunt=Hunting() if hunt == "on" else None)
     options = evolve(options, search=search, vacuity=vacuity, grow=grow, base=base)
@@ -150,6 +147,11 @@ def run(
             from modelcheck.engines.native.warm_up import compiling_kernel
 
             meanwhile.enter_context(compiling_kernel())
+        # These take a while to load, so they come after the start of the compiler.
+        from modelcheck.frontends.commands.check import Checking
+        from modelcheck.frontends.commands.loader import Loader
+        from modelcheck.language.loading.file import File
+
         if start is None:
             files = Loader(out, cache=file_cache).to_check_or_cached(selected)
         else:

@@ -20,8 +20,8 @@ from modelcheck.frontends.commands.parallel.relay import MessageKind
 from modelcheck.frontends.commands.parallel.task import Task
 from modelcheck.frontends.commands.parallel.turns import Turns
 from modelcheck.frontends.commands.parallel.worker import Worker, Workload
+from modelcheck.support.forking import can_fork
 from modelcheck.support.lazy_attrs import define
-from modelcheck.support.worker_pool import can_fork
 
 _POLL_SECONDS = 0.05
 

@@ -16,7 +16,7 @@ from modelcheck.frontends.commands.parallel.relay import pass_on
 from modelcheck.frontends.commands.parallel.task import Task
 from modelcheck.frontends.commands.parallel.transfer import decode
 from modelcheck.frontends.commands.parallel.turns import Turns
-from modelcheck.support.worker_pool import can_fork
+from modelcheck.support.forking import can_fork
 
 if TYPE_CHECKING:
     from modelcheck.frontends.commands.parallel.pool import TaskPool
@@ -146,8 +146,11 @@ def _pool_for(
         return None
     from modelcheck.frontends.commands.parallel.pool import TaskPool  # slow to load
 
+    # These are loaded once, instead of in every worker.
+    import_module("modelcheck.explaining.runs.results")
+    import_module("modelcheck.report.trace.violation")
     if options.search.cache is None:  # cached verdicts need no compiler
-        import_module("modelcheck.engines.search.native")  # once, instead of in every worker
+        import_module("modelcheck.engines.search.native")
     return TaskPool(tasks, out, turns, size, memory)
 
 
