@@ -26,6 +26,9 @@ class _Frozen:
 
 def fields_of(owner: type, *, kw_only: bool) -> tuple[Any, ...]:
     """Return the `attrs.Attribute` of each field that a class inherits or declares."""
+    # Ctrl-C may have interrupted `give_fields` after it has deleted the declarations.
+    if isinstance(given := vars(owner).get("__attrs_attrs__"), tuple):
+        return given
     found: dict[str, Any] = {}
 
     def add(name: str, annotation: object, default: object, like: Any, *, inherited: bool) -> None:
@@ -63,13 +66,13 @@ def fields_of(owner: type, *, kw_only: bool) -> tuple[Any, ...]:
 
 def give_fields(owner: Any, fields: tuple[Any, ...], *, frozen: bool) -> None:
     """Replace the declarations of a class by `fields` and an `__init__`. None has a converter."""
+    owner.__attrs_attrs__ = fields
     for field in fields:
         if not field.inherited and field.name in vars(owner):
             delattr(owner, field.name)
     if frozen:
         owner.__setattr__ = _Frozen.__setattr__
         owner.__delattr__ = _Frozen.__delattr__
-    owner.__attrs_attrs__ = fields
     owner.__init__ = _init(owner, fields)
 
 

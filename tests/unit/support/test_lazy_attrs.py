@@ -7,11 +7,12 @@ import subprocess
 import sys
 from itertools import product
 from typing import ClassVar
+from unittest.mock import Mock
 
 import attrs
 import pytest
 
-from modelcheck.support import lazy_attrs
+from modelcheck.support import lazy_attrs, plain_classes
 
 
 def samples(frozen):
@@ -85,6 +86,18 @@ def test_objects_get_the_same_values():
     for frozen in ours[:2]:
         with pytest.raises(attrs.exceptions.FrozenInstanceError):
             frozen.first = 2
+
+
+def test_a_class_keeps_its_defaults_if_its_making_is_interrupted(monkeypatch):
+    @lazy_attrs.frozen
+    class Point:
+        x: int = 1
+
+    with monkeypatch.context() as patch:
+        patch.setattr(plain_classes, "_init", Mock(side_effect=KeyboardInterrupt))
+        with pytest.raises(KeyboardInterrupt):
+            Point()
+    assert Point().x == 1
 
 
 _DESCRIBE_CLASSES = """
