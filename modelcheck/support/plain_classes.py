@@ -79,7 +79,8 @@ def give_fields(owner: Any, fields: tuple[Any, ...], *, frozen: bool) -> None:
 def _init(owner: Any, fields: tuple[Any, ...]) -> Any:
     names: dict[str, Any] = {"__name__": owner.__module__, "NOTHING": NOTHING}
     is_frozen = owner.__setattr__ is _Frozen.__setattr__
-    positional, keywords = ["self"], []
+    positional = ["self"]
+    keywords: list[str] = []
     body = ["_values = self.__dict__"] if is_frozen else []
     for field in fields:
         parameter = value = field.alias
