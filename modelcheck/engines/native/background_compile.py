@@ -30,7 +30,7 @@ from modelcheck.support.cache import cached
 from modelcheck.support.effort import charged_to, count_one
 from modelcheck.support.orphan_guard import OrphanGuard
 
-_BETWEEN_LOOKS_SECONDS = 0.05
+_BETWEEN_LOOKS_SECONDS = 0.02
 
 _MANY_LINES = 5_000
 _MANY_UNOPTIMISED_LINES = 100_000

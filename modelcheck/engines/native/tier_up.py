@@ -1,10 +1,10 @@
 """Tier-up: code that runs for long is replaced by optimised code, and nothing waits for that.
 
-Searches, passes, traces and random runs all begin with unoptimised code, and have one rule. The
-optimiser starts in the background once the time for which the code has run, plus half of the
-estimated remaining time, is as long as optimising will take. The caller switches between two calls
-of the kernel: all state is in memory that both versions share. If the work ends first, the compiler
-is killed. Code that was ready in time stays in the cache for the next run.
+Searches, passes, traces and random runs all begin with unoptimised code, and have one rule,
+`TieredCode.is_due`. The optimiser starts in the background once the time for which the code has
+run, with the estimated remaining time, justifies what optimising will take. The caller switches
+between two calls of the kernel: all state is in memory that both versions share. If the work ends
+first, the compiler is killed. Code that was ready in time stays in the cache for the next run.
 
 All code passes through a middle tier, with the same IR as the last but only a few of its passes.
 """
@@ -45,6 +45,10 @@ _LIGHT_SHARE = 0.3
 _MOST_SMALL_LINES = 10_000
 """For more lines, a middle tier that comes too late wastes seconds. So both tiers of larger code
 wait until the last one is due, and then follow each other."""
+
+_WORK_FOR_LIGHT = 2
+"""The middle tier saves about half of small code's time. So it pays only if the whole work is this
+many times its cost; otherwise it takes a core from the search, and comes too late."""
 
 _PATIENCE_AFTER_LIGHT = 3
 """The last tier saves at most a third of the middle one's time, and the optimiser takes a core from
@@ -116,7 +120,7 @@ class TieredCode:
 
     @property
     def cost(self) -> float:
-        """The processor seconds of work that justify the next optimisation."""
+        """The estimated processor seconds of the next optimisation; for large code, of the last."""
         full = _KERNEL_SECONDS + self._lines / _LINES_PER_SECOND
         return full * _LIGHT_SHARE if self._is_small and LIGHT in self._levels else full
 
@@ -128,13 +132,17 @@ class TieredCode:
     def is_due(self, remaining: float = 0.0) -> bool:
         """Return true if the optimiser should start, with `remaining` seconds of work expected.
 
-        At a cost of 2 s, it is due after 2 s without an estimate, or after 0.5 s if 3 s remain.
+        Large code at a cost of 2 s is due after 2 s without an estimate, or after 0.5 s if 3 s
+        remain.
         """
         if self.is_final or self.is_optimising:
             return False
-        if self._is_small and LIGHT not in self._levels:
-            return self.spent >= _PATIENCE_AFTER_LIGHT * self.cost
-        return self.spent + min(remaining, _TRUSTED * self.spent) / 2 >= self.cost
+        remaining = min(remaining, _TRUSTED * self.spent)
+        if not self._is_small:
+            return self.spent + remaining / 2 >= self.cost
+        if LIGHT in self._levels:
+            return self.spent + remaining >= _WORK_FOR_LIGHT * self.cost
+        return self.spent >= _PATIENCE_AFTER_LIGHT * self.cost
 
     def advance(self, memory: int, remaining: float = 0.0) -> bool:
         """Start the optimiser if it is due, or take its code; return true if `native` has changed.

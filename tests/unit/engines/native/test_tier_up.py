@@ -135,13 +135,25 @@ def test_nothing_waits_for_the_optimiser(monkeypatch: pytest.MonkeyPatch) -> Non
 
 
 @pytest.mark.parametrize(
-    ("spent", "remaining", "is_due"),
-    [(9, 0, False), (10, 0, True), (1, 17, False), (1, 18, True), (0.5, math.inf, False)],
+    ("most_lines", "spent", "remaining", "is_due"),
+    [
+        (10, 9, 0, False),
+        (10, 10, 0, True),
+        (10, 1, 17, False),
+        (10, 1, 18, True),
+        (10, 0.5, math.inf, False),
+        (10_000, 19, 0, False),
+        (10_000, 20, 0, True),
+        (10_000, 1, 18, False),
+        (10_000, 1, 19, True),
+        (10_000, 0.5, math.inf, False),
+    ],
 )
-def test_the_optimiser_is_due_when_it_takes_no_longer_than_the_work(
-    spent: float, remaining: float, is_due: bool, monkeypatch: pytest.MonkeyPatch
+def test_the_optimiser_is_due_when_the_work_justifies_it(
+    most_lines: int, spent: float, remaining: float, is_due: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(TieredCode, "cost", 10)
+    monkeypatch.setattr(tier_up, "_MOST_SMALL_LINES", most_lines)
     code = prepare(check_of(FLIP).model).program
     code.spent = spent
     assert code.is_due(remaining) == is_due
@@ -167,7 +179,7 @@ def test_both_tiers_of_large_code_are_due_at_the_cost_of_the_last(
     small = prepare(model).program
     monkeypatch.setattr(tier_up, "_MOST_SMALL_LINES", 10)
     large = prepare(model).program
-    small.spent = large.spent = small.cost
+    small.spent = large.spent = 2 * small.cost
     assert small.is_due() and not large.is_due()
     monkeypatch.setattr(tier_up, "optimise_ir", mock.Mock(return_value=large.first))
     large.spent = large.cost
