@@ -249,12 +249,14 @@ TABLES = (
     ),
     Table(
         "liveness",
-        ("search s", "liveness s"),
+        ("stored", "search s", "liveness s"),
         (
             _quick(alone("exactly_once/alternating_bit", "correct")),
-            alone("fenced_fair", "three"),
-            alone("exactly_once/alternating_bit", "larger"),
-            alone("exactly_once/lineage_chain", "larger"),
+            alone("fenced_fair", "three", "--symmetry off"),
+            alone("fenced_fair", "large", ""),
+            alone("exactly_once/alternating_bit", "larger", "-D MESSAGES=12"),
+            alone("exactly_once/lineage_chain", "larger", "--faults crash=12"),
+            alone("detect/termination_ring", "larger", "-D LAST=8"),
         ),
     ),
     Table(

@@ -503,8 +503,8 @@ static INLINE void visit(Components *c, struct frame *frame) {
   u32 least = LABELS; /* the least mark of a visited successor, minus 1 */
   bool loops = false;
   bool meets = false;
-  for (u64 i = 0; i < edges.count; i++) { /* without branches, which would be mispredicted */
-    u32 successor = edges.successors[i];
+  for (u64 i = edges.count; i > 0; i--) { /* without branches, which would be mispredicted */
+    u32 successor = edges.successors[i - 1];
     loops |= successor == frame->state;
     /* The set is in the processor's cache, and marks are not.  A self-loop changes nothing here. */
     successor = has(c->allowed, successor) ? successor : frame->state;
@@ -517,6 +517,7 @@ static INLINE void visit(Components *c, struct frame *frame) {
   }
   for (u64 i = first; i < end; i++) {
     __builtin_prefetch(list_of(c->batch->kept, c->unvisited[i]));
+    __builtin_prefetch(list_of(c->batch->kept, c->unvisited[i]) + 10); /* its usual end */
   }
   c->unvisited_count = end;
   frame->unvisited = end - first;
@@ -571,8 +572,7 @@ static INLINE void advance(Components *c) {
 
 /* A pass that searches from the roots in a range, and adds states to `fair` and `left`.  It may
    also return NEED_CAPACITY, and can be resumed.  A thread without credit starts no more searches.
-
-   Most steps lead to higher indices.  So from the last root down, most successors are complete. */
+   Roots and successors are visited in the order of their discovery, which is that of memory. */
 u64 components(Components *c, u64 first, u64 end) {
   while (!c->crowded && !c->batch->crowded) {
     if (LOAD(&c->store->stop, RELAXED)) return STOPPED;
@@ -584,11 +584,11 @@ u64 components(Components *c, u64 first, u64 end) {
       advance(c);
     } else {
       ASSERT(c->stacked == 0 && c->unvisited_count == 0);
-      do {
-        if (first == end || c->credit < 0) return DONE;
-        end--;
-      } while (!has(c->roots, end) || !has(c->allowed, end));
-      enter(c, end);
+      while (first < end && !(has(c->roots, first) && has(c->allowed, first))) {
+        first++;
+      }
+      if (first == end || c->credit < 0) return DONE;
+      enter(c, first++);
     }
   }
   return NEED_CAPACITY;

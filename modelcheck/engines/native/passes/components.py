@@ -86,6 +86,7 @@ class ComponentFinder:
         self._code = compiled.code
         self._store = store
         self._monitor = monitor
+        self._has_walked = False
         self._size = size = store.c.next
         if size > MOST_STATES:
             raise OutOfMemory(f"liveness is decided on up to {MOST_STATES:,} states")
@@ -216,11 +217,12 @@ class ComponentFinder:
 
     def _walk(self, passes: Passes) -> None:
         """Search with all threads, and then with one, which completes what they have given up."""
-        ctypes.memset(self.marks.address, 0, self.marks.size)
+        if self._has_walked:  # new pages are zero, and are better fetched by all threads
+            ctypes.memset(self.marks.address, 0, self.marks.size)
+        self._has_walked = True
         for threads in sorted({len(self._walkers), 1}, reverse=True):
             self._divide_stacks(threads)
-            states = self._store.used()
-            passes.go("components", states, down=True, alone=threads == 1, enlarge=self._enlarge)
+            passes.go("components", self._store.used(), alone=threads == 1, enlarge=self._enlarge)
 
 
 def _stages(levels: Levels, least: int) -> Iterator[list[Range]]:
