@@ -39,7 +39,6 @@ def pages() -> dict[str, str]:
     return {
         "reference/commands.md": _commands(),
         "reference/diagnostics.md": _diagnostics(),
-        "reference/operations.md": _operations(),
         "reference/stages.md": _stages(),
         "counterexamples/gallery.md": gallery_page(gallery()),
     }
@@ -99,21 +98,6 @@ def _diagnostics() -> str:
     about += "An id with a link has a page that says more than the message. "
     about += "`modelcheck explain ID` prints the same page in a terminal."
     return "\n\n".join(["# Diagnostics", about, _table(("id", "meaning"), *rows)])
-
-
-def _operations() -> str:
-    """What `modelcheck explain` says about each module that the page of modules introduces."""
-    guide = (ROOT / "docs" / "reference" / "modules.md").read_text("utf-8")
-    parts = ["# Library operations"]
-    parts.append(
-        "The parameters, operations, lemmas and assumptions of each "
-        "[library module](../docs/reference/modules.md)."
-    )
-    for name in dict.fromkeys(re.findall(r"`([A-Z]\w+)\(", guide)):
-        # The paths of the examples are those of the machine that builds the site.
-        text = re.sub(r"(?m)^Examples:\n(?: .*\n?)+\n?", "", module_page(name))
-        parts += [f"## {name}", f"```text\n{text}\n```"]
-    return "\n\n".join(parts)
 
 
 def _stages() -> str:

@@ -18,8 +18,7 @@ nav:
   - Start here: []
   - More guides: []
   - Reference:
-      - The language:
-          - Library operations: reference/operations.md
+      - The language: []
       - Commands and results:
           - Commands: reference/commands.md
           - Diagnostics: reference/diagnostics.md

@@ -77,12 +77,6 @@ def test_the_reference_has_every_option_and_diagnostic(site: Path) -> None:
         assert page.exists() == (explanations.page(id) is not None)
 
 
-def test_the_reference_has_the_operations_of_the_modules(site: Path) -> None:
-    text = (site / "reference" / "operations.html").read_text("utf-8")
-    assert '<h2 id="sql">' in text and "select_for_key_share" in text
-    assert str(ROOT) not in text
-
-
 def test_llms_txt_is_the_skill(site: Path) -> None:
     printed = run("explain", "skill").both
     assert printed.startswith("---\nname: modelcheck\n")
