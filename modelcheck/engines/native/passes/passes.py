@@ -105,7 +105,7 @@ class Passes:
         def work(place: Place) -> int:
             while True:
                 try:
-                    first, stop = begun.pop(place, None) or take()
+                    first, stop = begun.pop(place) if place in begun else take()
                 except IndexError:
                     return KernelStatus.DONE
                 function = stoppable(self.code.native.function(name, 3))
