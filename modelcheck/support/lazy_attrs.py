@@ -14,15 +14,13 @@ from typing import TYPE_CHECKING, Any
 
 import attrs
 
-from modelcheck.support.plain_classes import fields_of, give_fields
-
 __all__ = ["define", "frozen"]
 
 _LOCK = RLock()
 
 
 class _Missing:
-    """A placeholder for a generated method; the first access generates them all."""
+    """A placeholder for a method that attrs generates; the first access generates them all."""
 
     def __init__(self, owner: type[Any], name: str, options: dict[str, Any]) -> None:
         self.owner = owner
@@ -43,19 +41,12 @@ class _Missing:
 
 
 def _generate(owner: Any, options: dict[str, Any]) -> None:
-    """Make the class, with the help of attrs only if it needs more than `plain_classes.py` has."""
-    fields = fields_of(owner, kw_only=options.get("kw_only", False))
-    is_plain = options.keys() <= {"frozen", "eq", "kw_only"} and not issubclass(owner, Exception)
-    if not is_plain or any(field.converter for field in fields):
-        attrs.define(owner, slots=False, auto_detect=False, repr=False, **options)
+    """Let attrs make the class. Compiling `__eq__` and `__hash__` would take half of that time."""
+    is_plain = options.get("eq", True) and not options.get("cache_hash")
+    own = {**options, "eq": False} if is_plain else options
+    attrs.define(owner, slots=False, auto_detect=False, repr=False, **own)
+    if not is_plain:
         return
-    give_fields(owner, fields, frozen=options.get("frozen", False))
-    if options.get("eq", True):
-        _give_equality(owner, frozen=options.get("frozen", False))
-
-
-def _give_equality(owner: Any, *, frozen: bool) -> None:
-    """Add `__eq__` and `__hash__`, as closures that need no compiling."""
     fields = [field for field in attrs.fields(owner) if field.eq]
     compared = attrgetter("__class__", *(field.name for field in fields))
     # The name and not the class, whose hash would depend on its address.
@@ -66,7 +57,7 @@ def _give_equality(owner: Any, *, frozen: bool) -> None:
 
     owner.__eq__ = equals
     owner.__ne__ = object.__ne__
-    owner.__hash__ = (lambda self: hash(hashed(self))) if frozen else None
+    owner.__hash__ = (lambda self: hash(hashed(self))) if options.get("frozen") else None
 
 
 @recursive_repr()

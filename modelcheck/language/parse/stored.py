@@ -94,8 +94,10 @@ def parser_digest() -> str:
     """
     here = Path(__file__).parent
     paths = [*sorted(here.rglob("*.py")), here / "grammar.lark"]
-    support = here.parents[1] / "support"
-    paths += [support / name for name in ("source.py", "lazy_attrs.py", "plain_classes.py")]
+    paths += [
+        here.parents[1] / "support" / "source.py",
+        here.parents[1] / "support" / "lazy_attrs.py",
+    ]
     lark = find_spec("lark")  # its first file has its version
     paths += [Path(lark.origin)] if lark and lark.origin else []
     return sys.version + sha256(b"".join(path.read_bytes() for path in paths)).hexdigest()
