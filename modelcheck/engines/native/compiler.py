@@ -1,4 +1,4 @@
-"""Compiles LLVM IR text to an object file with llvmlite.
+"""All calls of llvmlite: compiles LLVM IR text to object files, and loads them.
 
 Run as a program, this module is the subprocess of `background_compile`. A search waits for that to
 start, so it imports nothing from this package.
@@ -14,10 +14,12 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeAlias
 
 import llvmlite
 import llvmlite.binding as llvm
+
+Engine: TypeAlias = llvm.ExecutionEngine
 
 LIGHT = 1
 """The level that gives small code most of the speed of level 2, in a third of the time."""
@@ -127,6 +129,15 @@ def _light_passes() -> Any:
     passes.add_simplify_cfg_pass()
     passes.add_global_dead_code_eliminate_pass()
     return passes
+
+
+def loaded(codes: Sequence[bytes]) -> Engine:
+    """Load object files into this process, and resolve their references to each other."""
+    engine = llvm.create_mcjit_compiler(llvm.parse_assembly(""), target_machine(0))
+    for code in codes:
+        engine.add_object_file(llvm.ObjectFileRef.from_data(code))
+    engine.finalize_object()
+    return engine
 
 
 def main() -> None:

@@ -8,7 +8,6 @@ from collections.abc import Callable, Sequence
 from functools import cache
 from typing import TypeAlias
 
-import llvmlite.binding as llvm
 from attrs import field
 
 from modelcheck.engines.native import compiler
@@ -34,7 +33,7 @@ _COPIES_OF_AN_OBJECT_FILE = 4
 class Native:
     """Loaded machine code, which stays valid for as long as this object lives."""
 
-    _engine: llvm.ExecutionEngine = field(repr=False)
+    _engine: compiler.Engine = field(repr=False)
     _functions: dict[str, NativeFunction] = field(factory=dict, repr=False)
     _addresses: dict[str, int] = field(factory=dict, repr=False)
 
@@ -100,9 +99,6 @@ def object_code(text: str, level: int, parts: Sequence[str] = ()) -> bytes:
 def link(*codes: bytes) -> Native:
     """Load object files into this process, to call their functions. Raises OutOfMemory."""
     require_address_space(_LINKER_BYTES + _COPIES_OF_AN_OBJECT_FILE * sum(map(len, codes)))
-    engine = llvm.create_mcjit_compiler(llvm.parse_assembly(""), compiler.target_machine(0))
-    for code in codes:
-        engine.add_object_file(llvm.ObjectFileRef.from_data(code))
-    engine.finalize_object()
+    engine = compiler.loaded(codes)
     _give_back()
     return Native(engine)
