@@ -26,7 +26,7 @@ _FEW = 1 << 11
 _WORD_BYTES = 8
 
 
-class Place(Protocol):
+class ThreadData(Protocol):
     """One thread's data for a pass. `c` is the first argument of the kernel's function."""
 
     c: Struct
@@ -54,7 +54,7 @@ class Passes:
     def __init__(
         self,
         store: Store,
-        places: Sequence[Place],
+        places: Sequence[ThreadData],
         monitor: PassMonitor,
         code: TieredCode,
         *called: TieredCode,
@@ -100,9 +100,9 @@ class Passes:
         size = CHUNK if len(places) == 1 else total // (_CHUNKS_OF_A_THREAD * len(places)) + 1
         left = deque(chunks(ranges, min(size, CHUNK)))
         take = left.pop if down else left.popleft
-        begun = dict[Place, Range]()
+        begun = dict[ThreadData, Range]()
 
-        def work(place: Place) -> int:
+        def work(place: ThreadData) -> int:
             while True:
                 try:
                     first, stop = begun.pop(place) if place in begun else take()
