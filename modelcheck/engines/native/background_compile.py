@@ -23,9 +23,9 @@ from modelcheck.engines.native.jit import (
     kernel_of,
     link,
     object_code,
-    require_room,
+    room_to_compile,
 )
-from modelcheck.engines.native.memory import resident_bytes
+from modelcheck.engines.native.memory import address_space_limit, resident_bytes
 from modelcheck.support.cache import cached
 from modelcheck.support.effort import charged_to, count_one
 from modelcheck.support.orphan_guard import OrphanGuard
@@ -38,6 +38,9 @@ _MANY_UNOPTIMISED_LINES = 100_000
 
 _BYTES_AT_START = 80 << 20
 """The memory of the subprocess before it compiles. Most of it is LLVM's code, which is shared."""
+
+_ADDRESSES_AT_START = 180 << 20
+"""The address space of the subprocess before it compiles."""
 
 _KEPT = 4
 
@@ -104,7 +107,10 @@ def object_code_in_subprocess(
 
     Raises NoCompiler, BadIR, OutOfMemory, and OutOfTime according to the current budget.
     """
-    require_room(text, level)
+    # The subprocess inherits the limit, but not the addresses that a search has taken here.
+    limit = address_space_limit()
+    if limit is not None and limit < _ADDRESSES_AT_START + room_to_compile(text, level):
+        raise OutOfMemory("the limit on the address space is too low")
     job = marshal.dumps((compiler.version(), text, kernel_of(parts), level))
     with contextlib.suppress(OSError, ValueError, MemoryError):
         status, code = _run_compiler(job, memory)

@@ -87,7 +87,7 @@ def is_in_memory(folder: Path) -> bool:
 
 def address_space_is_limited() -> bool:
     """Return true if the process has a limit on its address space (`ulimit -v`)."""
-    return _address_space_limit() is not None
+    return address_space_limit() is not None
 
 
 def address_space_is_nearly_full() -> bool:
@@ -110,7 +110,8 @@ def share_one_heap() -> None:
             ctypes.CDLL(None).mallopt(_M_ARENA_MAX, 1)
 
 
-def _address_space_limit() -> int | None:
+def address_space_limit() -> int | None:
+    """Return the bytes that `ulimit -v` allows each process; None without a limit."""
     if resource is None:
         return None
     soft, _ = resource.getrlimit(resource.RLIMIT_AS)
@@ -118,7 +119,7 @@ def _address_space_limit() -> int | None:
 
 
 def _left_in_address_space() -> int | None:
-    limit = _address_space_limit()
+    limit = address_space_limit()
     return None if limit is None else limit - psutil.Process().memory_info().vms
 
 

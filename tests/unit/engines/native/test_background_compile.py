@@ -14,8 +14,9 @@ from pathlib import Path
 import psutil
 import pytest
 
-from modelcheck.engines.native import background_compile, compiler
+from modelcheck.engines.native import background_compile, compiler, memory
 from modelcheck.engines.native.background_compile import NoCompiler, compile_ir, optimise_ir
+from modelcheck.engines.native.budget import OutOfMemory
 
 ADD = "define i64 @add(i64 %a, i64 %b) {{\n  %c = add i64 %a, {}\n  ret i64 %c\n}}\n"
 
@@ -80,3 +81,21 @@ def test_the_compiler_starts_without_the_rest_of_the_engine() -> None:
     script = f"import sys, {compiler.__name__}; print(*sys.modules)"
     loaded = subprocess.check_output([sys.executable, "-c", script], text=True).split()
     assert not {"attrs", "psutil", "modelcheck.engines.native.kernel.abi"} & set(loaded)
+
+
+@pytest.mark.slow
+def test_the_compiler_is_stopped_at_its_limit_of_memory() -> None:
+    text = "".join(ADD.format(n).replace("@add", f"@add{n}") for n in range(5000))
+    with pytest.raises(OutOfMemory):
+        background_compile.object_code_in_subprocess(text, 2, 1 << 20)
+
+
+@pytest.mark.slow
+def test_the_compiler_has_an_address_space_of_its_own(monkeypatch: pytest.MonkeyPatch) -> None:
+    text = ADD.format("%b")
+    monkeypatch.setattr(memory, "_left_in_address_space", lambda: 0)  # a search has filled ours
+    monkeypatch.setattr(background_compile, "address_space_limit", lambda: 1 << 30)
+    assert background_compile.object_code_in_subprocess(text, 2, math.inf)
+    monkeypatch.setattr(background_compile, "address_space_limit", lambda: 100 << 20)
+    with pytest.raises(OutOfMemory):
+        background_compile.object_code_in_subprocess(text, 2, math.inf)
