@@ -63,7 +63,7 @@ That saves rehashing, on which a search of a few million states would spend a te
 """
 
 _SMALL_DICTIONARY = 1 << 19
-"""With an ample budget, a dictionary of fewer values doubles. All threads wait while it grows."""
+"""With ample memory left, a dictionary of fewer values doubles. All threads wait while it grows."""
 
 _MOST_THREADS_TO_SPREAD = 3
 """Only one thread can rehash in place. Refilling from the arena is up to three times the work."""
@@ -334,7 +334,7 @@ class Store:
         for c, words in self._dictionaries:
             if c.count < load * c.capacity:
                 continue
-            doubles = c.capacity < _SMALL_DICTIONARY and self.budget >= _AMPLE_BYTES
+            doubles = c.capacity < _SMALL_DICTIONARY and self.budget - self.bytes >= _AMPLE_BYTES
             capacity = int(c.capacity * (2 if doubles else _GROWTH)) + self.shape.block
             # The bytes for one value, and for its two 32-bit slots in the dictionary's hash table.
             bytes_per_value = 8 * (words + 1)

@@ -87,6 +87,19 @@ def test_dictionaries_count_for_the_limit_of_memory() -> None:
 
 
 @pytest.mark.slow
+def test_a_dictionary_doubles_only_while_memory_is_ample() -> None:
+    limits = Limits(states=30_000, memory=2 << 30)
+    store = NativeRun(loader.load(MODELS / "mutex.model")["c8"], SearchOptions(limits=limits)).store
+    store.evict()
+    dictionary, words = max(store._dictionaries, key=lambda pair: pair[0].capacity)
+    before = dictionary.count = dictionary.capacity
+    too_few_to_double = 8 * (words + 1) * (2 * before + store.shape.block) - 1
+    store.reserve(store.budget - store.bytes - too_few_to_double)
+    store._grow_dictionaries()
+    assert before < dictionary.capacity < 2 * before + store.shape.block
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("keys", [255, 256, 257])
 def test_the_widest_states_that_are_compressed(keys: int) -> None:
     text = f"protocol P\nstate\n  s\n    m: map 1..{keys} to set of 1..64 = {{}}\n"
