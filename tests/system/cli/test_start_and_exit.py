@@ -9,6 +9,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.forking import run_forking
+
 pytestmark = pytest.mark.slow
 
 
@@ -81,3 +83,15 @@ def test_a_check_loads_only_what_it_needs(
     done = run_after(before, "check", str(path))
     assert done.returncode == code, done.stdout
     assert set(done.stderr.split()) & (_FOR_OTHER_COMMANDS | _FOR_FAILURES) == needed
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="workers are forked only on Linux")
+def test_workers_inherit_what_their_reports_need(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    text = _COUNTER.format(claim="not s.up") + "check another\n  expect holds\n"
+    (tmp_path / "counter.model").write_text(text, "utf-8")
+    before = "os.register_at_fork(before=lambda: print(*sys.modules, file=sys.stderr))"
+    ran = run_forking("check", "counter.model", "-j2", "--format", "json", before=before)
+    assert {*_FOR_FAILURES, "modelcheck.report.checks.json_output"} <= set(ran.err.split())

@@ -149,6 +149,8 @@ def _pool_for(
     # These are loaded once, instead of in every worker.
     import_module("modelcheck.explaining.runs.results")
     import_module("modelcheck.report.trace.violation")
+    if out.report_options.data:
+        import_module("modelcheck.report.checks.json_output")
     if options.search.cache is None:  # cached verdicts need no compiler
         import_module("modelcheck.engines.search.native")
     return TaskPool(tasks, out, turns, size, memory)
