@@ -71,7 +71,7 @@ def measure(case: Case, settings: Settings) -> list[Series]:
 
 
 def _add_round(series: Series, expected: Figures, inputs: Path, settings: Settings) -> None:
-    """Run the program in a new directory, with an empty cache, and once more in the same one."""
+    """Run the program in a new directory, where only `before` fills the cache, and then again."""
     program = series.program
     wanted = [(series.first, program.build)]
     if settings.repeats:
