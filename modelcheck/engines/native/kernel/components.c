@@ -141,8 +141,7 @@ static INLINE u32 *stack_top(const Components *c) {
 
 static INLINE u32 pop_unvisited(Components *c) {
   ASSERT(c->unvisited_count > 0);
-  c->unvisited_count--;
-  return c->unvisited[c->unvisited_count];
+  return c->unvisited[--c->unvisited_count];
 }
 
 /* --- Instances --- */
@@ -457,7 +456,7 @@ static INLINE bool is_foreign(const Components *c, u32 mark) {
 
 /* Marks all states that the thread owns as unvisited. */
 static NOINLINE void give_up(Components *c) {
-  c->credit -= c->depth + c->stacked;
+  c->credit -= c->depth + c->stacked + c->unvisited_count;
   for (; c->depth; c->depth--) {
     set_mark(c, top(c)->state, 0);
   }
@@ -493,7 +492,8 @@ static INLINE void enter(Components *c, u32 state) {
 }
 
 /* Expands the last state on the path, and pushes its unvisited successors.  If the stack is full,
-   only one is pushed, and the others are found by expanding the state again. */
+   only one is pushed, and the others are found by expanding the state again.  That can take
+   quadratic time, so a thread that has only a share of the stack gives up instead. */
 static INLINE void visit(Components *c, struct frame *frame) {
   struct edges edges = edges_of(c->batch, frame->state);
   if (c->batch->crowded) return;
@@ -524,7 +524,7 @@ static INLINE void visit(Components *c, struct frame *frame) {
   frame->seeks = end == limit;
   frame->fair = edges.has_fair;
   frame->loops = loops;
-  if (meets) {
+  if (meets || (frame->seeks && c->span < c->store->next)) {
     give_up(c);
   } else {
     lower_to(c, least + 1);

@@ -201,28 +201,32 @@ class ComponentFinder:
         with self._passes() as passes, ExitStack() as memory:
             left = memory.enter_context(closing(Bitmap(self._store, self._size)))
             within = memory.enter_context(closing(Bitmap(self._store, self._size)))
-            within.bits = allowed.bits
-            self._set(allowed=within.address, left=left.address)
-            while True:
-                self._set(roots=roots.address)
-                self._walk(passes)
-                assert not roots.bits & within.bits, "the walk has completed every root"
-                if not left:
-                    return fair
-                # The fair components are found again, so that `marks` has their labels in the end.
-                within.bits = left.bits | fair.bits
+            self._set(left=left.address)
+            self._walk(passes, within, allowed.bits, roots)
+            earlier = 0
+            while states := left.bits:
+                earlier = fair.bits
                 left.bits = 0
                 # The paths from the old roots may be cut now, so every state is a root.
-                roots = within
+                self._walk(passes, within, states, within)
+            if earlier:  # each walk clears `marks`, which must label all fair components in the end
+                self._walk(passes, within, fair.bits, within)
+        return fair
 
-    def _walk(self, passes: Passes) -> None:
-        """Search with all threads, and then with one, which completes what they have given up."""
+    def _walk(self, passes: Passes, within: Bitmap, states: int, roots: Bitmap) -> None:
+        """Search with all threads, and then with one, which completes what they have given up.
+
+        within  is set to the allowed `states`, and loses those that are completed
+        """
+        within.bits = states
+        self._set(allowed=within.address, roots=roots.address)
         if self._has_walked:  # new pages are zero, and are better fetched by all threads
             ctypes.memset(self.marks.address, 0, self.marks.size)
         self._has_walked = True
         for threads in sorted({len(self._walkers), 1}, reverse=True):
             self._divide_stacks(threads)
             passes.go("components", self._store.used(), alone=threads == 1, enlarge=self._enlarge)
+        assert not roots.bits & within.bits, "the walk has completed every root"
 
 
 def _stages(levels: Levels, least: int) -> Iterator[list[Range]]:
