@@ -97,7 +97,7 @@ def against_checkers(name: str) -> Case:
 def against_partial_order(protocol: str, parameter: str, size: int) -> Case:
     """Return the case in which Spin and we each use our reductions, and so store other states."""
     source = PEERS / "partial_order" / protocol
-    ours = check(source.with_suffix(".model"), f"-D {parameter}={size} -j 1")
+    ours = check(source.with_suffix(".model"), f"-D {parameter}={size}")
     theirs = reducing_spin(source.with_suffix(".pml"), f"-DN={size}")
     return Case(f"{protocol}-{size}", (ours, theirs), {"verdict": "holds"})
 
@@ -181,7 +181,15 @@ TABLES = (
     Table(
         "spin",
         ("distinct", "stored", "search s"),
-        (_quick(as_installed("twophase-n3")), *map(as_installed, TIMED)),
+        (
+            _quick(as_installed("twophase-n3")),
+            _quick(against_partial_order("ring", "N", 3)),
+            *map(as_installed, TIMED),
+            against_partial_order("ring", "N", 11),
+            against_partial_order("ring", "N", 13),
+            against_partial_order("stages", "N", 7),
+            against_partial_order("commit", "Participant", 7),
+        ),
     ),
     Table(
         "threads",
@@ -197,17 +205,10 @@ TABLES = (
         ("distinct", "stored"),
         (
             _quick(against_checkers("twophase-n3")),
-            _quick(against_partial_order("ring", "N", 3)),
             against_checkers("twophase-n8"),
             against_checkers("fenced-n3e3w1l3"),
             against_checkers("kafka-p2r2e3t2l3"),
             against_checkers("paxos-a3b3v2"),
-            against_spin("paxos-a3b4v2"),
-            against_spin("mutex-c7"),
-            against_partial_order("ring", "N", 11),
-            against_partial_order("ring", "N", 13),
-            against_partial_order("stages", "N", 7),
-            against_partial_order("commit", "Participant", 7),
         ),
     ),
     Table(
