@@ -13,6 +13,9 @@ from modelcheck.core.model.types import Int, Type
 from modelcheck.core.model.values import cardinality
 from modelcheck.support.lazy_attrs import frozen
 
+MOST_SHOWN = 10**15
+"""An argument of a wide type has more values than Python or a reader of JSON can write out."""
+
 
 @frozen
 class InstanceCount:
@@ -53,4 +56,4 @@ def checks_liveness(model: Model) -> bool:
 
 def shown(count: int) -> str:
     """Format a count with thousands separators, or as "more than 10^15" if it is huge."""
-    return f"{count:,}" if count < 10**15 else "more than 10^15"
+    return f"{count:,}" if count < MOST_SHOWN else "more than 10^15"

@@ -11,7 +11,7 @@ from typing import Any
 from attrs import asdict
 
 from modelcheck.core.analysis.antecedent import lines_of
-from modelcheck.core.analysis.fairness_instances import checks_liveness, promises
+from modelcheck.core.analysis.fairness_instances import MOST_SHOWN, checks_liveness, promises
 from modelcheck.core.model.model import Check, Model
 from modelcheck.core.model.values import show
 from modelcheck.core.results.check_result import (
@@ -197,7 +197,7 @@ def _fairness_instances(model: Model) -> int | None:
     """Return the number of fairness instances; None if no liveness property is checked."""
     if not checks_liveness(model):
         return None
-    return sum(fair_action.count for fair_action in promises(model))
+    return min(MOST_SHOWN, sum(fair_action.count for fair_action in promises(model)))
 
 
 def _property_result(check: Check, result: PropertyResult) -> dict[str, Any]:

@@ -66,6 +66,18 @@ def test_it_is_said_with_the_check(tmp_path, engine):
     assert json.loads(out)["files"][0]["checks"][0]["stats"]["fairness_instances"] == 1_200
 
 
+def test_a_count_of_thousands_of_digits_fits_into_the_json_report(tmp_path):
+    path = tmp_path / "wide.model"
+    path.write_text(
+        "protocol Wide\nstate\n  s\n    pad: map 0..599 to 0..1000000000 = 0\n"
+        "fair action work(seen in {s.pad})\n  s.pad[0] := 1 - seen[0]\n"
+        "liveness Set\n  eventually s.pad[0] == 1\ncheck c\n  expect holds\n",
+        "utf-8",
+    )
+    out = run("check", str(path), "--stats", "--engine", "reference", "--format", "json").both
+    assert json.loads(out)["files"][0]["checks"][0]["stats"]["fairness_instances"] == 10**15
+
+
 @pytest.mark.parametrize(
     ("file", "check", "judged"),
     [(corpus.TWO_PHASE, "correct", True), ("benchmarks/search/models/twophase", "n2", False)],
