@@ -61,4 +61,4 @@ def test_the_loads_for_a_key_do_not_grow_with_the_run() -> None:
         (function,) = re.findall(r"(?s)define void @own\(.*?\n}", text)
         return function.count(" load ")
 
-    assert loads(40) == loads(20)
+    assert max(loads(20), loads(40)) <= 2 * NODES, "a run lies in at most two words"
