@@ -7,14 +7,12 @@ This patches the package. Use it only in a process that does nothing else, and w
 
 from __future__ import annotations
 
-import time
-
-from modelcheck.support.deadline import Deadline
+from modelcheck.support.deadline import Deadline, processor_time
 
 
 def install() -> None:
     """Replace the clock of every deadline."""
-    Deadline.__init__.__kwdefaults__ = {"clock": time.process_time}
+    Deadline.__init__.__kwdefaults__ = {"clock": processor_time}
 
 
 if __name__ == "__main__":
@@ -23,5 +21,5 @@ if __name__ == "__main__":
     from modelcheck.frontends.cli import main
     from modelcheck.frontends.commands.interruption import interruption
 
-    interruption._clock = time.process_time
+    interruption._clock = processor_time
     main()

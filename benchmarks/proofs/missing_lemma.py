@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import json
 import sys
-import time
 from multiprocessing import get_context
 from pathlib import Path
 from typing import NamedTuple
@@ -18,11 +17,12 @@ from typing import NamedTuple
 import modelcheck.engines.proving.prove  # noqa: F401  (once, before the forks)
 from benchmarks.proofs import cpu_clock, hints
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.explaining.runs.proofs import explain_proof
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from modelcheck.report.proofs.text import findings
+from modelcheck.support.deadline import processor_time
 from modelcheck.support.source import Source
 
 LIMIT_SECONDS = 60
@@ -43,7 +43,7 @@ class _TableIsReady(Exception):
 
 def measure(path: Path, lemma: str) -> Measurement:
     """Run the first proof of the file that uses the lemma, without it, up to the table."""
-    started = time.process_time()
+    started = processor_time()
 
     def stop(result: ProofResult) -> None:
         raise _TableIsReady(result)
@@ -59,7 +59,7 @@ def measure(path: Path, lemma: str) -> Measurement:
     findings(explain_proof(result))
     answers = [query.answer for line in result.steps for query in line.queries]
     return Measurement(
-        time.process_time() - started,
+        processor_time() - started,
         result.verdict is ProofVerdict.PROVED,
         len(answers) - answers.count("proved"),
         answers.count("unknown"),
@@ -69,7 +69,7 @@ def measure(path: Path, lemma: str) -> Measurement:
 def main(paths: list[str]) -> None:
     """Print the figures of each file."""
     cpu_clock.install()
-    start_up = time.process_time()
+    start_up = processor_time()
     for path in map(Path, paths):
         lemmas = hints.lemmas(path.read_text("utf-8"))
         with get_context("fork").Pool(1, maxtasksperchild=1) as pool:

@@ -10,14 +10,14 @@ from __future__ import annotations
 
 import json
 import sys
-import time
 
 from benchmarks import ROOT
 from benchmarks.proofs import cpu_clock
 from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
+from modelcheck.support.deadline import processor_time
 from modelcheck.support.source import Source
 
 
@@ -29,9 +29,9 @@ def measure(protocol: str, proof: str, old: str, new: str) -> dict[str, float | 
     options = ProofOptions(memory=Memory(is_kept=True))
     seconds = []
     for version in (text, text.replace(old, new)):
-        began = time.process_time()
+        began = processor_time()
         (result,) = run_proofs(loader.load_source(Source(str(path), version)), proof, options)
-        seconds.append(time.process_time() - began)
+        seconds.append(processor_time() - began)
     whole, again = seconds
     return {"verdict": result.verdict.value, "whole proof s": whole, "after the edit s": again}
 

@@ -105,10 +105,11 @@ def _with_trap(
     assert marked.at_limit is not None
     if (unrelated := unrelated_hang(outcome, marked, options, deadline)) is not None:
         return unrelated
-    found = find_trap(outcome, marked, deadline)
+    most_bytes = options.limits.memory
+    found = find_trap(outcome, marked, deadline, most_bytes)
     if isinstance(found, FoundTrap):
         return found.result_for(marked)
     for candidate in further_candidates(outcome, marked, options, deadline):
-        if isinstance(other := find_trap(outcome, candidate, deadline), FoundTrap):
+        if isinstance(other := find_trap(outcome, candidate, deadline, most_bytes), FoundTrap):
             return other.result_for(candidate)
     return evolve(marked, at_limit=evolve(marked.at_limit, no_trap=found.reason))

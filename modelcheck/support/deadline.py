@@ -10,6 +10,7 @@ import time
 from collections.abc import Callable
 from copy import copy
 from math import inf
+from threading import Lock
 from typing import TYPE_CHECKING, TypeAlias
 
 if TYPE_CHECKING:
@@ -17,6 +18,21 @@ if TYPE_CHECKING:
 
 Clock: TypeAlias = Callable[[], float]
 """A source of the current time in seconds, which never goes back."""
+
+_lock = Lock()
+_seconds_of_children = 0.0
+
+
+def processor_time() -> float:
+    """Return the seconds for which this process has computed, and the solver's processes for it."""
+    return time.process_time() + _seconds_of_children
+
+
+def count_processor_time(seconds: float) -> None:
+    """Add the time of a child process to `processor_time`. Any thread may call this."""
+    global _seconds_of_children
+    with _lock:
+        _seconds_of_children += seconds
 
 
 class Deadline:
@@ -108,7 +124,7 @@ class Deadline:
         None adds no limit.
         """
         derived = self._derive()
-        if seconds is not None and (end := time.process_time() + seconds) < self._processor_end:
+        if seconds is not None and (end := processor_time() + seconds) < self._processor_end:
             derived._processor_end = end
             derived._processor_limit = seconds
         return derived
@@ -117,7 +133,7 @@ class Deadline:
         """The later of this deadline and `seconds` from now. `reason` names the original limit."""
         derived = self._derive()
         derived._end = max(self._end, self._clock() + seconds)
-        derived._processor_end = max(self._processor_end, time.process_time() + seconds)
+        derived._processor_end = max(self._processor_end, processor_time() + seconds)
         return derived
 
     def interrupted_by(self, interrupt: Callable[[], object]) -> Deadline:
@@ -142,7 +158,7 @@ class Deadline:
         return derived
 
     def _lacks_processor_time(self) -> bool:
-        return self._processor_limit is not None and time.process_time() >= self._processor_end
+        return self._processor_limit is not None and processor_time() >= self._processor_end
 
     def _is_cancelled(self) -> bool:
         return self._cancelled or (self._parent is not None and self._parent._is_cancelled())

@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import time
+from collections.abc import Callable
+
 from modelcheck.support.limits import Stop, StopReason
 
 _STATES_PER_MEASUREMENT = 64
+_SECONDS_PER_MEASUREMENT = 0.04
 
 
 class MemoryWatch:
@@ -13,10 +17,13 @@ class MemoryWatch:
     Python objects share their parts, so their size cannot be added up as the native engine does.
 
     limit  in bytes; None is no limit
+    children  gives the bytes by which other processes have grown for the work
     reached  the cause to report if the last measurement exceeded the limit; otherwise None
     """
 
-    def __init__(self, limit: int | None) -> None:
+    def __init__(self, limit: int | None, children: Callable[[], int] = lambda: 0) -> None:
+        self._children = children
+        self._next_measurement = 0.0
         self._most = None if limit is None else _resident() + limit
         self._calls = 0
         self._limit = limit
@@ -29,9 +36,16 @@ class MemoryWatch:
             return False
         return self.is_exceeded_now()
 
+    def was_exceeded(self) -> bool:
+        """Return true once the limit has been exceeded. This measures some times a second."""
+        if self.reached is None and (now := time.monotonic()) >= self._next_measurement:
+            self._next_measurement = now + _SECONDS_PER_MEASUREMENT
+            self.is_exceeded_now()
+        return self.reached is not None
+
     def is_exceeded_now(self) -> bool:
         """Measure, and return true if the limit is exceeded."""
-        is_over = self._most is not None and _resident() > self._most
+        is_over = self._most is not None and _resident() + self._children() > self._most
         self.reached = Stop(StopReason.MEMORY, self._limit) if is_over else None
         return is_over
 

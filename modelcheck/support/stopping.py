@@ -150,6 +150,12 @@ def current_condition() -> Callable[[], bool]:
     return would_raise
 
 
+def is_time_up() -> bool:
+    """Ask the enclosing block whether its time is up, without counting that as work."""
+    condition = _CURRENT.get()
+    return condition is not None and bool(condition.is_over())
+
+
 def if_time_allows(work: Callable[[], T], grace: float | None = None) -> T | None:
     """Run optional work for a report and return its result, or None if time runs out.
 

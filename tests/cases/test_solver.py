@@ -8,7 +8,7 @@ import pytest
 
 from modelcheck.core.results.outcome import VIOLATED, Outcome
 from modelcheck.core.results.proof import ProofVerdict
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_bounded, run_proofs
 from modelcheck.language.loading import loader
 from tests.searching import plain_search

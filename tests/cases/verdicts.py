@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 def verdicts(path: Path) -> dict[str, Any]:
     """For each check and each proof of the file, by name, what is decided."""
     from modelcheck import SpecError
-    from modelcheck.engines.solver.queries import ProofOptions
+    from modelcheck.engines.solver.options import ProofOptions
     from modelcheck.frontends.running.proofs import run_proofs
     from modelcheck.language.loading import loader
 

@@ -11,7 +11,7 @@ from random import Random
 
 from modelcheck.core.results.outcome import Verdict
 from modelcheck.core.results.proof import ProofResult
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.rank.prover import Prover
 from modelcheck.engines.solver.task import Task
 from modelcheck.frontends.running.proofs import run_proofs

@@ -18,7 +18,7 @@ from modelcheck.core.model.model import ExpectHolds, ExpectProperty
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.results.proof_assumptions import assumptions
 from modelcheck.engines.solver.assumed_sizes import assumed_sizes
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.language.loading.file import File
 from modelcheck.language.parse import tree
 from modelcheck.language.parse.stored import parse

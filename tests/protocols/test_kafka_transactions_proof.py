@@ -16,7 +16,8 @@ from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.outcome import Verdict
 from modelcheck.engines.solver.induction import Induction
-from modelcheck.engines.solver.queries import ProofOptions, SolverEffort, ask
+from modelcheck.engines.solver.options import ProofOptions, SolverEffort
+from modelcheck.engines.solver.queries import ask
 from modelcheck.language.loading import loader
 from modelcheck.language.loading.file import File
 from modelcheck.language.loading.settings import as_overrides

@@ -11,7 +11,8 @@ import pytest
 from modelcheck.core.model.model import Invariant
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.solver.induction import Induction
-from modelcheck.engines.solver.queries import ProofOptions, ask
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.queries import ask
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from modelcheck.language.resolve.proof import open_proof

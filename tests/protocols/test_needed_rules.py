@@ -22,7 +22,8 @@ from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.engines.reference.replay import replay
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.solver.induction import Induction
-from modelcheck.engines.solver.queries import ProofOptions, SolverEffort, ask
+from modelcheck.engines.solver.options import ProofOptions, SolverEffort
+from modelcheck.engines.solver.queries import ask
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading.file import File
 from modelcheck.language.loading.settings import as_overrides

@@ -13,7 +13,8 @@ from attrs import Factory, evolve, frozen
 from modelcheck.core.model.model import Invariant, Liveness
 from modelcheck.core.model.settings import Settings, SettingValue
 from modelcheck.core.results.outcome import Outcome, Verdict
-from modelcheck.engines.solver.queries import ProofOptions, SolverEffort, ask
+from modelcheck.engines.solver.options import ProofOptions, SolverEffort
+from modelcheck.engines.solver.queries import ask
 from modelcheck.engines.solver.rank.conditions import Conditions
 from modelcheck.engines.solver.rank.prover import STUCK
 from modelcheck.explaining.fairness_needed import fairness_needed

@@ -100,8 +100,13 @@ def frozen_guards(outcome: Outcome, result: PropertyResult, deadline: Deadline) 
 
 
 @deep_recursion()
-def find_trap(outcome: Outcome, result: PropertyResult, deadline: Deadline) -> FoundTrap | NoTrap:
-    """Continue the trace of a hang at a limit, and prove that no higher limit can end it."""
+def find_trap(
+    outcome: Outcome, result: PropertyResult, deadline: Deadline, most_bytes: int | None = None
+) -> FoundTrap | NoTrap:
+    """Continue the trace of a hang at a limit, and prove that no higher limit can end it.
+
+    most_bytes  the limit on the solver's memory; None for its default
+    """
     check = outcome.check
     if not isinstance(check, LoadedCheck):
         return NoTrap("the check does not come from a file")
@@ -114,7 +119,7 @@ def find_trap(outcome: Outcome, result: PropertyResult, deadline: Deadline) -> F
             if (complaint := replay(check.model, run)) is not None:
                 return NoTrap(f"the trace is no run of the model: {complaint}")
             require_design_of_file(check, result.name)
-            return _proved(check, evolve(result, trace=run), deadline)
+            return _proved(check, evolve(result, trace=run), deadline, most_bytes)
     except CannotOpen as error:
         return NoTrap(str(error))
     except OutOfTime:
@@ -140,7 +145,9 @@ def _obstacle(model: Model, result: PropertyResult) -> str | None:
     return None if is_pending else "the goal is not pending at the end of the run"
 
 
-def _proved(check: LoadedCheck, result: PropertyResult, deadline: Deadline) -> FoundTrap | NoTrap:
+def _proved(
+    check: LoadedCheck, result: PropertyResult, deadline: Deadline, most_bytes: int | None
+) -> FoundTrap | NoTrap:
     """Try a trap for all actions, and then one for the fair ones."""
     from modelcheck.engines.solver.trap.budget import Budget, GaveUp, Unproved
     from modelcheck.engines.solver.trap.prover import Prover, TooNarrow, proving
@@ -149,7 +156,7 @@ def _proved(check: LoadedCheck, result: PropertyResult, deadline: Deadline) -> F
     is_goal = missed_goal(model, result)
     assert is_goal is not None and result.trace is not None
     read = positions_read(_goal(model, model, result).lines)
-    budget = Budget(_SOLVER_WORK, deadline)
+    budget = Budget(_SOLVER_WORK, deadline, most_bytes)
 
     @cache
     def prover_for(opening: Opening) -> Prover:

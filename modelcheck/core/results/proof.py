@@ -69,8 +69,10 @@ class QueryResult:
     reason  why the answer is "unknown"
 
     For an "unknown", `was_searched` says that small instances were searched and no counterexample
-    was found. `needs` has the conjuncts of goals and lemmas from which it follows in those
-    instances.
+    was found. `needs` has the other conjuncts of goals and lemmas from which it follows in those
+    instances, and `inductive_at` the largest instances in which the solver has proved it.
+
+    `is_cached` says that "proved" is the answer of an earlier run.
     """
 
     about: Subject
@@ -81,6 +83,8 @@ class QueryResult:
     reason: str | None = None
     was_searched: bool = field(default=False, eq=False)
     needs: tuple[Term, ...] = field(default=(), eq=False, repr=False)
+    inductive_at: tuple[tuple[tuple[str, str], ...], ...] = field(default=(), eq=False)
+    is_cached: bool = field(default=False, eq=False)
 
 
 class Reach(Enum):
@@ -288,7 +292,7 @@ class ProofResult(PublicResult):
     runtime_errors  the result of the implicit last proof step, `Proof.runtime_errors`
     alive           the smallest instance in which the axioms hold and a step can be taken; None if
                     none was found, and then the proof is not `proved`
-    stopped         what ended the work early, as a message: a timeout, an interruption, or a
+    stopped         what ended the work early, as a message: a limit, an interruption, `only`, or a
                     false goal
     searched        after a failure: the instances that were searched. Each violation that was found
                     is among the counterexamples
@@ -300,6 +304,7 @@ class ProofResult(PublicResult):
     failing_checks  a gap for each check that the proof does not cover, and in which a goal fails
     unfinished_checks  the other checks that it does not cover, unless their search was complete
     waivers         the names of the gaps that the user accepts
+    only            the goals, lemmas and actions to which the user has restricted the work, if any
     """
 
     proof: Proof
@@ -315,6 +320,7 @@ class ProofResult(PublicResult):
     waivers: tuple[str, ...] = ()
     failing_checks: tuple[Gap, ...] = ()
     unfinished_checks: tuple[str, ...] = ()
+    only: tuple[str, ...] = ()
 
     @property
     def steps(self) -> tuple[StepResult, ...]:
@@ -328,7 +334,7 @@ class ProofResult(PublicResult):
         for failed in (ProofVerdict.VIOLATED, ProofVerdict.NOT_INDUCTIVE):
             if failed in verdicts:
                 return failed
-        is_complete = self.alive is not None and self.stopped is None
+        is_complete = self.alive is not None and self.stopped is None and not self.only
         return (
             ProofVerdict.PROVED
             if is_complete and verdicts == {ProofVerdict.PROVED}

@@ -33,7 +33,7 @@ from modelcheck.engines.reference.verdicts import Case, find_all
 from modelcheck.engines.solver import bounded
 from modelcheck.engines.solver.bounded import CHECKED_KINDS, Bounded, Witness
 from modelcheck.engines.solver.formulas.symbols import Unsupported
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.support.limits import Limits
 
 

@@ -37,12 +37,8 @@ from modelcheck.engines.proving.self_check import self_check
 from modelcheck.engines.solver import engine
 from modelcheck.engines.solver.assumed_sizes import assumed_sizes
 from modelcheck.engines.solver.formulas.symbols import Unsupported
-from modelcheck.engines.solver.queries import (
-    SolverEffort,
-    ask,
-    ask_by_cases,
-    ask_cheaply,
-)
+from modelcheck.engines.solver.options import SolverEffort
+from modelcheck.engines.solver.queries import ask, ask_by_cases, ask_cheaply
 from modelcheck.engines.solver.rank.prover import Prover
 from modelcheck.engines.solver.rank.unlimited import ReliesOnLimit, premises_without_limits
 from modelcheck.engines.solver.task import Task

@@ -23,7 +23,7 @@ from modelcheck.engines.proving.solver_trace import Disagreement
 from modelcheck.engines.proving.table import Table
 from modelcheck.engines.proving.violations import Violations
 from modelcheck.engines.solver.counterexample import SMALL, Example, scopes
-from modelcheck.engines.solver.queries import SolverEffort
+from modelcheck.engines.solver.options import SolverEffort
 from modelcheck.engines.solver.rank.prover import Prover
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.lazy_attrs import define
@@ -49,7 +49,8 @@ class Explanation:
         """Return the result so far. `stopped` is the reason if the proof ended early."""
         result = self.decision.result(self._explained, stopped)
         seconds = time.monotonic() - self.started
-        return evolve(result, seconds=seconds, searched=tuple(self.violations.searched))
+        searched = tuple(self.violations.searched)
+        return evolve(result, seconds=seconds, searched=searched, only=self.task.options.only)
 
     def _explained(self, number: int, result: StepResult) -> StepResult:
         """Add to a result its counterexamples, and the runs that violate it, goals first."""

@@ -10,7 +10,8 @@ from __future__ import annotations
 import json
 
 from modelcheck.core.model.proof import Proof
-from modelcheck.engines.solver.queries import Answer, Query, SolverEffort
+from modelcheck.engines.solver.options import SolverEffort
+from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.engines.solver.strategies import Strategy
 from modelcheck.support.cache import is_code_current, read_entry, write_entry
 

@@ -15,7 +15,8 @@ from modelcheck.engines.solver.formulas.algebra import some
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.formulas.system import System
 from modelcheck.engines.solver.instances import with_capacities
-from modelcheck.engines.solver.queries import ask, build_query
+from modelcheck.engines.solver.queries import ask
+from modelcheck.engines.solver.query import build_query
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.stopping import OutOfTime, WorkLimit
 

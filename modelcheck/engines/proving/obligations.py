@@ -9,20 +9,15 @@ from collections.abc import Container, Generator, Iterable, Iterator
 from contextlib import closing
 from functools import cached_property
 
-from attrs import Factory, evolve
+from attrs import Factory
 
 from modelcheck.core.model.model import Action, Invariant
 from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, ProofStep
 from modelcheck.core.results.proof import ProofVerdict, QueryResult, StepResult
 from modelcheck.engines.solver.induction import Induction
-from modelcheck.engines.solver.queries import (
-    Answer,
-    ProofOptions,
-    Query,
-    ask,
-    ask_all,
-    ask_by_cases,
-)
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.queries import ask, ask_all, ask_by_cases
+from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.lazy_attrs import define
 
@@ -114,8 +109,7 @@ class Obligations:
 
     def ask_without(self, query: Query, left_out: Container[int], options: ProofOptions) -> None:
         """Ask a query without the assertions at these indices. That can only make it harder."""
-        kept = (formula for at, formula in enumerate(query.assertions) if at not in left_out)
-        smaller = evolve(query, assertions=tuple(kept))
+        smaller = query.without(left_out)
         if (answer := ask(smaller, options)).status == "unsat":
             self._pending.remove(query)
             self.proved.append(self._task.proved(smaller, answer))

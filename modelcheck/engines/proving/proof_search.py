@@ -32,7 +32,7 @@ from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.search.dispatch import search
 from modelcheck.engines.search.exit_results import without_exits
 from modelcheck.engines.solver.instances import with_capacities
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import INTERRUPTION, Limits
 

@@ -26,16 +26,18 @@ from modelcheck.engines.proving.decision import Decision
 from modelcheck.engines.proving.explanation import Explanation
 from modelcheck.engines.proving.hints import StrategyHints
 from modelcheck.engines.proving.lemmas import prove_by_inference
+from modelcheck.engines.proving.query_filter import QueryFilter
 from modelcheck.engines.proving.table import Table
 from modelcheck.engines.proving.violations import FalseGoal, Violations
 from modelcheck.engines.solver.certificate import Certificate
-from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.queries import TIME_UP, ProofOptions, SolverEffort
+from modelcheck.engines.solver.options import ProofOptions, SolverEffort
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.stopping import OutOfTime
 
 _FALSE_GOAL = "a goal is false, so the rest of the proof was skipped"
+_FILTERED = "`--only` has left out the rest of the proof, and its lines were assumed"
+_NOTHING_SELECTED = "this proof has none of the goals and lemmas that `--only` names"
 _NOT_CONFIRMED = "a lemma was found, but a second induction with it has not succeeded"
 
 
@@ -48,7 +50,7 @@ def prove(
     early: Callable[[ProofResult], None] | None = None,
     checks: Sequence[CheckScope] = (),
 ) -> ProofResult:
-    """Run a proof and return its result, which is partial if the deadline expires.
+    """Run a proof and return its result, which is partial at a limit on time or memory.
 
     check_models  builds the models for the self-check
     on_progress  called with what is being done, in a few words
@@ -60,7 +62,10 @@ def prove(
     and OSError where a certificate is wanted and cannot be written.
     """
     solver_work: list[int] = []  # several threads append to it
-    options = evolve(options, memory=options.memory or Memory(), on_work=solver_work.append)
+    options = evolve(
+        options, memory=options.memory or options.new_memory(), on_work=solver_work.append
+    )
+    options = options.watching_memory()
     certificate = None
     if options.certificate is not None:
         certificate = Certificate(options.certificate / proof.name, proof.name)
@@ -68,17 +73,22 @@ def prove(
     decision = Decision(task)
     violations = Violations(task, checks if options.suggest else ())
     explanation = Explanation(task, decision, violations, solver_work)
-    run = _Run(task, decision, explanation, StrategyHints(proof, options.seed))
+    selected = QueryFilter.of(proof, options.only)
+    run = _Run(task, decision, explanation, StrategyHints(proof, options.seed), selected)
     try:
         with options.stopping():
             run.try_every_step()
+            if selected.is_partial:
+                steps = (*proof.steps, proof.runtime_errors)
+                has_any = any(map(selected.has_step, steps))
+                return explanation.result(_FILTERED if has_any else _NOTHING_SELECTED)
             if not decision.conclude(check_models):
                 explanation.explain_failure(early)
     except FalseGoal:
         explanation.check_agreement()
         return explanation.result(_FALSE_GOAL)
     except OutOfTime:
-        return explanation.result(TIME_UP)
+        return explanation.result(options.limit_reached)
     except (KeyboardInterrupt, ArgumentError) as error:
         if "KeyboardInterrupt" not in repr(error):  # ctypes wraps one that meets a call of Z3
             raise
@@ -87,7 +97,7 @@ def prove(
         run.hints.save()
         if certificate is not None:
             certificate.close()
-    return explanation.result(TIME_UP if options.deadline.has_expired else None)
+    return explanation.result(options.limit_reached if options.deadline.has_expired else None)
 
 
 @frozen(eq=False)
@@ -98,6 +108,7 @@ class _Run:
     decision: Decision
     explanation: Explanation
     hints: StrategyHints
+    selected: QueryFilter
 
     def try_every_step(self) -> None:
         """Try the written proof steps, and then the absence of runtime errors."""
@@ -106,13 +117,17 @@ class _Run:
         self.decision.find_live_instance()
         for step in self.task.proof.steps:
             self.task.options.check_time()
-            if step.method == "inference":
+            if not self.selected.has_step(step):
+                self.decision.prove_built_in_lemmas()
+                self.decision.obligations()  # they stay pending, and later proof steps assume them
+            elif step.method == "inference":
                 self._try_inference(step)
             else:
                 self._try_induction(step)
             self.decision.advance(assume_open=self.task.options.suggest)
         self.task.options.check_time()
-        if self.decision.prove_initial_values():
+        is_selected = self.selected.has_step(self.task.proof.runtime_errors)
+        if is_selected and self.decision.prove_initial_values():
             self._rule_out_runtime_errors()
         self._retry_open_queries()
         self.task.options.check_time()
@@ -130,7 +145,7 @@ class _Run:
         violations = self.explanation.violations
         table = Table(self.task, step, self.decision.obligations(), violations, self.hints)
         self.explanation.tables[self.decision.number] = table
-        table.fill()
+        table.fill(self.selected)
         if not self.task.options.suggest:  # later proof steps will assume it only if it is proved
             self._retry([table], has_run=lambda: False)
         return table
@@ -150,6 +165,8 @@ class _Run:
     def _assumptions_are_proved(self) -> bool:
         """Retry the open queries; return false if the current proof step assumes one."""
         self._retry_open_queries()
+        if self.selected.is_partial:  # what it leaves out is assumed, and the result says so
+            return not any(table.open_queries for table in self.explanation.tables.values())
         return not self.decision.assumes_an_open_step
 
     def _try_inference(self, step: ProofStep) -> None:

@@ -31,7 +31,7 @@ from modelcheck.engines.solver import engine
 from modelcheck.engines.solver.counterexample import LARGEST, SMALL, scopes
 from modelcheck.engines.solver.instances import searchable
 from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.limits import Limits
 

@@ -14,10 +14,10 @@ instance shows that at once. So the work is done in rounds, and the table is rep
 as the second has shown that the proof fails:
 
 1. `SolverEffort.LITTLE`: every query is asked with little work.
-2. `SolverEffort.MORE`: the open ones get counterexamples from small instances, or a little more
-   work.
-3. `SolverEffort.REST`: what has no answer gets an attempt with only the hypotheses that finite
-   instances need, larger instances, and the solver's other strategies.
+2. `SolverEffort.MORE`: the open ones get counterexamples from small instances, a little more work,
+   or attempts with only the hypotheses that typical instances need.
+3. `SolverEffort.REST`: what has no answer gets the same from further instances, and the solver's
+   other strategies.
 4. `SolverEffort.ALL`: the rest gets the largest instances, and the time of `--query-seconds`.
 
 Every limit here counts work, not time. The shared solver gets its queries in one order, however
@@ -26,7 +26,7 @@ many threads make the other attempts, because its answers depend on what it was 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import closing
 from itertools import groupby
 from math import inf
@@ -34,11 +34,11 @@ from math import inf
 from attrs import Factory, evolve, field
 
 from modelcheck.core.model.proof import ProofStep
-from modelcheck.core.model.terms import Term
 from modelcheck.core.results.proof import Counterexample, ProofVerdict, QueryResult, StepResult
 from modelcheck.core.results.query_subject import BaseCase, InductiveStep, Subject
 from modelcheck.engines.proving.hints import StrategyHints
 from modelcheck.engines.proving.obligations import Obligations
+from modelcheck.engines.proving.query_filter import QueryFilter
 from modelcheck.engines.proving.relevance import variables_that_matter
 from modelcheck.engines.proving.solver_trace import Disagreement, replayed
 from modelcheck.engines.proving.violations import Violations
@@ -52,15 +52,16 @@ from modelcheck.engines.solver.counterexample import (
 from modelcheck.engines.solver.engine import open_result
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.needed_conjuncts import reduced
-from modelcheck.engines.solver.queries import (
+from modelcheck.engines.solver.needed_conjuncts import NeededConjuncts
+from modelcheck.engines.solver.options import (
+    DIED,
+    OUT_OF_MEMORY,
     STALLED,
     TIME_UP,
-    Answer,
     ProofOptions,
-    Query,
     SolverEffort,
 )
+from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.engines.solver.steps import SLOTS
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.lazy_attrs import define
@@ -97,16 +98,18 @@ class Table:
     _tried: set[tuple[str, SolverEffort]] = field(factory=set, init=False)
     _searched: set[Query] = field(factory=set, init=False)
     """The open queries for which the search of the small instances has found nothing."""
-    _needs: dict[Query, tuple[Term, ...]] = field(factory=dict, init=False)
-    """For a query without an answer: the conjuncts from which it follows in finite instances."""
     _listed: Examples = field(init=False)
     """Finds counterexamples quickly, by giving large sets only a few elements."""
     _exact: Examples = field(init=False)
+    _needed: NeededConjuncts = field(init=False)
+    _few_have_helped: bool = field(default=False, init=False)
+    """Whether the last query that the second round has proved had hypotheses left out."""
     _rounds: set[SolverEffort] = field(factory=set, init=False)
 
     def __attrs_post_init__(self) -> None:
         self._listed = Examples(self.obligations.induction, self.task.instances, SLOTS)
         self._exact = Examples(self.obligations.induction, self.task.instances)
+        self._needed = NeededConjuncts(self._listed)
 
     @property
     def open_queries(self) -> dict[Query, Answer]:
@@ -132,9 +135,11 @@ class Table:
 
     def _open_result(self, query: Query, answer: Answer) -> QueryResult:
         # Before the round `REST`, the solver's reason would sound more final than it is.
-        if SolverEffort.REST not in self._rounds and answer.reason not in (None, TIME_UP, STALLED):
-            is_time_up = self.task.options.deadline.has_expired
-            answer = evolve(answer, reason=TIME_UP if is_time_up else _SHORT_TRY)
+        options = self.task.options
+        is_final = answer.reason in (None, TIME_UP, OUT_OF_MEMORY, STALLED, DIED)
+        if SolverEffort.REST not in self._rounds and not is_final:
+            reason = options.limit_reached if options.deadline.has_expired else _SHORT_TRY
+            answer = evolve(answer, reason=reason)
         result = open_result(
             query, answer, is_refuted=query in self.broken or self._is_false(query)
         )
@@ -143,8 +148,24 @@ class Table:
             return evolve(
                 result, reason=f"{reason}; no small instance could be encoded: {obstacle}"
             )
-        needs = self._needs.get(query, ())
-        return evolve(result, was_searched=query in self._searched, needs=needs)
+        return evolve(
+            result,
+            was_searched=query in self._searched,
+            needs=self._needed.conjuncts(query),
+            inductive_at=self._inductive_at(query) if result.answer == "unknown" else (),
+        )
+
+    def _inductive_at(self, query: Query) -> tuple[tuple[tuple[str, str], ...], ...]:
+        """Return the instances in which a query is proved, without those that another exceeds."""
+        proof = self.task.proof
+        every = [s for of in (self._listed, self._exact) for s in of.inductive_at.get(query, ())]
+
+        def exceeds(one: Mapping[str, int], other: Mapping[str, int]) -> bool:
+            is_alike = all(one[name] == other[name] for name in proof.truths)
+            return is_alike and one != other and all(one[name] >= other[name] for name in one)
+
+        largest = (sizes for sizes in every if not any(exceeds(other, sizes) for other in every))
+        return tuple(dict.fromkeys(map(proof.shown, largest)))
 
     def _obstacle(self, query: Query) -> str | None:
         """Return why no finite instance could be searched for a counterexample, if none could."""
@@ -161,12 +182,13 @@ class Table:
 
     # --- the rounds ---
 
-    def fill(self) -> None:
-        """Ask every query with little work."""
+    def fill(self, selected: QueryFilter) -> None:
+        """Ask every selected query with little work."""
         goals = {goal.name for goal in self.proof_step.goals}
+        wanted = (q for q in self.obligations.queries() if selected.has_query(self.proof_step, q))
         try:
             self._try_consequences()
-            for is_goal, queries in groupby(self.obligations.queries(), lambda q: q.name in goals):
+            for is_goal, queries in groupby(wanted, lambda query: query.name in goals):
                 if is_goal:
                     for query in queries:
                         self._ask_about_goal(query)
@@ -215,7 +237,7 @@ class Table:
             is_hopeful = not (proof_fails or self.fails or self._is_refuted(query))
             if is_hopeful and not has_helped and self._find_small_example(query, _GLANCE_WORK):
                 continue
-            if is_hopeful and self._is_proved_with(query, SolverEffort.MORE):
+            if is_hopeful and self._is_proved_with_more(query):
                 has_helped = True
             elif self._find_small_example(query, inf):
                 continue
@@ -263,7 +285,7 @@ class Table:
                     break
                 ((_, answer),) = self.obligations.ask([query], options)
                 if answer.status != "unsat":
-                    if answer.reason != TIME_UP:
+                    if not options.deadline.is_over():
                         memory.done.add(attempt)
                     break
 
@@ -284,13 +306,40 @@ class Table:
                 if answer.status != "unsat":
                     yield query
 
-    def _is_proved_with_needed_conjuncts(self, query: Query) -> bool:
-        """Ask a query with only the hypotheses that finite instances need."""
-        if (smaller := reduced(query, self._listed, self.task.options)) is None:
+    def _is_proved_with_more(self, query: Query) -> bool:
+        """Try more work, and fewer hypotheses; first whichever has proved the last query."""
+        if self._few_have_helped and self._is_proved_with_few_hypotheses(query):
+            return True
+        if query not in self._needed.refuted and self._is_proved_with(query, SolverEffort.MORE):
+            self._few_have_helped = False
+            return True
+        if self._few_have_helped:
             return False
-        self._needs[query] = smaller.conjuncts
-        options = evolve(self.task.options, effort=SolverEffort.BOUNDED)
-        self.obligations.ask_without(query, smaller.left_out, options)
+        self._few_have_helped = self._is_proved_with_few_hypotheses(query)
+        return self._few_have_helped
+
+    def _is_proved_with_few_hypotheses(self, query: Query) -> bool:
+        """Ask a query with several guesses at the hypotheses that it needs, the cheapest first."""
+        options = evolve(self.task.options, effort=SolverEffort.FEW)
+        guess = self._needed.free_guess(query)
+        one_attempt = evolve(options, work=1)
+        if guess is not None and self._is_proved_without(query, guess, one_attempt):
+            return True
+        guesses = self._needed.guesses(query, self.task.options)
+        return any(self._is_proved_without(query, guess, options) for guess in guesses)
+
+    def _is_proved_with_needed_conjuncts(self, query: Query) -> bool:
+        """Ask a query with only the hypotheses that finite instances of many sizes need."""
+        guess = self._needed.best_guess(query, self.task.options)
+        return guess is not None and any(
+            self._is_proved_without(query, guess, evolve(self.task.options, effort=effort))
+            for effort in (SolverEffort.FEW, SolverEffort.BOUNDED)
+        )
+
+    def _is_proved_without(self, query: Query, left_out: set[int], options: ProofOptions) -> bool:
+        options.check_time()
+        self.task.on_progress(f"trying {query.name} with fewer hypotheses ({query.about})")
+        self.obligations.ask_without(query, left_out, options)
         return not self.obligations.is_pending(query)
 
     def _is_proved_with(self, query: Query, effort: SolverEffort) -> bool:

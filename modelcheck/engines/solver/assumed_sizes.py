@@ -18,7 +18,9 @@ from modelcheck.engines.solver.formulas.scalars import size_of_sort
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.formulas.system import System
 from modelcheck.engines.solver.instances import size_formula
-from modelcheck.engines.solver.queries import ProofOptions, ask_briefly, build_query
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.queries import ask_briefly
+from modelcheck.engines.solver.query import build_query
 
 
 def assumed_sizes(proof: Proof, options: ProofOptions) -> tuple[SizeCondition, ...]:

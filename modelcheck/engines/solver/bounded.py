@@ -14,7 +14,7 @@ from itertools import product
 from typing import Any
 
 import z3
-from attrs import Factory
+from attrs import Factory, field
 
 from modelcheck.core.model.model import (
     ERROR_KINDS,
@@ -25,7 +25,6 @@ from modelcheck.core.model.model import (
     StepProperty,
 )
 from modelcheck.core.model.values import State
-from modelcheck.engines.solver import interruptible
 from modelcheck.engines.solver.formulas.algebra import (
     Expr,
     both,
@@ -44,12 +43,11 @@ from modelcheck.engines.solver.formulas.renaming import renamed_expr
 from modelcheck.engines.solver.formulas.stuttering import stutters
 from modelcheck.engines.solver.formulas.symbols import Sym, Unsupported
 from modelcheck.engines.solver.formulas.system import System, Transition, equals, in_order
+from modelcheck.engines.solver.incremental import Incremental
 from modelcheck.engines.solver.instances import leaves
-from modelcheck.engines.solver.interruptible import Watchdog
-from modelcheck.engines.solver.queries import STALLED, TIME_UP, ProofOptions, words
-from modelcheck.support.deadline import Deadline
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.support.lazy_attrs import define, frozen
-from modelcheck.support.limits import Stop, StopReason
+from modelcheck.support.limits import INTERRUPTION, Stop, StopReason
 from modelcheck.support.stopping import OutOfTime
 
 CHECKED_KINDS = (Invariant, Reachable, StepProperty)
@@ -102,20 +100,28 @@ def search(
     seconds   the time limit of the whole search; `options` has the limit for one query
     """
     began = time.monotonic()
-    deadline = Deadline(seconds)
-    late = () if seconds is None else (Stop(StopReason.SECONDS, round(seconds, 1)),)
+    options = options.within(seconds).watching_memory()
+
+    def limit_reached() -> tuple[Stop, ...]:
+        if options.full_memory is not None:
+            return (options.full_memory,)
+        return (INTERRUPTION if seconds is None else Stop(StopReason.SECONDS, round(seconds, 1)),)
+
     try:
-        with options.within(seconds).stopping():
+        with options.stopping():
             formulas = Formulas.of(check.model)
     except OutOfTime:
-        return Bounded(-1, {}, {}, late, time.monotonic() - began)
-    unrolling = _Unrolling(formulas, options, deadline)
-    for steps in range(most + 1):
-        if not unrolling.open or not unrolling.round(steps):
-            break
-        if progress is not None:
-            progress(steps, most)
-    limits = late if unrolling.late else ()
+        return Bounded(-1, {}, {}, limit_reached(), time.monotonic() - began)
+    unrolling = _Unrolling(formulas, options)
+    try:
+        for steps in range(most + 1):
+            if not unrolling.open or not unrolling.round(steps):
+                break
+            if progress is not None:
+                progress(steps, most)
+    except OutOfTime:  # while a run was being read
+        unrolling.late = True
+    limits = limit_reached() if unrolling.late else ()
     done = most if not limits else unrolling.steps
     taken = time.monotonic() - began
     return Bounded(done, unrolling.met, unrolling.unsolved, limits, taken)
@@ -270,17 +276,16 @@ class _Unrolling:
 
     formulas: Formulas
     options: ProofOptions
-    deadline: Deadline
     open: set[str] = Factory(lambda self: set(checked_names(self.formulas.model)), takes_self=True)
     met: dict[str, Witness] = Factory(dict)
     unsolved: dict[str, tuple[int, str]] = Factory(dict)
     steps: int = -1
     late: bool = False
-    _solver: z3.Solver = Factory(z3.Solver)
+    _solver: Incremental = field(init=False)
     _names: _Names = Factory(lambda self: _Names(self.formulas), takes_self=True)
 
     def __attrs_post_init__(self) -> None:
-        self._solver.set("random_seed", self.options.seed)
+        self._solver = Incremental(self.options)
 
     def round(self, steps: int) -> bool:
         """Check the runs of exactly `steps` steps. Return false if the time ran out."""
@@ -339,22 +344,11 @@ class _Unrolling:
 
     def _any_of(self, conditions: Iterable[z3.BoolRef]) -> tuple[bool | None, str]:
         """Ask if a run satisfies one of the conditions. If unknown, return None and the reason."""
-        if self.deadline.has_expired:
-            self.late = True
-            return None, TIME_UP
-        deadline = self.deadline.within(self.options.seconds)
-        self._solver.set("rlimit", self.options.finite_work or 0)
-        watchdog = Watchdog(self.options.finite_work)
         switch = fresh(z3.BoolSort(), "asked")
         self._solver.add(z3.Implies(switch, z3.Or(list(conditions))))
-        status = interruptible.check(
-            self._solver, switch, watchdog=watchdog, cancelled=deadline.is_over
-        )
-        if status == z3.unknown:
-            self.late = self.deadline.has_expired
-            if deadline.has_expired:
-                return None, TIME_UP
-            return None, STALLED if watchdog.has_fired else words(self._solver.reason_unknown())
+        if (status := self._solver.check(switch)) == z3.unknown:
+            self.late = self.options.deadline.has_expired
+            return None, self._solver.reason
         return status == z3.sat, ""
 
     def _see(self, here: dict[str, z3.BoolRef], steps: int, last: int, only: str | None) -> bool:

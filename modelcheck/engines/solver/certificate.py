@@ -17,7 +17,7 @@ from typing import Any, Literal
 from attrs import Factory
 
 from modelcheck.engines.solver.order import has_quantifier
-from modelcheck.engines.solver.queries import Query
+from modelcheck.engines.solver.query import Query
 from modelcheck.support.lazy_attrs import define
 from modelcheck.support.sealed import write_sealed
 

@@ -24,6 +24,7 @@ from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.engines.solver.formulas.algebra import total
 from modelcheck.engines.solver.formulas.decode import Decoder
 from modelcheck.engines.solver.formulas.symbols import Sym, Unsupported
+from modelcheck.engines.solver.incremental import Incremental
 from modelcheck.engines.solver.induction import Induction, Situation
 from modelcheck.engines.solver.instances import (
     leaves,
@@ -34,7 +35,8 @@ from modelcheck.engines.solver.instances import (
     weight,
     with_capacities,
 )
-from modelcheck.engines.solver.queries import Incremental, ProofOptions, Query
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.query import Query
 from modelcheck.support.lazy_attrs import define, frozen
 from modelcheck.support.stopping import OutOfTime, WorkLimit
 
@@ -176,6 +178,7 @@ class Examples:
     slots  if given, large sets and bags hold at most so many elements. That is faster, but a
            counterexample may be missed or be spurious
     examined     the queries for which some instance was encoded, and gave no counterexample
+    inductive_at  for a query, the sizes of the instances in which it is proved
     unsupported  for a query that some instance could not encode or decode, the reason
     """
 
@@ -183,6 +186,7 @@ class Examples:
     instances: Instances
     slots: int | None = None
     examined: set[Query] = field(factory=set, init=False)
+    inductive_at: dict[Query, list[Mapping[str, int]]] = field(factory=dict, init=False)
     unsupported: dict[Query, str] = field(factory=dict, init=False)
     _finite: dict[int, Induction] = field(factory=dict, init=False)
     """By the `id` of the instance, which the value keeps alive."""
@@ -226,17 +230,28 @@ class Examples:
 
         return self._first(query, candidates(), options)
 
-    def situations(
-        self, query: Query, options: ProofOptions, work: float
-    ) -> Iterator[tuple[tuple[Term, ...], Situation]]:
-        """Yield the `assumed_conjuncts` and the query of each instance while the work lasts."""
+    def finite_queries(
+        self,
+        query: Query,
+        wanted: Iterable[Mapping[str, int]] | None,
+        options: ProofOptions,
+        work: float,
+    ) -> Iterator[tuple[dict[str, int], tuple[Term, ...], Query]]:
+        """Yield the sizes, `assumed_conjuncts` and query of each instance while the work lasts.
+
+        wanted  the sizes to try; None for all that are worth trying
+        """
         proof = self.induction.proof
         self._work_left = work
-        for _, instance in _sized(proof, self.instances, _wanted(proof)):
+        for sizes, instance in _sized(proof, self.instances, wanted or _wanted(proof)):
             if self._work_left <= 0 or options.deadline.has_expired:
                 return
             if (situation := self._situation(instance, query, options)) is not None:
-                yield self._finite[id(instance)].assumed_conjuncts, situation
+                yield sizes, self._finite[id(instance)].assumed_conjuncts, situation.query
+
+    def note_inductive(self, query: Query, sizes: Mapping[str, int]) -> None:
+        """Record that the solver has proved a query in the instance that has these sizes."""
+        self.inductive_at.setdefault(query, []).append(sizes)
 
     def _first(
         self,
@@ -291,6 +306,8 @@ class Examples:
                     self._large.append((dict(sizes), instance))
                 return _decoded(sizes, instance, situation, Decoder(solution))
             self.examined.add(query)
+            if solver.status == z3.unsat:
+                self.note_inductive(query, sizes)
         return None
 
     def _situation(self, instance: Proof, query: Query, options: ProofOptions) -> Situation | None:

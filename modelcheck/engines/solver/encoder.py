@@ -31,7 +31,7 @@ from modelcheck.engines.solver.formulas.symbols import Sym
 from modelcheck.engines.solver.formulas.system import System, Transition, is_open, runtime_error
 from modelcheck.engines.solver.instances import allowed_state
 from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.queries import Query, build_query
+from modelcheck.engines.solver.query import Hypothesis, Query, build_query
 from modelcheck.support.lazy_attrs import define, frozen
 
 _T = TypeVar("_T")
@@ -125,12 +125,12 @@ class Encoder:
     The methods that encode raise Unsupported. Each hypothesis should be an assertion of its own,
     so that `Memory` can tell which ones an answer rests on.
 
-    hypotheses  for each assertion that only assumes a conjunct: its index, and the conjunct
+    hypotheses  the assertions that only assume a conjunct
     """
 
     encoding: Encoding
     states: tuple[SymbolicState, ...] = ()
-    hypotheses: tuple[tuple[int, Term], ...] = ()
+    hypotheses: tuple[Hypothesis, ...] = ()
     _assertions: list[Expr] = Factory(list)
     _sets: dict[FiniteSets, None] = Factory(dict)
 
@@ -142,17 +142,16 @@ class Encoder:
         """Add assertions to the query."""
         self._assertions += [assertion for assertion in assertions if assertion is not True]
 
-    def add_hypothesis(self, conjunct: Term, assertion: Expr) -> None:
+    def add_hypothesis(self, conjunct: Term, assertion: Expr, *, is_after: bool = False) -> None:
         """Add an assertion that says only that a conjunct of an invariant holds in some state."""
         if assertion is not True:
-            self.hypotheses += ((len(self._assertions), conjunct),)
+            self.hypotheses += (Hypothesis(len(self._assertions), conjunct, is_after),)
             self._assertions.append(assertion)
 
     def query(self, about: Subject, name: str, conjunct: int, violation: Expr) -> Query:
         """Build the query whether the violation is possible together with the assertions."""
-        return build_query(
-            about, name, conjunct, [*self._assertions, *facts_of(self._sets), violation]
-        )
+        assertions = [*self._assertions, *facts_of(self._sets), violation]
+        return evolve(build_query(about, name, conjunct, assertions), hypotheses=self.hypotheses)
 
     def _piece(self, label: str, code: Hashable, build: Callable[[System], _T]) -> _T:
         value, sets = self.encoding.piece(label, code, build)

@@ -23,16 +23,9 @@ from modelcheck.engines.solver.formulas.scalars import value_of
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.formulas.system import System
 from modelcheck.engines.solver.instances import allowed_state
-from modelcheck.engines.solver.queries import (
-    Answer,
-    ProofOptions,
-    Query,
-    ask,
-    ask_all,
-    ask_briefly,
-    ask_cheaply,
-    build_query,
-)
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.queries import ask, ask_all, ask_briefly, ask_cheaply
+from modelcheck.engines.solver.query import Answer, Query, build_query
 from modelcheck.engines.solver.task import Task
 
 

@@ -10,7 +10,9 @@ from modelcheck.engines.solver.formulas.algebra import negated
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.formulas.system import System
 from modelcheck.engines.solver.main_context import holding_main_context
-from modelcheck.engines.solver.queries import ProofOptions, ask_cheaply, build_query
+from modelcheck.engines.solver.options import enclosing_limits
+from modelcheck.engines.solver.queries import ask_cheaply
+from modelcheck.engines.solver.query import build_query
 
 
 @holding_main_context()
@@ -29,4 +31,4 @@ def follows(model: Model, goal: Invariant, premises: Iterable[Invariant]) -> boo
     except Unsupported:
         return False
     query = build_query(Consequence(), goal.name, 0, [*assertions, *system.space.facts()])
-    return ask_cheaply(query, ProofOptions()).status == "unsat"
+    return ask_cheaply(query, enclosing_limits().watching_memory()).status == "unsat"

@@ -17,7 +17,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Iterator, Sequence
 from functools import cached_property, partial
 
-from attrs import field
+from attrs import evolve, field
 
 from modelcheck.core.model.model import Action, Invariant, StepProperty
 from modelcheck.core.model.proof import (
@@ -50,7 +50,7 @@ from modelcheck.engines.solver.formulas.algebra import (
 from modelcheck.engines.solver.formulas.symbols import Sym
 from modelcheck.engines.solver.formulas.system import Transition, equals, runtime_error
 from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.queries import Query
+from modelcheck.engines.solver.query import Query
 from modelcheck.support.lazy_attrs import define, frozen
 
 
@@ -60,13 +60,11 @@ class Situation:
 
     states  the consecutive symbolic states
     ends    the possible last steps, each with the condition under which it violates the conjunct
-    hypotheses  the assertions of the query that assume a conjunct of an invariant, as in `Encoder`
     """
 
     query: Query
     states: tuple[tuple[Sym, ...], ...]
     ends: tuple[tuple[Expr, Transition], ...]
-    hypotheses: tuple[tuple[int, Term], ...]
 
 
 @define(eq=False)
@@ -305,7 +303,8 @@ def _situation(
     query = run.query(about, goal.name, conjunct, some(fails for fails, _ in ends))
     steps = tuple((fails, step.transition) for fails, step in ends if step is not None)
     states = tuple(tuple(state.values) for state in run.states)
-    return Situation(query, states, steps, run.hypotheses)
+    part = goal.parts[conjunct] if isinstance(goal, Invariant) else None
+    return Situation(evolve(query, goal=part), states, steps)
 
 
 def _parts(invariants: Iterable[Invariant]) -> Iterator[Term]:
@@ -328,7 +327,7 @@ def _assume_after(
     for conjunct in conjuncts:
         changing = (step for step in chosen if run.may_change(step, conjunct))
         after = (implied(chosen[s], run.holds(conjunct, s.after, assumed=True)) for s in changing)
-        run.add_hypothesis(conjunct, every(after))
+        run.add_hypothesis(conjunct, every(after), is_after=True)
 
 
 def _violates(

@@ -28,7 +28,7 @@ from modelcheck.engines.solver.formulas.frame import Frame
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.formulas.system import System, runtime_error
 from modelcheck.engines.solver.instances import allowed_state, size_formula
-from modelcheck.engines.solver.queries import Query, build_query
+from modelcheck.engines.solver.query import Query, build_query
 from modelcheck.support.lazy_attrs import frozen
 
 

@@ -21,10 +21,10 @@ from modelcheck.core.model.size_conditions import SizeCondition
 from modelcheck.core.model.terms import SetOf, Values
 from modelcheck.core.model.types import Set
 from modelcheck.core.model.values import State, Value, cardinality
-from modelcheck.engines.solver.formulas.algebra import Expr, at_most, choose, negated, total
+from modelcheck.engines.solver.formulas.algebra import TRUTH, Expr, at_most, choose, negated, total
 from modelcheck.engines.solver.formulas.decode import Decoder
 from modelcheck.engines.solver.formulas.names import fresh
-from modelcheck.engines.solver.formulas.scalars import open_sort, size_of_sort, value_of
+from modelcheck.engines.solver.formulas.scalars import open_sort, parameter, size_of_sort, value_of
 from modelcheck.engines.solver.formulas.symbols import (
     Entries,
     Slots,
@@ -35,7 +35,8 @@ from modelcheck.engines.solver.formulas.symbols import (
 )
 from modelcheck.engines.solver.formulas.system import System
 from modelcheck.engines.solver.formulas.unknowns import typed
-from modelcheck.engines.solver.queries import Incremental, ProofOptions
+from modelcheck.engines.solver.incremental import Incremental
+from modelcheck.engines.solver.options import ProofOptions, enclosing_limits
 
 _MOST_COMBINATIONS = 4096
 """The most combinations of values of open sets and maps that a search may enumerate."""
@@ -62,8 +63,8 @@ def sizes_for_axioms(proof: Proof, wanted: Mapping[str, int]) -> Mapping[str, in
     for name in proof.sorts:
         if wanted[name] > 1:
             assertions.append(z3.Distinct(*_members(name, wanted[name])))
-    assertions += [z3.Bool(name) == bool(wanted[name]) for name in proof.truths]
-    return nearest_sizes(proof, assertions, wanted, ProofOptions()) or wanted
+    assertions += [parameter(name, TRUTH) == bool(wanted[name]) for name in proof.truths]
+    return nearest_sizes(proof, assertions, wanted, enclosing_limits()) or wanted
 
 
 def nearest_sizes(
@@ -75,30 +76,30 @@ def nearest_sizes(
     brought near their wanted values.
     """
     solver = Incremental(evolve(options, work=_WORK))
-    numbers = {parameter.name: value_of(parameter) for parameter in proof.numbers}
-    inside = (typed(parameter.type, numbers[parameter.name]) for parameter in proof.numbers)
+    numbers = {number.name: value_of(number) for number in proof.numbers}
+    inside = (typed(number.type, numbers[number.name]) for number in proof.numbers)
     solver.add(*assertions, *inside)
     sizes = dict(wanted)
     for name in proof.sorts:
         for size in range(wanted[name], _MOST_MEMBERS + 1):
             # Say that the sort has at most `size` members: any one equals one of these.
             any_, *members = _members(name, size + 1)
-            solver.push()
-            solver.add(z3.ForAll([any_], z3.Or([any_ == member for member in members])))
-            solver.add(size_of_sort(name) == size)
-            if (status := solver.check()) == z3.sat:
+            is_among = z3.ForAll([any_], z3.Or([any_ == member for member in members]))
+            has_size = fresh(TRUTH, "has size")
+            solver.add(z3.Implies(has_size, z3.And(is_among, size_of_sort(name) == size)))
+            if (status := solver.check(has_size)) == z3.unknown:
+                return None
+            solver.add(has_size == (status == z3.sat))
+            if status == z3.sat:
                 sizes[name] = size
                 break
-            if status == z3.unknown:
-                return None
-            solver.pop()
         else:
             return None
     solution = lightest(solver, total(weight(numbers[n] - wanted[n]) for n in numbers))
     if solution is None:
         return None
     decoder = Decoder(solution)
-    sizes |= {name: int(decoder.truth(z3.Bool(name))) for name in proof.truths}
+    sizes |= {name: int(decoder.truth(parameter(name, TRUTH))) for name in proof.truths}
     return sizes | {name: decoder.number(number) for name, number in numbers.items()}
 
 
@@ -114,7 +115,7 @@ def _axioms(system: System, proof: Proof) -> tuple[list[Sym], list[Expr]]:
 
 def allowed_state(system: System, proof: Proof, state: Sequence[Sym]) -> list[Expr]:
     """The conditions that every state of every instance meets: its types, and the axioms."""
-    parameters = [typed(parameter.type, value_of(parameter)) for parameter in proof.numbers]
+    parameters = [typed(number.type, value_of(number)) for number in proof.numbers]
     parameters += map(size_formula, proof.nonempty_ranges)
     typed_state = system.typed(state)
     axioms = [system.holds(axiom.parts, state, assumed=True) for axiom in proof.axioms]
@@ -182,7 +183,7 @@ def _samples(instance: Proof) -> list[tuple[Value, ...]]:
     """Sample near-random values of the open sets and maps that occur in initial states."""
     system = System(instance.model)
     state, assertions = _axioms(system, instance)
-    solver = Incremental(ProofOptions(work=_WORK))
+    solver = Incremental(evolve(enclosing_limits(), work=_WORK))
     solver.add(*assertions, system.initial(state)[0])
     scalars = list(leaves([state[position] for position in instance.fixed]))
     random = Random(0)
@@ -215,13 +216,10 @@ def lightest(solver: Incremental, weight: Expr) -> z3.ModelRef | None:
     lowest = 0
     while lowest < (limit := Decoder(solution).number(weight)):
         half = (lowest + limit) // 2
-        solver.push()
-        solver.add(weight <= half)
-        if solver.check() == z3.sat:
+        if solver.check(weight <= half) == z3.sat:
             solution = solver.model()
         else:
             lowest = half + 1
-        solver.pop()
     return solution
 
 

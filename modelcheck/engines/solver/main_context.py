@@ -3,9 +3,9 @@
 Z3 does not protect a context from concurrent calls, and Python releases the GIL during each call.
 Two threads in one context corrupt its memory, which can end the process or change an answer. So
 every entry into the solver, from a proof, a bounded check or an audit, holds the lock below. The
-lock also covers the one context in which `queries.py` reads Z3's models.
+lock also covers the solvers' processes.
 
-The workers of `queries.ask_all` do not need it, because they get copies in contexts of their own.
+The workers of `queries.ask_all` do not need it, because they get their queries as text.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from threading import RLock, local
 
+from modelcheck.engines.solver.process.client import free_memory
 from modelcheck.support.stopping import poll
 
 _POLL_SECONDS = 0.05
@@ -51,7 +52,10 @@ def holding_main_context() -> Iterator[None]:
         while not _LOCK.acquire(timeout=_POLL_SECONDS):
             poll()
         _THREAD.has_lock = True
-        yield
+        try:
+            yield
+        finally:
+            free_memory()
     finally:
         _THREAD.has_lock = False
         # Ctrl-C can arrive just as `acquire` returns, so only the lock knows whether it was

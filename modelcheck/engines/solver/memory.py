@@ -12,8 +12,8 @@ used.
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
-from functools import cached_property
-from typing import Any, TypeVar
+from copy import copy
+from typing import Any, Literal, NamedTuple, TypeVar
 
 from attrs import field
 
@@ -23,41 +23,49 @@ from modelcheck.support.lazy_attrs import define
 _T = TypeVar("_T")
 
 
+class Failure(NamedTuple):
+    """How an attempt at a query has ended, if it has not proved it.
+
+    is_rewritten  whether the assertions were rewritten, so that "sat" may be spurious
+    has_stalled   whether it took too long for its work, or its process has died
+    """
+
+    status: Literal["sat", "unknown"]
+    reason: str
+    work: int = 0
+    is_rewritten: bool = False
+    has_stalled: bool = False
+
+
 @define(eq=False)
 class Memory:
     """What the queries of a proof share. One that is kept for an edited file saves most work.
 
     is_kept   whether later runs will use it. It is then worth a second attempt at a hard query to
               find out which hypotheses that needs
-    attempts  the outcome of each failed attempt that no deadline has ended, by query and strategy
-    done      the keys of other work that would show nothing new if it were repeated
+    done      the keys of work that would show nothing new if it were repeated
     """
 
     is_kept: bool = False
-    attempts: dict[Hashable, Any] = field(factory=dict, init=False)
     done: set[Hashable] = field(factory=set, init=False)
     _cores: dict[int, list[frozenset[int]]] = field(factory=dict, init=False)
     """By the last assertion of the query, which belongs to each core."""
+    _failures: dict[Hashable, Failure] = field(factory=dict, init=False)
     _formulas: dict[int, Any] = field(factory=dict, init=False)
     _latest: dict[Hashable, tuple[object, Any]] = field(factory=dict, init=False)
 
-    @cached_property
+    @property
     def names(self) -> PositionalNames:
-        """The numbering of symbols for the solvers that several queries share.
-
-        Creating it calls Z3 in the main context, which the workers of `ask_all` must not do. They
-        may create a `Memory` but never read `names`, so it is created on first use.
-        """
-        return PositionalNames()
+        """The numbering of symbols for the solvers that several queries share."""
+        return self.latest("names", None, PositionalNames)
 
     def for_another_model(self) -> Memory:
         """Return a memory that shares all answers with this one, but no encoding and no solver.
 
         Z3's work depends on what a solver has read before, and on the numbering of the symbols.
         """
-        other = Memory()
-        other.attempts, other.done = self.attempts, self.done
-        other._cores, other._formulas = self._cores, self._formulas
+        other = copy(self)
+        other._latest = {}
         return other
 
     def addresses(self, formulas: Iterable[Any]) -> tuple[int, ...]:
@@ -71,6 +79,18 @@ class Memory:
     def refutes(self, assertions: Sequence[int]) -> bool:
         """Return true if the formulas at these addresses are known to contradict one another."""
         return any(core.issubset(assertions) for core in self._cores.get(assertions[-1], ()))
+
+    def was_refuted_earlier(self, assertions: Sequence[int]) -> bool:
+        """Do as `refutes` with the answers of other processes, which only a `StoredMemory` has."""
+        return False
+
+    def failure(self, assertions: tuple[int, ...], attempt: str) -> Failure | None:
+        """Return how an attempt at the formulas at these addresses has failed, if it has."""
+        return self._failures.get((assertions, attempt))
+
+    def add_failure(self, assertions: tuple[int, ...], attempt: str, failure: Failure) -> None:
+        """Record a failed attempt that no deadline has ended."""
+        self._failures[assertions, attempt] = failure
 
     def latest(self, purpose: Hashable, version: object, make: Callable[[], _T]) -> _T:
         """Return the object that is kept for a purpose; `make` replaces one of another version."""

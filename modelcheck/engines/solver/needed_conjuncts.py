@@ -1,4 +1,4 @@
-"""Leaves out of a hard query the conjuncts of invariants that finite instances do not need for it.
+"""Guesses which hypotheses a hard query needs, from the unsat cores of finite instances.
 
 A query assumes every conjunct of every lemma, and usually needs a few. Each of the others gives the
 solver more quantifiers to instantiate. In a finite instance, an unsat core tells which are needed.
@@ -9,96 +9,152 @@ conjunct is missing, the smaller query is only not proved.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 import z3
-from attrs import evolve
+from attrs import evolve, field
 
+from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.terms import Term
-from modelcheck.engines.solver.counterexample import BRIEF_WORK, Z3_UNITS, Examples
-from modelcheck.engines.solver.induction import Situation
-from modelcheck.engines.solver.queries import Incremental, ProofOptions, Query
+from modelcheck.engines.solver.counterexample import (
+    BRIEF_WORK,
+    LARGEST,
+    SMALL,
+    Z3_UNITS,
+    Examples,
+    sizable,
+)
+from modelcheck.engines.solver.incremental import Incremental
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.query import Query
+from modelcheck.support.lazy_attrs import define
 
-_WORK = BRIEF_WORK // 2
+_WORK = BRIEF_WORK
 """The work for encoding the instances of one query, and as much again for finding their cores."""
 
-_CHECK_WORK = 1_000_000
+_CHECK_WORK = 6_000_000
 """Z3's work for one call."""
 
 
-class Reduced(NamedTuple):
-    """The indices of a query's assertions that no instance needs, and the needed conjuncts."""
+class _Key(NamedTuple):
+    """A hypothesis in any instance. Each has expressions of its own, but in the same order."""
 
-    left_out: set[int]
-    conjuncts: tuple[Term, ...]
+    is_before: bool
+    number: int
 
 
 class _Refuted(Exception):
     """A finite instance has a counterexample to the whole query."""
 
 
-def reduced(query: Query, examples: Examples, options: ProofOptions) -> Reduced | None:
-    """Reduce a query of `examples.induction`; None if the instances refute it, or decide nothing.
+@define(eq=False)
+class NeededConjuncts:
+    """The guesses for the queries of `examples.induction`.
 
-    Cost: a few seconds, bounded by work.
+    refuted  the queries that an instance seems to refute. That may be spurious: see `Examples`
     """
-    needed: set[int] | None = None
-    work_left = _WORK
-    # A larger instance may need more conjuncts, as three nodes may need one that two do not.
-    for conjuncts, situation in examples.situations(query, options, _WORK):
-        solver = Incremental(evolve(options, work=_CHECK_WORK))
-        try:
-            more = _further_conjuncts(
-                situation, _numbered(situation, conjuncts), needed or set(), solver
-            )
-        except _Refuted:
-            return None
-        if more is not None:
-            needed = (needed or set()) | more
-        work_left -= solver.work_done // Z3_UNITS
-        if more is None or work_left <= 0:
-            break
-    general = examples.induction.situation_of(query.about, query.name, query.conjunct)
-    if needed is None or general is None:
-        return None
-    conjuncts = examples.induction.assumed_conjuncts
-    left_out = {
-        at for at, conjunct in _numbered(general, conjuncts).items() if conjunct not in needed
-    }
-    return Reduced(left_out, tuple(conjuncts[conjunct] for conjunct in sorted(needed)))
+
+    examples: Examples
+    refuted: set[Query] = field(factory=set, init=False)
+    _of_query: dict[Query, set[_Key]] = field(factory=dict, init=False)
+    _of_line: dict[tuple[str, int], set[_Key]] = field(factory=lambda: defaultdict(set), init=False)
+    """What a conjunct has needed so far, under any action."""
+
+    def conjuncts(self, query: Query) -> tuple[Term, ...]:
+        """Return the other conjuncts that a query has needed in the instances that were tried."""
+        assumed = self.examples.induction.assumed_conjuncts
+        numbers = {key.number for key in self._of_query.get(query, ())}
+        needed = (assumed[number] for number in sorted(numbers))
+        return tuple(conjunct for conjunct in needed if conjunct is not query.goal)
+
+    def free_guess(self, query: Query) -> set[int] | None:
+        """Return the indices of the assertions that the conjunct has not needed for other actions.
+
+        None if nothing is known of it yet.
+        """
+        of_line = self._of_line[query.name, query.conjunct]
+        return self._left_out(query, of_line) if of_line else None
+
+    def guesses(self, query: Query, options: ProofOptions) -> Iterator[set[int]]:
+        """Yield the indices of assertions to leave out, from ever larger instances."""
+        of_line = self._of_line[query.name, query.conjunct]
+        for needed in self._cores(query, _typical_sizes(self.examples.induction.proof), options):
+            yield self._left_out(query, needed)
+            yield self._left_out(query, of_line)
+
+    def best_guess(self, query: Query, options: ProofOptions) -> set[int] | None:
+        """Return what no instance needs that can be tried in a few seconds; None if none tells."""
+        cores = list(self._cores(query, None, options))
+        return self._left_out(query, cores[-1]) if cores and query not in self.refuted else None
+
+    def _left_out(self, query: Query, needed: set[_Key]) -> set[int]:
+        keys = _keys(query, self.examples.induction.assumed_conjuncts)
+        unneeded = (h for h in query.hypotheses if keys[h.at] not in needed)
+        return {hypothesis.at for hypothesis in unneeded if not query.is_basic(hypothesis)}
+
+    def _cores(
+        self, query: Query, wanted: Iterable[Mapping[str, int]] | None, options: ProofOptions
+    ) -> Iterator[set[_Key]]:
+        """Yield after each instance what is needed so far: three nodes may need more than two."""
+        own = _keys(query, self.examples.induction.assumed_conjuncts)
+        needed = self._of_query.get(query) or {
+            own[h.at] for h in query.hypotheses if h.conjunct is query.goal and not h.is_after
+        }
+        work_left = _WORK
+        for sizes, conjuncts, finite in self.examples.finite_queries(query, wanted, options, _WORK):
+            solver = Incremental(evolve(options, work=_CHECK_WORK))
+            try:
+                more = _further_hypotheses(finite, _keys(finite, conjuncts), needed, solver)
+            except _Refuted:
+                self.refuted.add(query)
+                return
+            if more is None:
+                return
+            self.examples.note_inductive(query, sizes)
+            needed = self._of_query[query] = needed | more
+            self._of_line[query.name, query.conjunct] |= needed
+            yield needed
+            if (work_left := work_left - solver.work_done // Z3_UNITS) <= 0:
+                return
 
 
-def _numbered(situation: Situation, conjuncts: Sequence[Term]) -> dict[int, int]:
-    """Map the index of each hypothesis of a query to the index of its conjunct in `conjuncts`.
+def _typical_sizes(proof: Proof) -> Iterator[dict[str, int]]:
+    """Yield sizes at which most lemmas matter. With one epoch, a lemma about two is vacuous."""
+    twos = dict.fromkeys(sizable(proof), SMALL) | dict.fromkeys(proof.truths, 1)
+    yield twos
+    yield twos | dict.fromkeys(proof.truths, 0)
+    yield twos | dict.fromkeys(proof.sorts, LARGEST)
 
-    Every instance has expressions of its own, so only these indices can be compared.
-    """
+
+def _keys(query: Query, conjuncts: Sequence[Term]) -> dict[int, _Key]:
+    """Map the index of each hypothesis among the assertions to its key."""
     numbers = {id(conjunct): number for number, conjunct in enumerate(conjuncts)}
-    return {at: numbers[id(conjunct)] for at, conjunct in situation.hypotheses}
+    return {h.at: _Key(not h.is_after, numbers[id(h.conjunct)]) for h in query.hypotheses}
 
 
-def _further_conjuncts(
-    situation: Situation, conjunct_at: Mapping[int, int], given: set[int], solver: Incremental
-) -> set[int] | None:
-    """Find few conjuncts that prove a query with the given ones; None if the solver gives up.
+def _further_hypotheses(
+    query: Query, keys: Mapping[int, _Key], given: set[_Key], solver: Incremental
+) -> set[_Key] | None:
+    """Find few hypotheses that prove a query with the given ones; None if the solver gives up.
 
     Raises _Refuted.
 
     solver  a new one
     """
-    optional = sorted(set(conjunct_at.values()) - given)
-    switches = {conjunct: z3.Bool(f"conjunct {conjunct}") for conjunct in optional}
-    for at, assertion in enumerate(situation.query.assertions):
-        switch = switches.get(conjunct_at[at]) if at in conjunct_at else None
+    optional = sorted(set(keys.values()) - given)  # those about the next state are dropped first
+    switches = {key: z3.Bool(f"hypothesis {number}") for number, key in enumerate(optional)}
+    for at, assertion in enumerate(query.assertions):
+        switch = switches.get(keys[at]) if at in keys else None
         solver.add(assertion if switch is None else z3.Implies(switch, assertion))
 
-    def check(conjuncts: Iterable[int]) -> z3.CheckSatResult:
-        return solver.check(*(switches[conjunct] for conjunct in conjuncts))
+    def check(chosen: Iterable[_Key]) -> z3.CheckSatResult:
+        return solver.check(*(switches[key] for key in chosen))
 
-    def last_core() -> list[int]:
+    def last_core() -> list[_Key]:
         used = {switch.get_id() for switch in solver.core()}
-        return [conjunct for conjunct in optional if switches[conjunct].get_id() in used]
+        return [key for key in optional if switches[key].get_id() in used]
 
     if check([]) == z3.unsat:
         return set()
@@ -108,7 +164,7 @@ def _further_conjuncts(
     if status != z3.unsat:
         return None
     core = last_core()
-    for conjunct in tuple(core):  # Z3's cores are not minimal
-        if conjunct in core and check(other for other in core if other != conjunct) == z3.unsat:
+    for key in tuple(core):  # Z3's cores are not minimal
+        if key in core and check(other for other in core if other != key) == z3.unsat:
             core = last_core()
     return set(core)

@@ -12,27 +12,26 @@ from __future__ import annotations
 
 import time
 from collections import deque
-from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
+from collections.abc import Generator, Iterable, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import AbstractContextManager, suppress
-from enum import Enum, auto
-from functools import cache
-from pathlib import Path
+from functools import cached_property
 from threading import Event
-from typing import Any, Literal, NamedTuple
+from typing import Any
 
 import z3
-from attrs import evolve, field
+from attrs import evolve
 
-from modelcheck.core.results.query_subject import Consequence, Subject
-from modelcheck.engines.solver import interruptible
-from modelcheck.engines.solver.formulas.algebra import Expr, operands_of, term_of
+from modelcheck.core.results.query_subject import Consequence
+from modelcheck.engines.solver.formulas.algebra import operands_of
 from modelcheck.engines.solver.formulas.finite_sets import COSTLY, PREFIX
-from modelcheck.engines.solver.interruptible import Watchdog
-from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.order import ordered
+from modelcheck.engines.solver.incremental import Incremental
+from modelcheck.engines.solver.memory import Failure, Memory
+from modelcheck.engines.solver.options import ProofOptions, SolverEffort, words
 from modelcheck.engines.solver.positional import PositionalNames
-from modelcheck.engines.solver.positions import at_positions
+from modelcheck.engines.solver.process.calls import Attempt, Reply
+from modelcheck.engines.solver.process.client import Ended, borrowing_a_process, current_process
+from modelcheck.engines.solver.process.script import Script, written
+from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.engines.solver.strategies import (
     GROUPS,
     SHARED,
@@ -41,283 +40,10 @@ from modelcheck.engines.solver.strategies import (
     labels_of,
     shared_assertions,
 )
-from modelcheck.support.deadline import Deadline
-from modelcheck.support.lazy_attrs import define, frozen
-from modelcheck.support.recursion import deep_recursion
-from modelcheck.support.stopping import OutOfTime, WorkLimit, stopping_when
-
-TIME_UP = "the time limit was reached"
-OUT_OF_WORK = "the solver has reached its limit on work"
-STALLED = "the solver stalled, and was stopped by a limit on processor time"
-
-_FINITE_WORK = 100_000_000
-"""The default limit on work for a query about a finite instance: about 20 seconds."""
+from modelcheck.support.lazy_attrs import define
 
 _MOST_STALLS = 3
 """After so many stalled attempts a query is given up. All strategies could take ten minutes."""
-
-_MOST_TERMS = 40_000
-_TERM_WORK = 150
-"""The terms that `at_positions` may visit, and the work of Z3 that takes as long as one visit.
-A hard query of `streams/kafka_transactions` needs 9,000."""
-
-
-def _shared(context: z3.Context) -> z3.Context:
-    """Let any thread release the context's terms, since Python frees objects in any thread."""
-    z3.Z3_enable_concurrent_dec_ref(context.ref())
-    return context
-
-
-_shared(z3.main_ctx())
-
-_OF_MODELS = _shared(z3.Context())
-"""The context in which models are read. A copy passes on the counter by which Z3 names its own
-constants, so a model in the main context would change the solver's work on all later queries."""
-
-
-class SolverEffort(Enum):
-    """Which of the solver's strategies `ask` tries."""
-
-    LEAST = auto()
-    """Only the solver that the queries about one action share."""
-    LITTLE = auto()
-    """Together they take about a second when they fail, or a few seconds if the query has a
-    filtered sequence."""
-    BOUNDED = auto()
-    """Together they take a few seconds when they fail."""
-    MORE = auto()
-    REST = auto()
-    USUAL = auto()
-    ALL = auto()
-    """Those of `USUAL`, and then further attempts for as long as `ProofOptions.seconds` allows."""
-
-    @property
-    def strategies(self) -> list[Strategy]:
-        """The strategies, in the order in which they are tried."""
-        return [strategy for group in _GROUPS_OF[self] for strategy in GROUPS[group]]
-
-
-# These are not the values of the members, because Python 3.11.2 replaces a value `()` by an object.
-_GROUPS_OF: dict[SolverEffort, tuple[str, ...]] = {
-    SolverEffort.LEAST: (),
-    SolverEffort.LITTLE: ("quick",),
-    SolverEffort.BOUNDED: ("quick", "short"),
-    SolverEffort.MORE: ("short", "long"),
-    SolverEffort.REST: ("short", "long", "last"),
-    SolverEffort.USUAL: ("quick", "short", "long", "last"),
-    SolverEffort.ALL: ("quick", "short", "long", "last"),
-}
-
-
-@frozen
-class ProofOptions:
-    """The options of the prover: time limits, threads, random seed and optional stages.
-
-    seconds      the time limit of each query, which may then exceed the usual limits on work.
-                 With None, only those limits apply, so the machine's load changes no answer
-    threads      the number of queries that run at a time
-    certificate  a directory for the queries, as SMT-LIB 2 files
-    deadline     the time limit of all the work
-    suggest      whether to explain a failure: to search for a false goal in the instances of the
-                 checks and in larger ones, and to look for a lemma. Tests of the encoding switch
-                 this off, so that a search cannot answer in place of the solver
-    inference_work  the limit for finding the lemmas of one proof step `by inference`, in the units
-                 of `WorkLimit`: one to two processor minutes. With None, only the deadline ends it
-    self_check   whether a proof that goes through is compared with searches of small instances;
-                 only tests of the encoding switch this off
-    checks_first  whether the proof of a pipeline begins with its check; only tests switch this off
-    memory       the formulas and answers so far; by default each proof starts with an empty one
-    effort       the strategies that a query gets; the prover sets this for each of its rounds
-    work         a lower limit on Z3's work for each query, after which no attempt is begun
-    hint         gives the strategy that `ask` tries first at a query, with any effort but `LEAST`
-    on_work      called after each call of Z3, with the work that it has counted
-    """
-
-    seconds: float | None = None
-    threads: int = 1
-    seed: int = 0
-    certificate: Path | None = None
-    deadline: Deadline = field(factory=Deadline, eq=False)
-    suggest: bool = True
-    inference_work: int | None = 10_000_000
-    self_check: bool = True
-    checks_first: bool = field(default=True, kw_only=True)
-    memory: Memory | None = field(default=None, eq=False)
-    effort: SolverEffort = SolverEffort.ALL
-    work: int | None = None
-    hint: Callable[[Query], Strategy | None] = field(default=lambda _: None, eq=False)
-    on_work: Callable[[int], None] = field(default=lambda _: None, eq=False)
-
-    def within(self, seconds: float | None) -> ProofOptions:
-        """Return a copy whose overall deadline is at most `seconds` from now."""
-        return evolve(self, deadline=self.deadline.within(seconds))
-
-    def within_processor_time(self, seconds: float) -> ProofOptions:
-        """Return a copy whose deadline also comes after `seconds` of processor time."""
-        return evolve(self, deadline=self.deadline.within_processor_time(seconds))
-
-    def with_time_limit(self, seconds: float | None) -> ProofOptions:
-        """Return a copy for a proof that starts now and may take `seconds`; None is no limit.
-
-        The limit also replaces `inference_work`, so that a user who allows more time gets it.
-        """
-        return self if seconds is None else evolve(self.within(seconds), inference_work=None)
-
-    @property
-    def finite_work(self) -> int | None:
-        """The limit on work for a query about a finite instance; None if `seconds` replaces it."""
-        return self.work or (_FINITE_WORK if self.seconds is None else None)
-
-    def check_time(self) -> None:
-        """Raise OutOfTime if the deadline has passed."""
-        if self.deadline.has_expired:
-            raise OutOfTime
-
-    def stopping(self) -> AbstractContextManager[None]:
-        """Open a block in which encoding and evaluation raise OutOfTime at the deadline.
-
-        Building a formula can take far longer than solving it: three nested quantifiers over a
-        table of 216 rows make ten million subformulas.
-        """
-        return stopping_when(self.deadline.is_over)
-
-
-@frozen(eq=False)
-class Query:
-    """A satisfiability query: Z3 assertions, which are unsatisfiable if the goal holds.
-
-    about, name, conjunct  the subject, the property and its conjunct, as in `core/results/proof.py`
-    """
-
-    about: Subject
-    name: str
-    conjunct: int
-    assertions: tuple[Any, ...]
-
-    def text(self) -> str:
-        """Return the query as SMT-LIB 2 text."""
-        solver = z3.Solver()
-        solver.add(*self.assertions)
-        text: str = solver.to_smt2()
-        return text
-
-    def for_solver(self) -> Sequence[Any]:
-        """Return the assertions with positional names, as an attempt gets them."""
-        return list(map(PositionalNames().renamed, self.assertions))
-
-
-@frozen(eq=False)
-class _Copy(Query):
-    """A query in a Z3 context of its own, for another thread. It has had its `_first_answer`."""
-
-    original: Query
-
-    def for_solver(self) -> Sequence[Any]:
-        """Return the assertions, which were renamed before they were copied."""
-        return self.assertions
-
-
-@frozen
-class Answer:
-    """The solver's answer to a query, with the time that it took.
-
-    status    "unsat" if the assertions contradict one another
-    reason    the explanation of an "unknown"
-    strategy  the one that has answered "unsat"; None if the memory or the shared solver has
-    """
-
-    status: Literal["unsat", "sat", "unknown"]
-    seconds: float
-    reason: str | None = None
-    strategy: Strategy | None = None
-
-
-def build_query(about: Subject, name: str, conjunct: int, assertions: Sequence[Expr]) -> Query:
-    """Build a `Query` from assertions, converting Python Booleans to Z3 formulas."""
-    return Query(about, name, conjunct, tuple(map(term_of, assertions)))
-
-
-class Incremental:
-    """An incremental Z3 solver in a context of its own, which makes its results reproducible.
-
-    Z3's choice of model and of unsat core depends on the history of the context. A private context
-    makes them independent of the other terms that this process has created.
-    """
-
-    def __init__(
-        self, options: ProofOptions, z3_options: Mapping[str, Any] = {}, *, simple: bool = False
-    ) -> None:
-        self._context = _shared(z3.Context())
-        make = z3.SimpleSolver if simple else z3.Solver
-        self._solver = make(ctx=self._context)
-        for name, value in {"random_seed": options.seed, **z3_options}.items():
-            self._solver.set(name, value)
-        self.limit_work(options.finite_work)
-        self._copies: dict[int, Any] = {}
-        self._originals: dict[int, Any] = {}
-        """Assumptions by the address of their copies, and the other way round in `_copies`."""
-        self._options = options
-        self.has_stalled = False
-        """Whether the watchdog has ended the last `check`."""
-
-    @property
-    def work_done(self) -> int:
-        """The work of all calls so far, in Z3's units."""
-        return _work_done(self._solver)
-
-    def limit_work(self, work: int | None) -> None:
-        """Set the limit on work for each later `check`; None is no limit."""
-        self._work = work
-        self._solver.set("rlimit", work or 0)
-
-    def limit(self, options: ProofOptions) -> None:
-        """Take the time limits and `on_work` for each later `check` from these options."""
-        self._options = options
-
-    def add(self, *assertions: Expr) -> None:
-        """Add formulas to the solver's assertions."""
-        _assert_all(
-            self._solver, [term_of(assertion).translate(self._context) for assertion in assertions]
-        )
-
-    def push(self) -> None:
-        """Open a scope whose assertions the next `pop` removes."""
-        self._solver.push()
-
-    def pop(self) -> None:
-        """Remove the assertions added since the last `push`."""
-        self._solver.pop()
-
-    def check(self, *assumptions: Any) -> Any:
-        """Check satisfiability under the assumptions; return z3.sat, z3.unsat or z3.unknown.
-
-        Raises KeyboardInterrupt.
-        """
-        if self._options.deadline.has_expired:
-            return z3.unknown
-        is_over = self._options.deadline.within(self._options.seconds).is_over
-        for assumption in assumptions:
-            if assumption.ast.value not in self._copies:
-                copy = self._copies[assumption.ast.value] = assumption.translate(self._context)
-                self._originals[copy.ast.value] = assumption
-        copies = (self._copies[assumption.ast.value] for assumption in assumptions)
-        earlier_work = self.work_done
-        watchdog = Watchdog(self._work)
-        status = interruptible.check(self._solver, *copies, watchdog=watchdog, cancelled=is_over)
-        self.has_stalled = watchdog.has_fired
-        self._options.on_work(self.work_done - earlier_work)
-        return status
-
-    def core(self) -> list[Any]:
-        """Return the unsat core of the last `check`: assumptions that contradict the assertions."""
-        return [self._originals[copy.ast.value] for copy in self._solver.unsat_core()]
-
-    def model(self) -> z3.ModelRef:
-        """Return the satisfying model that the last `check` found, for a `Decoder`.
-
-        All models share one context, so the workers of `ask_all` must not call this.
-        """
-        return self._solver.model().translate(_OF_MODELS)
 
 
 @define(eq=False)
@@ -342,8 +68,7 @@ class _CoreFinder:
         *hypotheses, last = assertions
         for hypothesis in hypotheses:
             if hypothesis.ast.value not in known:
-                # In another thread, the assertions are not in Z3's main context.
-                switch = z3.Bool(f"hypothesis {len(known)}", hypothesis.ctx)
+                switch = z3.Bool(f"hypothesis {len(known)}")
                 known[hypothesis.ast.value] = switch, hypothesis
                 solver.add(z3.Implies(switch, hypothesis))
         switches = [known[hypothesis.ast.value][0] for hypothesis in hypotheses]
@@ -361,11 +86,12 @@ class _CoreFinder:
         ]
 
 
-def ask(query: Query, options: ProofOptions, dropped: Event | None = None) -> Answer:
-    """Solve a query, trying several solver strategies in turn.
+def ask(query: Query, options: ProofOptions) -> Answer:
+    """Solve a query, trying several solver strategies in turn; "unknown" when the time is up."""
+    return _ask(query, options, _strategies(query, options))
 
-    The answer is "unknown" when the time is up, or soon after `dropped` is set.
-    """
+
+def _strategies(query: Query, options: ProofOptions) -> list[Strategy]:
     is_shortcut = isinstance(query.about, Consequence)
     allowed = options.effort.strategies
     if options.effort is SolverEffort.ALL and options.seconds is not None:
@@ -373,7 +99,7 @@ def ask(query: Query, options: ProofOptions, dropped: Event | None = None) -> An
     strategies = [strategy for strategy in allowed if not (strategy.long and is_shortcut)]
     if strategies and (hinted := options.hint(query)) is not None:
         strategies = [hinted, *(strategy for strategy in strategies if strategy != hinted)]
-    return _ask(query, options, strategies, dropped)
+    return strategies
 
 
 def ask_by_cases(query: Query, options: ProofOptions) -> Answer:
@@ -395,12 +121,12 @@ def ask_by_cases(query: Query, options: ProofOptions) -> Answer:
 
 def ask_briefly(query: Query, options: ProofOptions) -> Answer:
     """Try to solve a query in one short attempt, bounded by Z3's resource limit."""
-    return _ask(query, options, GROUPS["quick"][:1], None)
+    return _ask(query, options, GROUPS["quick"][:1])
 
 
 def ask_cheaply(query: Query, options: ProofOptions) -> Answer:
     """Try to solve a query in two short attempts, and in a third if it counts elements."""
-    return _ask(query, options, GROUPS["cheap"], None)
+    return _ask(query, options, GROUPS["cheap"])
 
 
 def _first_answer(query: Query, options: ProofOptions) -> Answer | None:
@@ -410,6 +136,8 @@ def _first_answer(query: Query, options: ProofOptions) -> Answer | None:
     if memory is None or options.deadline.has_expired:
         return None
     addresses = memory.addresses(query.assertions)
+    if memory.was_refuted_earlier(addresses):
+        return Answer("unsat", time.monotonic() - started, is_cached=True)
     # No query is needed if these assertions include the unsat core of an earlier one.
     if not memory.refutes(addresses):
         key = addresses, options.seed
@@ -430,146 +158,134 @@ def _first_answer(query: Query, options: ProofOptions) -> Answer | None:
     return Answer("unsat", time.monotonic() - started)
 
 
-def _ask(
-    query: Query, options: ProofOptions, strategies: Sequence[Strategy], dropped: Event | None
-) -> Answer:
+def _ask(query: Query, options: ProofOptions, strategies: Sequence[Strategy]) -> Answer:
     options = options.within(options.seconds)
-
-    def is_over() -> bool:
-        return options.deadline.is_over() or (dropped is not None and dropped.is_set())
-
-    started = time.monotonic()
-    if not isinstance(query, _Copy) and (answer := _first_answer(query, options)):
-        return answer
-    reason = "no solver strategy was tried"
-    too_weak: list[tuple[bool, bool]] = []
-    labels = labels_of(query.assertions)
-    memory = options.memory or Memory()
-    addresses = memory.addresses((query.original if isinstance(query, _Copy) else query).assertions)
-    renamed = cache(query.for_solver)
-    outcomes: list[_Outcome] = []
-    for strategy in strategies:
-        if is_over() or (options.work and sum(o.work for o in outcomes) >= options.work):
-            break
-        if options.seconds is None and sum(o.has_stalled for o in outcomes) >= _MOST_STALLS:
-            break
-        # Skip a strategy that weakens the query at least as much as one that has found a model.
-        # The fact about prefixes is in no other attempt, so that model may violate it.
-        is_costly = COSTLY in strategy.facts
-        if PREFIX not in strategy.facts and any(
-            strategy.order >= was_ordered and is_costly <= had_all
-            for was_ordered, had_all in too_weak
-        ):
-            continue
-        if (chosen := assertions_for(strategy, labels)) is None:
-            continue
-        assertions = [renamed()[i] for i in chosen]
-        key = addresses, options.seed, repr(strategy)
-        outcome = memory.attempts.get(key) or _attempt(strategy, assertions, options, is_over)
-        outcomes.append(outcome)
-        if outcome.status == z3.unsat:
-            core = None
-            # If the memory outlives an edit, as with `--watch`, a second attempt finds the
-            # assertions that were needed. The answer then survives edits of the others.
-            if memory.is_kept and not (strategy.order or strategy.shifted):
-                core = _CoreFinder(strategy).core(assertions, options)
-            memory.add_core([addresses[chosen[i]] for i in core or range(len(chosen))])
-            return Answer("unsat", time.monotonic() - started, strategy=strategy)
-        if not is_over():
-            memory.attempts[key] = outcome
-        if strategy.only_proves:
-            continue
-        if outcome.status != z3.sat:
-            reason = outcome.reason
-            continue
-        has_all = is_costly or COSTLY not in labels
-        if has_all and not outcome.is_rewritten:
-            return Answer("sat", time.monotonic() - started)
-        # A model of a weakened query (ordered sorts, or facts left out) may be spurious.
-        too_weak.append((strategy.order, has_all))
-    # If a clock has ended any attempt, the answer may differ on another machine, and must say so.
-    if is_over():
-        reason = TIME_UP
-    elif any(outcome.has_stalled for outcome in outcomes):
-        reason = STALLED
-    return Answer("unknown", time.monotonic() - started, reason)
+    return _first_answer(query, options) or _HardQuery(query, options).answer(strategies)
 
 
-class _Outcome(NamedTuple):
-    """The result of one attempt.
+class _HardQuery:
+    """A query without a `_first_answer`. Once it has its `script`, any thread may `answer` it."""
 
-    is_rewritten  whether the assertions were rewritten to ordered sorts or shifted positions
-    has_stalled   whether the watchdog has ended it
-    """
+    def __init__(self, query: Query, options: ProofOptions) -> None:
+        self._query = query
+        self._options = options
+        self._memory = options.memory or Memory()
+        self._labels = labels_of(query.assertions)
+        self._addresses = self._memory.addresses(query.assertions)
+        self._left_out = {
+            "all": frozenset[int](),
+            "before": frozenset(h.at for h in query.hypotheses if h.is_after),
+            "basic": frozenset(h.at for h in query.hypotheses if not query.is_basic(h)),
+        }
 
-    status: Any
-    reason: str
-    is_rewritten: bool
-    has_stalled: bool
-    work: int
+    @cached_property
+    def script(self) -> Script:
+        """The assertions with positional names."""
+        return written(list(map(PositionalNames().renamed, self._query.assertions)))
+
+    def answer(self, strategies: Sequence[Strategy]) -> Answer:
+        """Try the strategies in turn."""
+        options = self._options.within(self._options.seconds)
+        started = time.monotonic()
+        reason = "no solver strategy was tried"
+        too_weak: list[tuple[bool, bool]] = []
+        failures: list[Failure] = []
+        for strategy in strategies:
+            if options.deadline.is_over() or _are_enough(failures, options):
+                break
+            # Skip a strategy that weakens the query at least as much as one that has found a model.
+            # The fact about prefixes is in no other attempt, so that model may violate it.
+            is_costly = COSTLY in strategy.facts
+            is_ordered = strategy.rewriting == "order"
+            if PREFIX not in strategy.facts and any(
+                is_ordered >= was_ordered and is_costly <= had_all
+                for was_ordered, had_all in too_weak
+            ):
+                continue
+            if (chosen := assertions_for(strategy, self._labels)) is None:
+                continue
+            left_out = self._left_out[strategy.hypotheses]
+            chosen = [index for index in chosen if index not in left_out]
+            if (failure := self._failure_of(strategy, chosen, options)) is None:
+                seconds = time.monotonic() - started
+                return Answer("unsat", seconds, strategy=strategy, left_out=left_out)
+            failures.append(failure)
+            if strategy.only_proves:
+                continue
+            if failure.status != "sat":
+                reason = failure.reason
+                continue
+            has_all = is_costly or COSTLY not in self._labels
+            if has_all and not failure.is_rewritten:
+                return Answer("sat", time.monotonic() - started)
+            # A model of a weakened query (ordered sorts, or facts left out) may be spurious.
+            too_weak.append((is_ordered, has_all))
+        # If a clock has ended any attempt, the answer may differ on another machine. It says so.
+        reason = next((failure.reason for failure in failures if failure.has_stalled), reason)
+        if options.deadline.is_over():
+            reason = options.limit_reached
+        return Answer("unknown", time.monotonic() - started, reason)
+
+    def _failure_of(
+        self, strategy: Strategy, chosen: Sequence[int], options: ProofOptions
+    ) -> Failure | None:
+        """Make an attempt, unless it has failed before; None if it proves the query."""
+        key = f"{options.seed} {strategy!r}"
+        if (failure := self._memory.failure(self._addresses, key)) is not None:
+            return failure
+        reply = self._attempt(strategy, chosen, options)
+        if isinstance(reply, Ended):
+            has_stalled = reply is not Ended.CANCELLED
+            failure = Failure("unknown", options.why_ended(reply), has_stalled=has_stalled)
+        else:
+            options.on_work(reply.work)
+            if reply.status == "unsat":
+                self._remember(strategy, chosen, options)
+                return None
+            failure = Failure(reply.status, words(reply.reason), reply.work, reply.is_rewritten)
+        if not options.deadline.is_over():
+            self._memory.add_failure(self._addresses, key, failure)
+        return failure
+
+    def _remember(self, strategy: Strategy, chosen: Sequence[int], options: ProofOptions) -> None:
+        """Record that the chosen assertions contradict one another."""
+        # If the memory outlives an edit, a second attempt finds the assertions that were needed.
+        # The answer then survives edits of the others.
+        if self._memory.is_kept and strategy.rewriting != "positions":
+            again = self._attempt(strategy, chosen, options, with_core=True)
+            if isinstance(again, Reply) and again.status == "unsat":
+                chosen = sorted(again.core)
+        self._memory.add_core([self._addresses[index] for index in chosen])
+
+    def _attempt(
+        self,
+        strategy: Strategy,
+        chosen: Sequence[int],
+        options: ProofOptions,
+        *,
+        with_core: bool = False,
+    ) -> Reply | Ended:
+        seed = options.seed + strategy.options.get("random_seed", 0)
+        attempt = Attempt(
+            self.script,
+            chosen,
+            strategy.preprocessing,
+            strategy.rewriting,
+            {**strategy.options, "random_seed": seed},
+            strategy.work,
+            with_core,
+        )
+        # The attempts that an explicit time limit has added end at that limit, and cannot stall.
+        work = None if strategy in GROUPS["overtime"] else strategy.work
+        return current_process().call(attempt, work, options.deadline.is_over)
 
 
-def _attempt(
-    strategy: Strategy,
-    assertions: Sequence[Any],
-    options: ProofOptions,
-    is_over: Callable[[], bool],
-) -> _Outcome:
-    copies = _copied(assertions)
-    rewritten = ordered(copies) if strategy.order else None
-    work = 0
-    if strategy.shifted:
-        limit = WorkLimit(is_over, _MOST_TERMS)
-        with suppress(OutOfTime), limit.applied():
-            rewritten = at_positions(copies)
-        work = (_MOST_TERMS - limit.work) * _TERM_WORK
-        if rewritten is None:
-            options.on_work(work)
-            return _Outcome(
-                z3.unknown, OUT_OF_WORK, is_rewritten=False, has_stalled=False, work=work
-            )
-    solver = strategy.solver(copies[0].ctx)
-    solver.set("rlimit", strategy.work)
-    solver.set("random_seed", options.seed + strategy.options.get("random_seed", 0))
-    for name, value in strategy.options.items():
-        if name != "random_seed":
-            solver.set(name, value)
-    _assert_all(solver, rewritten or copies)
-    # An explicit time limit takes the place of the watchdog in the attempts that it has added.
-    watchdog = Watchdog(None if strategy in GROUPS["overtime"] else strategy.work)
-    status = interruptible.check(solver, watchdog=watchdog, cancelled=is_over)
-    reason = words(solver.reason_unknown())
-    work += _work_done(solver)
-    options.on_work(work)
-    return _Outcome(status, reason, rewritten is not None, watchdog.has_fired, work)
-
-
-def _assert_all(solver: Any, formulas: Iterable[Any]) -> None:
-    for formula in formulas:
-        z3.Z3_solver_assert(solver.ctx.ref(), solver.solver, formula.ast)  # `add` is slow
-
-
-def _work_done(solver: Any) -> int:
-    with suppress(z3.Z3Exception):  # Z3 omits a count of zero
-        return int(solver.statistics().get_key_value("rlimit count"))
-    return 0
-
-
-def _copied(assertions: Sequence[Any]) -> list[Any]:
-    """Copy formulas into a new Z3 context. No other thread may work in theirs meanwhile."""
-    vector = z3.AstVector(ctx=assertions[0].ctx)
-    for assertion in assertions:
-        vector.push(assertion)
-    return list(vector.translate(_shared(z3.Context())))
-
-
-def words(reason: str) -> str:
-    """Translate Z3's reason for an "unknown" that no clock has caused into a message."""
-    if "canceled" in reason or "resource limit" in reason:  # Z3 has both words for `rlimit`
-        return OUT_OF_WORK
-    if "incomplete" in reason:
-        return "the formula is outside the logic that the solver can decide"
-    return reason
+def _are_enough(failures: Sequence[Failure], options: ProofOptions) -> bool:
+    """Return true if no further attempt is begun after these."""
+    if options.work and sum(failure.work for failure in failures) >= options.work:
+        return True
+    stalls = sum(failure.has_stalled for failure in failures)
+    return options.seconds is None and stalls >= _MOST_STALLS
 
 
 def ask_all(
@@ -578,12 +294,13 @@ def ask_all(
     """Solve queries in parallel, and yield each with its answer in the original order.
 
     Only a few queries are started ahead; closing the generator cancels them. The caller may create
-    Z3 terms meanwhile, because the other threads work on copies.
+    Z3 terms meanwhile, because the other threads have their queries as text.
     """
     if options.threads <= 1:
         yield from ((query, ask(query, options)) for query in queries)
         return
     dropped = Event()
+    cancellable = evolve(options, deadline=options.deadline.interrupted_by(dropped.is_set))
     ahead: deque[tuple[Query, Answer | Future[Answer]]] = deque()
 
     def oldest() -> tuple[Query, Answer]:
@@ -596,15 +313,10 @@ def ask_all(
                 if first := _first_answer(query, options):
                     ahead.append((query, first))
                 else:
-                    copy = _Copy(
-                        query.about,
-                        query.name,
-                        query.conjunct,
-                        (*_copied(query.for_solver()),),
-                        query,
-                    )
-                    future = pool.submit(deep_recursion()(ask), copy, options, dropped)
-                    ahead.append((query, future))
+                    hard = _HardQuery(query, cancellable)
+                    assert hard.script  # only this thread may write it
+                    answer = borrowing_a_process()(hard.answer)
+                    ahead.append((query, pool.submit(answer, _strategies(query, options))))
                 # How far this runs ahead must not depend on when a thread finishes: the shared
                 # solver would have seen other queries by the time that the caller stops.
                 while ahead and (

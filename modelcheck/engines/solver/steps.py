@@ -29,8 +29,9 @@ from modelcheck.engines.solver.formulas.ranges import ranges_in
 from modelcheck.engines.solver.formulas.storing import stored
 from modelcheck.engines.solver.formulas.symbols import Entries, Members, Sym, Unordered, Unsupported
 from modelcheck.engines.solver.formulas.system import System, Transition, runtime_error
+from modelcheck.engines.solver.incremental import Incremental
 from modelcheck.engines.solver.instances import leaves
-from modelcheck.engines.solver.queries import Incremental, ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.support.stopping import OutOfTime
 
 SLOTS = 3

@@ -13,8 +13,8 @@ the first to prove, with the default seed. Those without one are for other seeds
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import Any, NamedTuple
+from collections.abc import Iterable, Sequence
+from typing import Any, Literal, NamedTuple, TypeAlias
 
 import z3
 
@@ -28,6 +28,7 @@ from modelcheck.engines.solver.formulas.finite_sets import (
     SIZE,
 )
 from modelcheck.engines.solver.formulas.sums import PROLIFIC
+from modelcheck.engines.solver.process.calls import Preprocessing, Rewriting
 
 _BASIC = "basic"
 """The label of the facts that have no other, such as those that define the members of a set."""
@@ -40,6 +41,8 @@ _WITH_CHANGES = _USUAL - {PROLIFIC} | {CHANGE}
 _WITHOUT_SIZES = frozenset({_BASIC, HALF})
 """For a filtered sequence. Its length is a size, whose facts name too many of its positions."""
 
+_Hypotheses: TypeAlias = Literal["all", "before", "basic"]
+
 
 class Strategy(NamedTuple):
     """A solver configuration for one attempt at a query.
@@ -48,14 +51,10 @@ class Strategy(NamedTuple):
     options  those of Z3. A `random_seed` is added to the seed of the proof
     facts    the labels of the facts that the attempt gets
     only_for  a label. A query without such a fact skips the attempt, and only "unsat" counts
-    order    whether quantified numbers are rewritten to ordered sorts (see `solver/order.py`)
-    shifted  whether quantifiers are restated for each offset (see `solver/positions.py`). A query
-             without quantified numbers skips the attempt, and only its answer "unsat" counts
-    simple   whether Z3's preprocessing tactics are skipped. One of them, `ctx-simplify`, can use
-             up the whole `rlimit` on the guard of a large action before the search begins. The
-             assertions are the same, so both "unsat" and "sat" mean what they do otherwise. This
-             solver ignores the depth of eager instantiation, and uses Z3's default of 10
-    light    whether only the cheap ones of those tactics run. That depth then has its effect
+    rewriting  "order" turns quantified numbers into ordered sorts, "positions" restates quantifiers
+             for each offset, and "roles" gives them more patterns
+    hypotheses  "before" leaves out those about the state after the step, and "basic" keeps only
+             those for which `Query.is_basic` is true
     long     whether the attempt takes a second or two when it fails. It is not spent on a
              `Consequence`, which is only a shortcut and often false
     """
@@ -64,10 +63,9 @@ class Strategy(NamedTuple):
     options: dict[str, Any]
     facts: frozenset[str] = _USUAL
     only_for: str | None = None
-    order: bool = False
-    shifted: bool = False
-    simple: bool = False
-    light: bool = False
+    rewriting: Rewriting | None = None
+    preprocessing: Preprocessing = "full"
+    hypotheses: _Hypotheses = "all"
     long: bool = False
 
     def __repr__(self) -> str:
@@ -77,13 +75,8 @@ class Strategy(NamedTuple):
     @property
     def only_proves(self) -> bool:
         """True if any answer but "unsat" is about a different query, and so means nothing."""
-        return self.only_for is not None or self.shifted
-
-    def solver(self, context: z3.Context) -> Any:
-        """Create a solver with this strategy's preprocessing, and no options set."""
-        if self.light:
-            return z3.Then("simplify", "propagate-values", "simplify", "smt", ctx=context).solver()
-        return (z3.SimpleSolver if self.simple else z3.Solver)(ctx=context)
+        is_weakened = self.only_for is not None or self.hypotheses != "all"
+        return is_weakened or self.rewriting in ("positions", "roles")
 
 
 _MATCHING = {"auto_config": False, "mbqi": False}
@@ -95,20 +88,11 @@ def _shallow(first: float, last: float, **more: Any) -> dict[str, Any]:
     return {**_MATCHING, "qi.eager_threshold": first, "qi.lazy_threshold": last, **more}
 
 
-_DEPTHS = (
-    _shallow(3.0, 8.0),
-    # In `forall a: forall b: P(a, b)`, no term mentions only `a`. Z3 may then choose an arithmetic
-    # pattern for the outer quantifier, which never matches. This option merges the two.
-    _shallow(4.0, 8.0, pull_nested_quantifiers=True),  # streams/flink_2pc_db
-    _shallow(3.0, 8.0, relevancy=0),  # streams/flink_2pc_kafka
-    _shallow(5.0, 20.0),  # commit/paxos_commit
-    _shallow(4.0, 8.0, mbqi=True),  # corfu_chain_fill
-)
-
-
 def _for_filters(work: int, **more: Any) -> tuple[Strategy, Strategy]:
     """Return the attempts for a query with a filtered sequence: without its cut, and with."""
-    plain = Strategy(work, {**_MATCHING, **more}, _WITHOUT_SIZES, only_for=CUT, simple=True)
+    plain = Strategy(
+        work, {**_MATCHING, **more}, _WITHOUT_SIZES, only_for=CUT, preprocessing="simple"
+    )
     # With this `case_split`, Z3 follows the structure of the formulas, and finds the cut sooner.
     options = {**plain.options, "case_split": 3}
     return plain, plain._replace(options=options, facts=_WITHOUT_SIZES | {CUT})
@@ -117,7 +101,14 @@ def _for_filters(work: int, **more: Any) -> tuple[Strategy, Strategy]:
 def _through_filters(work: int) -> Strategy:
     """Return the attempt that follows single elements through filters, as a pipeline's sinks do."""
     facts = _WITHOUT_SIZES | {POSITION}
-    return Strategy(work, _shallow(5.0, 20.0), facts, only_for=CUT, simple=True)
+    return Strategy(work, _shallow(5.0, 20.0), facts, only_for=CUT, preprocessing="simple")
+
+
+def _by_roles(work: int, depth: float, facts: Iterable[str], hypotheses: _Hypotheses) -> Strategy:
+    """Return an attempt with the patterns of `solver/roles.py`."""
+    # Z3 then takes the cases of the goal one at a time, and each brings only its own terms.
+    options = _shallow(depth, depth + 4, case_split=3)
+    return Strategy(work, options, frozenset(facts), None, "roles", "none", hypotheses)
 
 
 _FEW_MODELS = {"mbqi": True, "mbqi.max_iterations": 3}
@@ -128,49 +119,54 @@ SHARED = Strategy(200_000, _shallow(5.0, 20.0, **_FEW_MODELS), _WITH_CHANGES - {
 
 _DEFAULT = Strategy(100_000, {})
 _COUNTING = Strategy(600_000, {**_MATCHING, **_FEW_MODELS}, _WITH_CHANGES, only_for=CHANGE)
-_CHEAP = _DEFAULT, Strategy(200_000, _shallow(5.0, 20.0), simple=True), _COUNTING
+_CHEAP = _DEFAULT, Strategy(200_000, _shallow(5.0, 20.0), preprocessing="simple"), _COUNTING
 _QUICK = (
     _DEFAULT,  # fencing/region_files
     _through_filters(600_000),  # every pipeline
     # The hardest query of `consensus/zab` needs most of this, and gets more further down.
     *_for_filters(3_000_000),
-    _COUNTING,  # streams/spark_microbatch
+    # In `forall a: forall b: P(a, b)`, no term mentions only `a`. Z3 may then choose an arithmetic
+    # pattern for the outer quantifier, which never matches. This option merges the two.
+    Strategy(100_000, _shallow(4.0, 8.0, pull_nested_quantifiers=True)),  # streams/spark_microbatch
+    Strategy(100_000, _shallow(3.0, 8.0, relevancy=0)),  # streams/flink_2pc_kafka
     # Z3 eliminates `x` from `forall x: f(x) and x == t implies ...`. If `t` has an if-then-else, as
     # a local of a process does, `f(t)` is no pattern. This option moves the condition out of it.
-    Strategy(600_000, _shallow(5.0, 20.0) | {"q.lift_ite": 1}, simple=True),  # consensus/raft
-    Strategy(1_000_000, _shallow(3.0, 8.0), light=True),  # consensus/raft_log
+    Strategy(600_000, _shallow(5.0, 20.0) | {"q.lift_ite": 1}, preprocessing="simple"),  # raft
+    _by_roles(300_000, 6.0, (), "basic"),  # kafka_replication
+    _by_roles(700_000, 3.0, {_BASIC}, "before"),  # kafka_replication
+    _COUNTING,  # test_counting.py
     # With any facts, Z3 finds no candidate model, and so misses a witness that no pattern matches.
-    Strategy(300_000, {}, frozenset(), only_for=_BASIC),  # consensus/log_recovery
-    Strategy(500_000, _shallow(5.0, 20.0), simple=True),  # streams/spark_microbatch
-    *(Strategy(100_000, options) for options in _DEPTHS),
+    Strategy(300_000, {}, frozenset(), only_for=_BASIC),  # consensus/raft
     Strategy(100_000, _MATCHING, _WITH_COSTLY),  # test_any_size.py
 )
-_SHIFTED = Strategy(600_000, _shallow(3.0, 6.0, mbqi=True), light=True, shifted=True)
-_PREFIXES = Strategy(2_000_000, {}, _WITHOUT_SIZES | {PREFIX}, only_for=PREFIX, order=True)
 _SHORT = (
-    _PREFIXES,  # test_count_of_a_prefix.py
-    _SHIFTED,  # delta_txn_version
+    # test_count_of_a_prefix.py
+    Strategy(2_000_000, {}, _WITHOUT_SIZES | {PREFIX}, only_for=PREFIX, rewriting="order"),
+    Strategy(1_000_000, _shallow(3.0, 8.0), preprocessing="light"),  # consensus/raft
+    Strategy(1_000_000, {}, rewriting="order"),  # consensus/log_recovery
+    _by_roles(2_000_000, 3.0, _WITH_CHANGES, "before"),  # kafka_replication
+    # delta_txn_version
+    Strategy(600_000, _shallow(3.0, 6.0, mbqi=True), rewriting="positions", preprocessing="light"),
     _through_filters(4_000_000),
-    Strategy(1_000_000, {}, order=True),  # consensus/log_recovery
-    *(Strategy(600_000, options) for options in _DEPTHS),
-    Strategy(600_000, _shallow(7.0, 20.0)),  # consensus/log_recovery
 )
+_FEW = (
+    _by_roles(6_000_000, 6.0, (), "all"),  # kafka_replication
+    Strategy(1_000_000, {}),  # consensus/log_recovery
+    _by_roles(2_000_000, 4.0, _WITH_CHANGES, "all"),
+)
+"""For a query from which the hypotheses that it seems not to need have been left out."""
 _LONG = (
     # For a large action, preprocessing alone can take a third of these limits.
     Strategy(4_000_000, {}, long=True),
-    Strategy(5_000_000, _shallow(3.0, 8.0), long=True),  # consensus/raft
+    Strategy(5_000_000, _shallow(3.0, 8.0), long=True),
 )
 _LAST = (
     Strategy(2_500_000, _shallow(5.0, 20.0), long=True),
     # With an unlucky seed, more work does not help that query of Zab, but another seed does.
     *(strategy._replace(long=True) for strategy in _for_filters(3_000_000, random_seed=43)),
-    Strategy(1_200_000, _shallow(3.0, 8.0, random_seed=43), long=True),
-    Strategy(2_000_000, {}, order=True),
-    Strategy(400_000, _shallow(2.0, 2.0, mbqi=True)),
+    Strategy(600_000, _shallow(4.0, 8.0, mbqi=True)),
     Strategy(1_000_000, {"random_seed": 17}, _WITH_COSTLY),
-    Strategy(1_000_000, {"random_seed": 17}, _WITH_COSTLY, order=True),
-    Strategy(1_000_000, {**_MATCHING, "random_seed": 5, "phase_selection": 0}),
-    Strategy(1_500_000, {"random_seed": 101, "phase_selection": 5}, _WITH_COSTLY),
+    Strategy(2_000_000, {"random_seed": 17}, _WITH_COSTLY, rewriting="order"),
     *(strategy._replace(long=True) for strategy in _for_filters(12_000_000)),
 )
 _OVERTIME = tuple(
@@ -181,7 +177,7 @@ _OVERTIME = tuple(
     for strategy in (
         *_LONG,
         *_for_filters(6_000_000),
-        Strategy(6_000_000, {}, _WITH_COSTLY, order=True),
+        Strategy(6_000_000, {}, _WITH_COSTLY, rewriting="order"),
     )
 )
 """The attempts that fill the time of an explicit `--query-seconds`: more work, and other seeds."""
@@ -189,6 +185,7 @@ _OVERTIME = tuple(
 GROUPS: dict[str, Sequence[Strategy]] = {
     "cheap": _CHEAP,
     "quick": _QUICK,
+    "few": _FEW,
     "short": _SHORT,
     "long": _LONG,
     "last": _LAST,

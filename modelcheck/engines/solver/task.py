@@ -12,7 +12,8 @@ from modelcheck.core.results.proof import QueryResult
 from modelcheck.engines.solver.certificate import Certificate
 from modelcheck.engines.solver.induction import Induction
 from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.queries import Answer, ProofOptions, Query
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.support.lazy_attrs import frozen
 
 
@@ -42,5 +43,6 @@ class Task:
     def proved(self, query: Query, answer: Answer) -> QueryResult:
         """Add an unsatisfiable query to the certificate, and return its result. Raises OSError."""
         if self.certificate is not None:
-            self.certificate.add(query, "unsat")
-        return QueryResult(query.about, query.name, query.conjunct, "proved", answer.seconds)
+            self.certificate.add(query.without(answer.left_out), "unsat")
+        result = QueryResult(query.about, query.name, query.conjunct, "proved", answer.seconds)
+        return evolve(result, is_cached=answer.is_cached)

@@ -8,12 +8,13 @@ from contextlib import ExitStack, contextmanager
 from modelcheck.core.model.settings import SettingsLike, as_names
 from modelcheck.core.results.proof import Interrupted, ProofResult, ProofResults
 from modelcheck.engines.solver.main_context import holding_main_context
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.api.arguments import (
     StrPath,
     as_file,
     as_path,
     require_integer,
+    require_optional_integer,
     require_range,
     require_string,
     thread_count,
@@ -33,9 +34,12 @@ def prove(
     settings: SettingsLike = None,
     seconds: float | None = None,
     query_seconds: float | None = None,
+    memory: int | None = None,
     threads: int | None = None,
     seed: int = 0,
     certificate: StrPath | None = None,
+    cache: StrPath | None = None,
+    only: str | Iterable[str] | None = None,
     waive: str | Iterable[str] = (),
     reporter: Reporter | None = None,
 ) -> ProofResults:
@@ -46,9 +50,13 @@ def prove(
     seconds        the time limit of each proof
     query_seconds  the time limit of each query to the solver. By default the solver's work is
                    limited instead, so that the load of the machine changes no answer
+    memory         the bytes that each proof may add to this process and the solver's; by default
+                   4 GB, or 80% of the free memory if that is less
     threads        how many queries run at a time; by default one per processor
     seed           for the solver's random choices
     certificate    a directory to which every query is written in SMT-LIB format
+    cache          a directory for the solver's answers, so that only changed queries are asked
+    only           the goals, lemmas and actions to work on. The result is then never true
     waive          the names of the gaps to accept
     reporter       gets the stage, and the result of each proof. It gets counterexamples to
                    induction earlier, before lemmas are looked for
@@ -74,6 +82,7 @@ def prove(
     if name is not None:
         require_string("name", name)
     require_range("seconds", seconds, 0)
+    require_optional_integer("memory", memory, 1)
     require_integer("seed", seed, 0, 2**32 - 1)
     if query_seconds is not None and not query_seconds > 0:
         raise ValueError(f"`query_seconds` must be positive, not {query_seconds!r}")
@@ -82,6 +91,9 @@ def prove(
         threads=thread_count(threads),
         seed=seed,
         certificate=as_path(certificate),
+        only=as_names(only or ()),
+        cache=as_path(cache),
+        most_bytes=memory,
     )
     relay = Relay(reporter)
     loaded = as_file(file)

@@ -13,8 +13,7 @@ from modelcheck.core.model.model import Check
 from modelcheck.core.results.proof import Interrupted, ProofResult
 from modelcheck.core.results.runs.wanted import Wanted
 from modelcheck.engines.proving.solver_trace import Disagreement
-from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.explaining.runs.outcomes import explain_runs
 from modelcheck.explaining.runs.proofs import explain_proof
 from modelcheck.frontends.commands import bug_report
@@ -72,7 +71,7 @@ class Proving:
         """Run the selected proofs after every save, until KeyboardInterrupt."""
         from modelcheck.frontends.commands.watch import Results, watch
 
-        remembering = evolve(self.proof_options, memory=Memory(is_kept=True))
+        remembering = evolve(self.proof_options, memory=self.proof_options.new_memory(is_kept=True))
 
         def prove(out: Console) -> Results:
             verdicts = Results()
@@ -234,6 +233,7 @@ class Proving:
             words += ["--query-seconds", f"{self.proof_options.seconds:g}"]
         if self.proof_options.seed != default.seed:
             words += ["--seed", str(self.proof_options.seed)]
+        words += (word for name in self.proof_options.only for word in ("--only", name))
         words += [shipped.called(file.path), *filter(None, [name])]
         return command_line([*words, *self.options.words])
 

@@ -9,15 +9,17 @@ from attrs import evolve
 from modelcheck.checking.scenarios import with_scenarios
 from modelcheck.checking.search import scenario_results
 from modelcheck.core.model.model import Check
+from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.proof_scope import ChosenScope
 from modelcheck.core.model.settings import Settings, SettingsLike, as_names
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.proof import ProofResult, ProofResults
 from modelcheck.engines.proving import bounded
 from modelcheck.engines.proving.prove import prove
+from modelcheck.engines.proving.query_filter import selectable
 from modelcheck.engines.search.capacities import with_enough_capacity
 from modelcheck.engines.solver.main_context import holding_main_context
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.uncovered_checks import with_uncovered_checks
 from modelcheck.language.loading.file import File
 from modelcheck.language.loading.long_chains import rejecting_long_chains
@@ -34,7 +36,7 @@ from modelcheck.language.resolve.proof import (
 )
 from modelcheck.pipelines.proofs.claims import is_proved_by_stages
 from modelcheck.pipelines.proofs.run import prove_pipeline
-from modelcheck.pipelines.proofs.usage_errors import no_proofs, unknown_proof
+from modelcheck.pipelines.proofs.usage_errors import no_proofs, unknown_proof, unknown_selection
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import Limits
@@ -72,6 +74,7 @@ def run_proofs(
     options = options or ProofOptions()
     progress = progress or (lambda _: None)
     if is_proved_by_stages(file.resolved):
+        _require_selectable(options.only, ())
         found = prove_pipeline(file, name, options, progress, settings, early)
         return ProofResults(tuple(evolve(result, waivers=waivers) for result in found))
     given = Settings.of(settings)
@@ -86,6 +89,9 @@ def run_proofs(
     if not names:
         file, scope = _with_default_proof(file, others)
     chosen = [proof.name for proof in file.proofs] if name is None else [name]
+    _require_selectable(
+        options.only, (open_proof(file.resolved, p.name, others) for p in file.proofs)
+    )
     proofs = (
         evolve(open_proof(file.resolved, proof_name, others), chosen=scope) for proof_name in chosen
     )
@@ -103,6 +109,17 @@ def run_proofs(
     )
     compared = (with_uncovered_checks(file, result, given, options, progress) for result in results)
     return ProofResults(tuple(evolve(result, waivers=waivers) for result in compared))
+
+
+def _require_selectable(only: Sequence[str], proofs: Iterable[Proof]) -> None:
+    """Raise SpecError if no proof of the file has one of the names."""
+    known: list[str] = []
+    remaining = iter(proofs)
+    for name in only:
+        while name not in known:
+            if (proof := next(remaining, None)) is None:
+                raise SpecError([unknown_selection(name, list(dict.fromkeys(known)))])
+            known += selectable(proof)
 
 
 def _with_default_proof(file: File, given: Sequence[tree.Setting]) -> tuple[File, ChosenScope]:

@@ -31,7 +31,7 @@ from modelcheck.core.results.proof import Interrupted, ProofResult, ProofVerdict
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.proving.proof_search import as_counterexample
 from modelcheck.engines.proving.self_check import BUDGET
-from modelcheck.engines.solver.queries import TIME_UP, ProofOptions
+from modelcheck.engines.solver.options import TIME_UP, ProofOptions
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File
 from modelcheck.language.loading.settings import as_overrides

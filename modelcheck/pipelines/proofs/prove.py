@@ -28,8 +28,8 @@ from modelcheck.engines.solver import engine
 from modelcheck.engines.solver.assumed_sizes import assumed_sizes
 from modelcheck.engines.solver.certificate import Certificate
 from modelcheck.engines.solver.formulas.symbols import Unsupported
-from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.queries import TIME_UP, ProofOptions, Query
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.query import Query
 from modelcheck.engines.solver.task import Task
 from modelcheck.pipelines.proofs.model import LemmaLine, ProofGap, SinkProof
 from modelcheck.pipelines.proofs.random_runs import SampledRuns, sample_runs
@@ -55,7 +55,10 @@ def prove_stages(
     Raises Interrupted, Disagreement and OSError, as `prove.prove` does.
     """
     hints = StrategyHints(proof, options.seed)
-    options = evolve(options, memory=options.memory or Memory(), hint=hints.strategy_for)
+    options = evolve(
+        options, memory=options.memory or options.new_memory(), hint=hints.strategy_for
+    )
+    options = options.watching_memory()
     certificate = None
     if options.certificate is not None:
         certificate = Certificate(options.certificate / proof.name, proof.name)
@@ -65,7 +68,7 @@ def prove_stages(
         with task.options.stopping():
             run.carry_out(sample_sizes or {})
     except OutOfTime:
-        return run.result(TIME_UP)
+        return run.result(options.limit_reached)
     except (KeyboardInterrupt, ArgumentError) as error:
         if "KeyboardInterrupt" not in repr(error):  # ctypes wraps one that meets a call of Z3
             raise

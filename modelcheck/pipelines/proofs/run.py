@@ -17,7 +17,7 @@ from modelcheck.core.results.progress import Snapshot
 from modelcheck.core.results.proof import ProofResult
 from modelcheck.core.results.result import Status
 from modelcheck.engines.native.options import SearchOptions
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.explaining.explanations import explained
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File, check_info

@@ -23,3 +23,13 @@ def unknown_proof(name: str, names: Sequence[str]) -> Diagnostic:
     """Build the error for an unknown proof name, with a hint from the known `names`."""
     help = hint(name, names)
     return Diagnostic("unknown-proof", f"no proof `{name}`", help=(help,) if names else ())
+
+
+def unknown_selection(name: str, names: Sequence[str]) -> Diagnostic:
+    """Build the error for a name after `--only`, with a hint from the `names` that it accepts."""
+    pipeline = "the proof of a pipeline always runs as a whole; remove `--only`"
+    return Diagnostic(
+        "unknown-selection",
+        f"`--only {name}` names no goal, lemma or action of a proof",
+        help=(hint(name, names, if_none=pipeline),),
+    )

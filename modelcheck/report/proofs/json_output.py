@@ -39,6 +39,7 @@ def record(proof_result: ProofResult) -> dict[str, Any]:
         "nonvacuous_instance": None if proof_result.alive is None else dict(proof_result.alive),
         "seconds": round(proof_result.seconds, 3),
         "stopped": proof_result.stopped,
+        "only": list(proof_result.only),
         "searched": [_searched(searched) for searched in proof_result.searched],
         "notes": list(open_queries.about_no_answer(proof_result)),
         "properties_not_covered": list(proof.uncovered),
@@ -104,6 +105,8 @@ def _query(query: QueryResult, result: StepResult) -> dict[str, Any]:
         "answer": query.answer,
         "seconds": round(query.seconds, 3),
         "reason": query.reason,
+        "inductive_at": [dict(instance) for instance in query.inductive_at],
+        "cached": query.is_cached,
     }
 
 

@@ -3,6 +3,7 @@
 Held, line 31: forall n in Node: n.token <= service.granted
   not preserved by  grant, write
   no answer for     crash (the solver has reached its limit on work)
+  inductive with    Node = 3, MAX = 2
 Quiet, line 35: not store.locked
   false             after 3 steps
 
@@ -17,7 +18,7 @@ from collections.abc import Iterator, Sequence
 from modelcheck.core.model.proof import Goal, NoRuntimeErrors, conjunct_count
 from modelcheck.core.results.proof import Counterexample, ProofResult, QueryResult, StepResult
 from modelcheck.core.results.query_subject import InitialValue, RankCondition
-from modelcheck.report.proofs.counterexamples import of_proof
+from modelcheck.report.proofs.counterexamples import instance, of_proof
 from modelcheck.report.proofs.hard_constructs import suspicions
 from modelcheck.support.source import Span
 from modelcheck.support.text import plural, visible, wrap
@@ -61,12 +62,14 @@ def _rows(claim: Goal, queries: Sequence[QueryResult]) -> Iterator[tuple[str, st
     if broken := [str(query.about) for query in queries if query.answer == "counterexample"]:
         label = "may happen in" if isinstance(claim, NoRuntimeErrors) else "not preserved by"
         yield label, ", ".join(broken)
-    by_reason = defaultdict[str | None, list[str]](list)
+    alike = defaultdict[tuple[str | None, tuple[str, ...]], list[str]](list)
     for query in queries:
         if query.answer == "unknown":
-            by_reason[query.reason].append(str(query.about))
-    for reason, subjects in by_reason.items():
+            sizes = tuple(instance(sizes) for sizes in query.inductive_at if sizes)
+            alike[query.reason, sizes].append(str(query.about))
+    for (reason, sizes), subjects in alike.items():
         yield _NO_ANSWER, f"{', '.join(subjects)} ({reason})"
+        yield from (("" if number else "inductive with", text) for number, text in enumerate(sizes))
 
 
 def line_span(claim: Goal, index: int) -> Span | None:

@@ -166,7 +166,9 @@ def summary(proof_result: ProofResult, width: int = WIDTH) -> str:
     has_failed = proof_result.verdict is not ProofVerdict.UNKNOWN
     for result in proof_result.steps:
         is_untried = result == StepResult(result.proof_step, ProofVerdict.UNKNOWN, ())
-        outcome = "skipped" if has_failed and is_untried else _verdict_text(result, proof)
+        if is_untried and proof_result.only:
+            continue
+        outcome = "skipped" if has_failed and is_untried else _verdict_text(result, proof_result)
         lines += _hanging(f"{step_text(result.proof_step)}: {outcome}", width)
         if result.reason is not None and result.verdict is not ProofVerdict.UNKNOWN:
             lines += _hanging(f"note: {result.reason}", width)
@@ -248,7 +250,7 @@ def is_about_errors(step: ProofStep) -> bool:
     return NO_RUNTIME_ERRORS in step.goals
 
 
-def _verdict_text(result: StepResult, proof: Proof) -> str:
+def _verdict_text(result: StepResult, proof_result: ProofResult) -> str:
     """Format the status of a proof step: `not inductive, 3 of 4 queries proved`.
 
     It ends with `so far` if the proof was stopped while some queries were still `unasked`.
@@ -257,7 +259,12 @@ def _verdict_text(result: StepResult, proof: Proof) -> str:
     proved = sum(query.answer == "proved" for query in result.queries)
     if result.unasked or proved < len(result.queries):
         queries = f"{proved:,} of {queries} proved{' so far' if result.unasked else ''}"
-    is_unlimited = result.is_proved and result.proof_step.rankings and proof.model.limits
+    elif proof_result.only and result.verdict is ProofVerdict.UNKNOWN and not result.reason:
+        queries = f"{queries} selected and proved"
+    if cached := sum(query.is_cached for query in result.queries):
+        queries += f", {cached:,} from the cache"
+    has_limits = proof_result.proof.model.limits
+    is_unlimited = result.is_proved and result.proof_step.rankings and has_limits
     return f"{result.verdict.value}{' without the limits' if is_unlimited else ''}, {queries}"
 
 
@@ -315,6 +322,8 @@ def _advice(proof_result: ProofResult, width: int) -> Iterator[str]:
             if result.suggestion.conditional:
                 intro = f"if the unproved lines above hold, {intro}"
             yield partial_proof.with_source(intro, result.suggestion.text, width)
+    if proof_result.only:  # the rest is advice on a whole proof
+        return
     if proof_result.verdict is ProofVerdict.UNKNOWN:
         yield from _about_fixed_sorts(proof_result.proof, width)
     yield from default_proof.advice(proof_result, width)

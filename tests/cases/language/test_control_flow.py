@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck.core.results.proof import ProofVerdict
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 
 from .small import refused

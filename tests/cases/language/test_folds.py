@@ -6,7 +6,7 @@ import pytest
 
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.proof import ProofVerdict
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading.file import interpreted_instance
 from modelcheck.language.parse.formatter import format_text

@@ -9,7 +9,7 @@ from modelcheck.core.model.terms import Function
 from modelcheck.core.model.visit import walk
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.native.lower.program import lower
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from tests.rendering import report
 from tests.searching import plain_search

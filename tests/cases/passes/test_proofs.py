@@ -11,7 +11,7 @@ import pytest
 import modelcheck
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.core.results.result import Status
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running import uncovered_checks
 from modelcheck.support.limits import Limits
 from tests.command import run

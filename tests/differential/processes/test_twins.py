@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck.core.results.outcome import Outcome
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from tests.markers import nightly_if

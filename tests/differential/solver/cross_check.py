@@ -19,7 +19,7 @@ from modelcheck.engines.proving import bounded as bounding
 from modelcheck.engines.solver import bounded
 from modelcheck.engines.solver.bounded import Bounded
 from modelcheck.engines.solver.formulas.symbols import Unsupported
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.support.limits import StopReason
 
 MOST_STEPS = 6

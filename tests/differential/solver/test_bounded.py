@@ -16,7 +16,7 @@ from modelcheck.core.results.outcome import Outcome, Verdict
 from modelcheck.engines.proving import bounded as bounding
 from modelcheck.engines.reference.replay import replay
 from modelcheck.engines.solver import bounded
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.language.loading import loader
 from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.support.diagnostics import SpecError

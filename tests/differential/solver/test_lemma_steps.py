@@ -20,7 +20,7 @@ from modelcheck.engines.solver.formulas import listing
 from modelcheck.engines.solver.formulas.algebra import Expr, every, negated, some, term_of
 from modelcheck.engines.solver.formulas.decode import Decoder
 from modelcheck.engines.solver.formulas.symbols import Sym, same
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.steps import StepEncoding
 from tests.differential.native.small import model
 from tests.differential.solver.agreement import known_state

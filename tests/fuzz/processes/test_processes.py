@@ -19,7 +19,7 @@ from modelcheck.core.model.model import ERROR_KINDS, Model
 from modelcheck.core.model.plain import Record
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.reference.semantics import Semantics
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.api.readable import state_as_dict
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader

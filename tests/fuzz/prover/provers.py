@@ -12,7 +12,7 @@ from modelcheck.core.results.proof import ProofResult, ProofVerdict, StepResult
 from modelcheck.engines.proving import explanation, non_vacuity, prove, rank, table, violations
 from modelcheck.engines.solver import engine, queries, strategies
 from modelcheck.engines.solver.counterexample import Examples
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.rank import prover
 from modelcheck.engines.solver.strategies import GROUPS, SHARED, Strategy
 from modelcheck.frontends.running.proofs import run_proofs
@@ -22,8 +22,9 @@ from .protocols import Drawn
 
 _STRATEGIES = (
     Strategy(20_000, {}, strategies._WITH_COSTLY),
-    Strategy(20_000, {}, order=True),
-    Strategy(20_000, strategies._shallow(5.0, 20.0), simple=True),
+    Strategy(20_000, {}, rewriting="order"),
+    Strategy(20_000, strategies._shallow(5.0, 20.0), preprocessing="simple"),
+    strategies._by_roles(20_000, 6.0, strategies._USUAL, "before"),
     strategies._COUNTING._replace(work=20_000, options=strategies._MATCHING),
     *strategies._for_filters(20_000),
 )
@@ -62,9 +63,10 @@ def without_inference(file: File, drawn: Drawn) -> ProofResult:
 
 
 @contextmanager
-def shifted_first() -> Iterator[None]:
-    """Make `verdicts_only` try `solver/positions.py` on every query, before any other attempt."""
-    first = (strategies._SHIFTED._replace(work=100_000), *_STRATEGIES)
+def tried_first(rewriting: str) -> Iterator[None]:
+    """Make `verdicts_only` try a rewriting on every query, before any other attempt."""
+    strategy = next(s for s in GROUPS["short"] if s.rewriting == rewriting)
+    first = (strategy._replace(work=100_000), *_STRATEGIES)
     with patch.dict(globals(), _STRATEGIES=first, _SHARED=SHARED._replace(work=1)):
         yield
 
@@ -90,7 +92,7 @@ def _without_instances() -> Iterator[None]:
             stack.enter_context(patch.object(module, "scopes", lambda *_, **__: iter(())))
         for module in (engine, prover, table):
             stack.enter_context(patch.object(module, "solvers_sizes", lambda *_: None))
-        stack.enter_context(patch.object(table, "reduced", lambda *_: None))
+        stack.enter_context(patch.object(Examples, "finite_queries", lambda *_: iter(())))
         for method in ("small", "find"):
             stack.enter_context(patch.object(Examples, method, lambda *_: None))
         yield

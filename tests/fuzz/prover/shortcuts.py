@@ -25,7 +25,8 @@ from modelcheck.engines.solver.encoder import Encoder
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.induction import Induction
 from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.queries import ProofOptions, Query
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.query import Query
 from modelcheck.engines.solver.strategies import labels_of
 from modelcheck.language.loading.file import File
 from modelcheck.language.resolve.proof import open_proof

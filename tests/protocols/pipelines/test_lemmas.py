@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from benchmarks.proofs.files import PIPELINES
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.language.loading.file import File
 from modelcheck.pipelines.proofs.model import SinkProof
 from modelcheck.pipelines.proofs.run import prove_pipeline

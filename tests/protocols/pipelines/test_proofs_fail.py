@@ -24,7 +24,7 @@ from modelcheck.core.results.outcome import VIOLATED
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.proving.proof_search import model_to_search
 from modelcheck.engines.reference.semantics import Semantics
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.language.loading import loader, shipped
 from modelcheck.language.resolve.proof import instances
 from modelcheck.pipelines.proofs.model import SinkProof

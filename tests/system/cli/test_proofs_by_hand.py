@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from tests.command import run
 
 pytestmark = pytest.mark.usefixtures("here")

@@ -12,7 +12,7 @@ import pytest
 import modelcheck
 from examples.support.ties import Tie, log_name
 from modelcheck.core.model.proof import Proof
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.resolve.proof import open_proof
 from tests.markers import nightly_after, release_after

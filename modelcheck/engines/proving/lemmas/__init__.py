@@ -46,7 +46,7 @@ from modelcheck.engines.proving.lemmas.sizes import Sizes
 from modelcheck.engines.proving.lemmas.text import declaration
 from modelcheck.engines.solver.counterexample import Z3_UNITS, Example
 from modelcheck.engines.solver.formulas.symbols import Unsupported
-from modelcheck.engines.solver.queries import ProofOptions, SolverEffort
+from modelcheck.engines.solver.options import ProofOptions, SolverEffort
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.stopping import OutOfTime, WorkLimit
 

@@ -35,7 +35,8 @@ from modelcheck.engines.solver.formulas.listing import listing_for
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.induction import Induction
 from modelcheck.engines.solver.instances import with_capacities
-from modelcheck.engines.solver.queries import ProofOptions, Query
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.query import Query
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.lazy_attrs import define, frozen
 from modelcheck.support.stopping import OutOfTime, WorkLimit

@@ -30,7 +30,7 @@ from modelcheck.engines.native.simulation.walks import compile_walks
 from modelcheck.engines.proving.lemmas.atoms import COUNT, Operand, Threshold
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.solver.instances import searchable, with_capacities
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.steps import SLOTS, StepEncoding
 from modelcheck.support.limits import Limits
 from modelcheck.support.stopping import polling

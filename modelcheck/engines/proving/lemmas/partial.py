@@ -31,7 +31,8 @@ from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.solver.counterexample import BRIEF_WORK
 from modelcheck.engines.solver.engine import try_induction
 from modelcheck.engines.solver.formulas.symbols import Unsupported
-from modelcheck.engines.solver.queries import ProofOptions, ask
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.queries import ask
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.callbacks import never
 from modelcheck.support.deadline import Deadline

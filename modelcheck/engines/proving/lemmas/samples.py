@@ -24,7 +24,7 @@ from modelcheck.engines.proving.lemmas.rows import Rows, Sample
 from modelcheck.engines.proving.lemmas.sizes import InstanceSizes, Sizes
 from modelcheck.engines.proving.lemmas.slices import read_mask
 from modelcheck.engines.proving.lemmas.vocabulary import Vocabulary
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.support.stopping import poll
 
 _OBSERVED = 80

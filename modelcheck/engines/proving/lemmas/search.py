@@ -46,7 +46,7 @@ from modelcheck.engines.proving.lemmas.solver import Cti, Solver
 from modelcheck.engines.proving.lemmas.text import term_of
 from modelcheck.engines.solver.counterexample import Example, scopes
 from modelcheck.engines.solver.formulas.symbols import Unsupported
-from modelcheck.engines.solver.queries import Query
+from modelcheck.engines.solver.query import Query
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.stopping import spend

@@ -9,7 +9,7 @@ from modelcheck.core.model.model import Invariant
 from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Goal
 from modelcheck.core.model.values import State
 from modelcheck.engines.proving.lemmas.instance import FiniteInstance
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.steps import Steps
 from modelcheck.support.lazy_attrs import frozen
 

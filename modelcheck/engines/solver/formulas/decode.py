@@ -24,7 +24,6 @@ from modelcheck.core.model.types import (
     Union,
 )
 from modelcheck.core.model.values import State, Value, make_bag, make_set
-from modelcheck.engines.solver import interruptible
 from modelcheck.engines.solver.formulas.algebra import Expr
 from modelcheck.engines.solver.formulas.symbols import (
     Entries,
@@ -37,7 +36,11 @@ from modelcheck.engines.solver.formulas.symbols import (
     scalar,
     universe,
 )
+from modelcheck.engines.solver.process.calls import Attempt
+from modelcheck.engines.solver.process.client import Ended, current_process
+from modelcheck.engines.solver.process.script import written
 from modelcheck.support.lazy_attrs import define
+from modelcheck.support.stopping import OutOfTime, is_time_up
 
 
 @define(eq=False)
@@ -66,16 +69,14 @@ class Decoder:
         if z3.is_true(value) or z3.is_false(value):
             return bool(z3.is_true(value))
         # What is left is a quantifier over a large range, with nothing unknown in it.
-        # No limit may end this call, because a missing answer would be read as false.
-        solver = z3.Solver(ctx=value.ctx)
-        answer = interruptible.check(solver, value, watchdog=interruptible.Watchdog(work=None))
-        return bool(answer == z3.sat)
+        attempt = Attempt(written([value]), [0], "full", None, {}, work=0)
+        reply = current_process().call(attempt, None, is_time_up)
+        if isinstance(reply, Ended):  # a missing answer must not be read as false
+            raise OutOfTime
+        return reply.status == "sat"
 
     def _evaluated(self, term: Any) -> Any:
-        term = self.renaming.get(term.get_id(), term)
-        if term.ctx is not self.solution.ctx:
-            term = term.translate(self.solution.ctx)
-        return self.solution.eval(term, model_completion=True)
+        return self.solution.eval(self.renaming.get(term.get_id(), term), model_completion=True)
 
     def value(self, type_: Type, sym: Sym) -> Value:
         """Evaluate a symbolic value of a finite type to a concrete value."""

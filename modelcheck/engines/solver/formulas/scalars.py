@@ -36,7 +36,7 @@ def value_of(term: Term) -> Any:
         case Number(value):
             return value
         case Parameter(name):
-            return applied(name, TRUTH if isinstance(term.type, Bool) else NUMBER, ())
+            return parameter(name, TRUTH if isinstance(term.type, Bool) else NUMBER)
         case Arithmetic(operator, left, right) if operator in ("+", "-", "*"):
             a = value_of(left)
             b = value_of(right)
@@ -53,9 +53,18 @@ def value_of(term: Term) -> Any:
             raise Unsupported("this kind of expression as a bound")
 
 
+def parameter(name: str, sort: Any) -> Any:
+    """Return the constant for an open parameter.
+
+    Like a sort, it gets a prefix. In SMT-LIB text, a name such as `div`, `Set` or `x0` would be
+    taken for a built-in one or for a bound variable.
+    """
+    return applied(f"param {name}", sort, ())
+
+
 def open_sort(name: str) -> Any:
     """Return the uninterpreted Z3 sort for the model's sort `name`, whose size is left open."""
-    return z3.DeclareSort(f"sort {name}" if name in (NUMBER.name(), TRUTH.name()) else name)
+    return z3.DeclareSort(f"sort {name}")
 
 
 def size_of_sort(name: str) -> Any:

@@ -57,7 +57,7 @@ from modelcheck.engines.solver.formulas.symbols import Sym, Unsupported, same
 from modelcheck.engines.solver.formulas.system import System, Transition, equals
 from modelcheck.engines.solver.formulas.unknowns import unknown
 from modelcheck.engines.solver.instances import allowed_state
-from modelcheck.engines.solver.queries import Query, build_query
+from modelcheck.engines.solver.query import Query, build_query
 from modelcheck.support.lazy_attrs import frozen
 
 State: TypeAlias = Sequence[Sym]

@@ -26,8 +26,11 @@ from modelcheck.engines.solver.counterexample import (
 )
 from modelcheck.engines.solver.formulas.decode import Decoder
 from modelcheck.engines.solver.formulas.symbols import Unsupported
+from modelcheck.engines.solver.incremental import Incremental
 from modelcheck.engines.solver.instances import with_capacities
-from modelcheck.engines.solver.queries import Answer, Incremental, Query, SolverEffort, ask
+from modelcheck.engines.solver.options import SolverEffort
+from modelcheck.engines.solver.queries import ask
+from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.engines.solver.rank.conditions import Conditions
 from modelcheck.engines.solver.rank.unlimited import Unlimited
 from modelcheck.engines.solver.task import Task

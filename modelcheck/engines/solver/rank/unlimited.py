@@ -38,7 +38,8 @@ from modelcheck.core.model.rank import Ranking
 from modelcheck.core.model.terms import Not, Term
 from modelcheck.core.results.proof import QueryResult
 from modelcheck.engines.solver.engine import try_induction
-from modelcheck.engines.solver.queries import SolverEffort, ask
+from modelcheck.engines.solver.options import SolverEffort
+from modelcheck.engines.solver.queries import ask
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.lazy_attrs import frozen
 

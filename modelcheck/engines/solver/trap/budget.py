@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from contextlib import suppress
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 import z3
 
 from modelcheck.engines.solver.formulas.algebra import Expr
-from modelcheck.engines.solver.queries import OUT_OF_WORK, STALLED, Incremental, ProofOptions
+from modelcheck.engines.solver.incremental import Incremental
+from modelcheck.engines.solver.options import OUT_OF_WORK, ProofOptions
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import define
 from modelcheck.support.stopping import OutOfTime
@@ -34,10 +34,11 @@ class GaveUp(Unproved):
 
 @define(eq=False)
 class Budget:
-    """The work that is left, in Z3's units, and the user's deadline."""
+    """The work that is left, in Z3's units, and the user's limits on time and memory."""
 
     work: int
     deadline: Deadline
+    most_bytes: int | None = None
 
 
 class Solver:
@@ -49,8 +50,10 @@ class Solver:
 
     def __init__(self, budget: Budget) -> None:
         self.budget = budget
-        self._solver = Incremental(ProofOptions(deadline=budget.deadline), _OPTIONS, simple=True)
-        self._model: Any = None
+        options = ProofOptions(deadline=budget.deadline, most_bytes=budget.most_bytes)
+        self._options = options.watching_memory()
+        self._solver = Incremental(self._options, _OPTIONS, simple=True)
+        self._guess: Mapping[str, int] = {}
         self.core: list[Any] = []
         """After a formula that is not possible, the assumptions that it contradicts."""
 
@@ -61,7 +64,7 @@ class Solver:
     def is_possible(self, formula: Expr, assumptions: Iterable[Any] = ()) -> bool:
         """Return false if a formula contradicts the assumptions. Raises GaveUp and OutOfTime."""
         self.core = []
-        self._model = None
+        self._guess = {}
         if formula is False:
             return False
         solver = self._solver
@@ -71,19 +74,19 @@ class Solver:
         solver.limit_work(_MOST_PER_QUERY)
         status = solver.check(*assumptions)
         self.budget.work -= solver.work_done - earlier_work + _PER_QUERY
-        if status == z3.unsat:
-            self.core = solver.core()
-        else:
-            with suppress(z3.Z3Exception):  # after "unknown", Z3 may have a guess
-                self._model = solver.model()
         solver.pop()
         if status == z3.unknown and self.budget.deadline.is_over():
             raise OutOfTime
-        if solver.has_stalled or self.budget.work < 0:
-            raise GaveUp(STALLED if solver.has_stalled else OUT_OF_WORK)
+        if solver.has_stalled or (status == z3.unknown and self._options.deadline.has_expired):
+            raise GaveUp(solver.reason)
+        if self.budget.work < 0:
+            raise GaveUp(OUT_OF_WORK)
+        if status == z3.unsat:
+            self.core = solver.core()
+        else:
+            self._guess = solver.values()
         return bool(status != z3.unsat)
 
     def is_false(self, flag: Any) -> bool:
         """Return true if the values that were found for the last formula make a constant false."""
-        model = self._model
-        return model is not None and z3.is_false(model.eval(flag.translate(model.ctx)))
+        return self._guess.get(flag.decl().name()) is False

@@ -13,6 +13,7 @@ from modelcheck.frontends.commands.options import (
     SETTINGS,
     THREADS,
     TIME_LIMITS,
+    Bytes,
     Seconds,
     reports,
     selection,
@@ -54,6 +55,20 @@ if TYPE_CHECKING:
     "--watch", is_flag=True,
     help="Prove again whenever a file is saved, asking only the queries that the edit has changed.",
 )  # fmt: skip
+@click.option(
+    "--only", multiple=True, metavar="NAME",
+    help="Work only on this goal, lemma or action, and assume the rest. The proof then cannot "
+    "pass. May be repeated.",
+)  # fmt: skip
+@click.option(
+    "--cache", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",
+    help="Keep the solver's answers in DIR, and ask only the queries that an edit has changed.",
+)  # fmt: skip
+@click.option(
+    "--memory", type=Bytes(), metavar="SIZE",
+    help="Stop a proof that takes more memory than this, as in 500M or 8G.  "
+    "[default: 4G, or 80% of free memory if that is less]",
+)  # fmt: skip
 @waive
 @reports()
 @shared(*SETTINGS, *TIME_LIMITS, THREADS, COLOR)
@@ -67,6 +82,9 @@ def run(
     certificate: Path | None,
     bound: int | None,
     watch: bool,
+    only: tuple[str, ...],
+    cache: Path | None,
+    memory: int | None,
     waivers: tuple[str, ...],
 ) -> None:
     """Prove properties for every size of the model.
@@ -81,18 +99,25 @@ def run(
     With --bounded, the names after the files select checks, and -D and --faults apply to those.
 
     The exit code is 0 if everything is proved, 1 if a property is violated or not inductive, and 2
-    if a file or the command line is invalid. It is 3 if the solver gives no answer, a time limit is
-    reached, a safety property cannot be attempted, or bounded model checking finds no violation.
+    if a file or the command line is invalid. It is 3 if the solver gives no answer, a limit is
+    reached, a safety property cannot be attempted, --only has left something out, or bounded model
+    checking finds no violation.
     """
-    from modelcheck.engines.solver.queries import ProofOptions
+    from modelcheck.engines.solver.options import ProofOptions
     from modelcheck.frontends.commands.prove import Proving
     from modelcheck.frontends.commands.usage_errors import NO_PROOFS
 
     # The pre-commit hook always waives this, and its user may add `--bounded`.
     waives_gaps = any(waiver != NO_PROOFS for waiver in waivers)
-    if bound is not None and (certificate is not None or waives_gaps or watch):
-        option = "--waive" if waives_gaps else "--watch" if watch else "--certificate"
-        raise click.UsageError(f"`{option}` cannot be combined with `--bounded`")
+    of_proofs = {
+        "--waive": waives_gaps,
+        "--watch": watch,
+        "--certificate": certificate,
+        "--only": only,
+        "--cache": cache,
+    }
+    if bound is not None and (flags := [flag for flag, given in of_proofs.items() if given]):
+        raise click.UsageError(f"`{flags[0]}` cannot be combined with `--bounded`")
     if watch and (certificate is not None or out.wants_ci or out.format != "text"):
         raise click.UsageError(
             "`--watch` cannot be combined with `--certificate`, `--format` or reports"
@@ -102,6 +127,9 @@ def run(
         threads=options.search.threads,
         seed=seed,
         certificate=certificate,
+        only=only,
+        cache=cache,
+        most_bytes=memory,
     )
     proving = Proving(options, out, proof_options, waivers)
     if watch:

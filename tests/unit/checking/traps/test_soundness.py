@@ -11,7 +11,8 @@ from attrs import evolve
 from modelcheck.checking.traps import find
 from modelcheck.checking.traps.find import FoundTrap, NoTrap, find_trap
 from modelcheck.core.results.trace import Trace
-from modelcheck.engines.solver.queries import OUT_OF_WORK, STALLED, Incremental
+from modelcheck.engines.solver.incremental import Incremental
+from modelcheck.engines.solver.options import OUT_OF_WORK, STALLED
 from modelcheck.support.deadline import Deadline
 from tests.loading import load
 from tests.searching import search_without_proofs
@@ -208,12 +209,13 @@ def test_the_point_of_no_return_is_not_one_that_a_higher_limit_would_move() -> N
 
 def test_a_query_without_an_answer_proves_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Incremental, "check", lambda *_: z3.unknown)
+    monkeypatch.setattr(Incremental, "values", lambda _: {})
     assert isinstance(attempt(wedged()), NoTrap)
 
 
 def test_a_stalled_solver_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
     def stall(solver: Incremental, *_: object) -> object:
-        solver.has_stalled = True
+        solver.has_stalled, solver.reason = True, STALLED
         return z3.unknown
 
     monkeypatch.setattr(Incremental, "check", stall)

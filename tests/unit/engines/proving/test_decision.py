@@ -15,7 +15,7 @@ from modelcheck.engines.proving import explanation, prove, table
 from modelcheck.engines.proving.decision import Decision
 from modelcheck.engines.proving.election import ElectionClaim
 from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.task import Task
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.resolve.proof import instances, open_proof

@@ -11,7 +11,7 @@ from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
 from modelcheck.engines.proving import explanation, prove
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.report.proofs import default_proof
 from modelcheck.support.diagnostics import SpecError

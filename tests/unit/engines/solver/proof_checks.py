@@ -20,7 +20,7 @@ from modelcheck.engines.proving import prove
 from modelcheck.engines.reference.replay import replay
 from modelcheck.engines.reference.search import explore
 from modelcheck.engines.reference.semantics import Semantics
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading.file import File
 from modelcheck.language.resolve.file import CheckInfo

@@ -19,7 +19,7 @@ from modelcheck.core.model.settings import SettingsLike
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.proving import non_vacuity
 from modelcheck.engines.solver.certificate import INDEX
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from tests.loading import load_once
 

@@ -8,7 +8,7 @@ import pytest
 
 from modelcheck import describe
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proof_report import proof_report
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader

@@ -9,7 +9,8 @@ from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.solver.formulas import finite_sets
 from modelcheck.engines.solver.formulas.choices import subsets_of
 from modelcheck.engines.solver.induction import Induction
-from modelcheck.engines.solver.queries import ProofOptions, SolverEffort, ask
+from modelcheck.engines.solver.options import ProofOptions, SolverEffort
+from modelcheck.engines.solver.queries import ask
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.resolve.proof import open_proof
 

@@ -11,7 +11,7 @@ import pytest
 
 from benchmarks.proofs.files import FILES
 from modelcheck.core.results.proof import ProofVerdict
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 
 from .test_sums_and_loops import file

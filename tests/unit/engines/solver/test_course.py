@@ -18,7 +18,9 @@ from modelcheck.core.results.proof import Interrupted, ProofVerdict
 from modelcheck.core.results.query_subject import BaseCase
 from modelcheck.engines.solver import queries
 from modelcheck.engines.solver.induction import Induction
-from modelcheck.engines.solver.queries import ProofOptions, Query, ask_all, build_query
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.queries import ask_all
+from modelcheck.engines.solver.query import Query, build_query
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.support.deadline import Deadline
 from tests.command import run

@@ -9,7 +9,8 @@ import pytest
 from modelcheck.core.results.proof import ProofVerdict, StepResult
 from modelcheck.core.results.query_subject import Consequence, InductiveStep
 from modelcheck.engines.solver import queries
-from modelcheck.engines.solver.queries import Answer, ProofOptions, Query, SolverEffort
+from modelcheck.engines.solver.options import ProofOptions, SolverEffort
+from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.engines.solver.strategies import GROUPS
 from modelcheck.frontends.running.proofs import run_proofs
 
@@ -79,10 +80,10 @@ def test_a_line_gets_only_the_shared_solver_to_follow_from_earlier_lines(
     ask = queries._ask
     limited: dict[str, bool] = {}
 
-    def recording(query: Query, options: ProofOptions, strategies: Any, dropped: Any) -> Answer:
+    def recording(query: Query, options: ProofOptions, strategies: Any) -> Answer:
         if query.about == Consequence():
             limited[query.name] = not strategies
-        return ask(query, options, strategies, dropped)
+        return ask(query, options, strategies)
 
     monkeypatch.setattr(queries, "_ask", recording)
     text = FILE.format(goal="v.x <= max(N, 0)", first="v.x > -2", using="First")
@@ -96,13 +97,14 @@ def test_a_line_gets_only_the_shared_solver_to_follow_from_earlier_lines(
 
 @pytest.mark.ci_cases(1)
 @pytest.mark.slow
-@pytest.mark.parametrize("kind", ["simple", "light", "long"])
+@pytest.mark.parametrize("kind", ["simple", "light", "none", "long"])
 @pytest.mark.parametrize(("lemma", "is_true"), [("v.x >= 0", True), ("v.x <= 1000000", False)])
 def test_a_lemma_that_does_not_follow_must_be_inductive(
     monkeypatch: pytest.MonkeyPatch, kind: str, lemma: str, is_true: bool
 ) -> None:
     """The goal follows from the earlier line. The false lemma holds in every small instance."""
-    only = [each for group in GROUPS.values() for each in group if getattr(each, kind)]
+    every = (each for group in GROUPS.values() for each in group)
+    only = [each for each in every if (each.long if kind == "long" else each.preprocessing == kind)]
     monkeypatch.setattr(queries, "GROUPS", dict.fromkeys(GROUPS, ()) | {"quick": only})
     text = FILE.format(goal="v.x > -1", first=lemma, using="First")
     text = text.replace("  Goal by", "  Second by induction\n  Goal by")
@@ -115,10 +117,10 @@ def test_a_lemma_that_does_not_follow_must_be_inductive(
 def test_a_goal_that_is_hard_to_derive_gets_the_most_work(monkeypatch: pytest.MonkeyPatch) -> None:
     ask = queries._ask
 
-    def demanding(query: Query, options: ProofOptions, strategies: Any, dropped: Any) -> Answer:
+    def demanding(query: Query, options: ProofOptions, strategies: Any) -> Answer:
         if query.about == Consequence(True) and options.effort is not SolverEffort.ALL:
             return Answer("unknown", 0, "it gave up")
-        return ask(query, options, strategies, dropped)
+        return ask(query, options, strategies)
 
     monkeypatch.setattr(queries, "_ask", demanding)
     text = FILE.format(goal="v.x > -1", first="true", using="Second")

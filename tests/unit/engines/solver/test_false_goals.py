@@ -9,7 +9,8 @@ import pytest
 from modelcheck.core.model.proof import Proof
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.induction import Induction
-from modelcheck.engines.solver.queries import ProofOptions, ask
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.queries import ask
 from modelcheck.language.resolve.proof import open_proof
 from modelcheck.language.resolve.proof_model import elaborate_proof
 from tests.fuzz.test_drawn_any_size import is_refuted

@@ -13,7 +13,8 @@ from modelcheck.core.model.settings import Settings, SettingsLike
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
 from modelcheck.engines.proving import obligations, table
 from modelcheck.engines.proving.proof_search import LIMITS, first_finding, search_model
-from modelcheck.engines.solver.queries import Answer, ProofOptions, Query
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from modelcheck.language.resolve.proof import check_scopes, open_proof

@@ -12,7 +12,7 @@ from modelcheck.engines.reference.replay import replay
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.solver.counterexample import scopes
 from modelcheck.engines.solver.instances import with_capacities
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from modelcheck.language.resolve.proof import instances, open_proof

@@ -25,7 +25,8 @@ from modelcheck.core.results.outcome import Verdict
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.engines.solver.induction import Induction
-from modelcheck.engines.solver.queries import ProofOptions, ask
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.queries import ask
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from modelcheck.language.loading.file import File

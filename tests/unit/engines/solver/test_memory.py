@@ -10,11 +10,14 @@ import z3
 
 from modelcheck.engines.solver import queries
 from modelcheck.engines.solver.formulas.system import System
+from modelcheck.engines.solver.incremental import Incremental
 from modelcheck.engines.solver.induction import Induction
 from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.queries import Incremental, ProofOptions, ask_all, ask_cheaply
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.queries import ask_all, ask_cheaply
 from modelcheck.engines.solver.strategies import SHARED
 from modelcheck.language.resolve.proof import open_proof
+from tests.solver_calls import recorded_calls
 
 from .tokens import opened
 
@@ -57,12 +60,7 @@ def induction(text: str, memory: Memory | None = None) -> Induction:
 def watching(monkeypatch: pytest.MonkeyPatch) -> Round:
     """Proves `FILE`. The function proves an edit, and gives the asked and the unproved queries."""
     options = ProofOptions(memory=Memory(is_kept=True))
-    calls: list[None] = []
-    check = queries.interruptible.check  # type: ignore[attr-defined]
-
-    def counted(*arguments: Any, **keywords: Any) -> Any:
-        calls.append(None)
-        return check(*arguments, **keywords)
+    calls = recorded_calls(monkeypatch)
 
     def prove(text: str) -> tuple[set[tuple[str, str, int]], set[tuple[str, str, int]]]:
         asked, unproved = set(), set()
@@ -74,7 +72,6 @@ def watching(monkeypatch: pytest.MonkeyPatch) -> Round:
                 asked.add((str(query.about), query.name, query.conjunct))
         return asked, unproved
 
-    monkeypatch.setattr("modelcheck.engines.solver.interruptible.check", counted)
     asked, unproved = prove(FILE)
     assert len(asked) == 6 and not unproved
     return prove
@@ -141,13 +138,13 @@ def test_each_step_is_encoded_once_for_all_lines_and_rounds(
 
 
 def test_a_query_does_not_depend_on_what_the_process_has_done_before() -> None:
-    def texts() -> list[str]:
+    def texts() -> list[tuple[str, int]]:
         found = []
-        for query in induction(
-            FILE.replace("v.a += 1", "v.a += count m in Node: m == n")
-        ).queries():
-            copies = queries._copied(query.assertions)
-            found += [*(e.sexpr() for e in copies), str(z3.FreshBool("name", copies[0].ctx))]
+        text = FILE.replace("v.a += 1", "v.a += count m in Node: m == n")
+        for query in induction(text).queries():
+            work: list[int] = []
+            ask_cheaply(query, ProofOptions(on_work=work.append))
+            found.append((" ".join(formula.sexpr() for formula in query.assertions), sum(work)))
         return found
 
     before = texts()

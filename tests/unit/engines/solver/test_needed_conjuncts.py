@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from attrs import evolve
 
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.core.results.query_subject import InductiveStep
@@ -13,8 +12,10 @@ from modelcheck.engines.proving import obligations
 from modelcheck.engines.solver import needed_conjuncts, queries
 from modelcheck.engines.solver.counterexample import Examples
 from modelcheck.engines.solver.induction import Induction
-from modelcheck.engines.solver.needed_conjuncts import Reduced, reduced
-from modelcheck.engines.solver.queries import Answer, ProofOptions, Query, ask
+from modelcheck.engines.solver.needed_conjuncts import NeededConjuncts
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.queries import ask
+from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.resolve.proof import instances, open_proof
 
@@ -48,26 +49,38 @@ proof Any
 """
 
 
-def reduced_step(last: str) -> tuple[Query, Reduced | None]:
+@pytest.fixture(autouse=True)
+def no_hypothesis_is_shallow(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("modelcheck.engines.solver.query._SHALLOW", 0)
+
+
+def step_of(last: str) -> tuple[Query, NeededConjuncts]:
     resolved = opened(RELAY.format(last=last)).resolved
     proof = open_proof(resolved, "Any")
     induction = Induction(proof, proof.steps[0])
     (step,) = (query for query in induction.queries() if query.about == InductiveStep("emit"))
-    return step, reduced(step, Examples(induction, instances(resolved, "Any", ())), ProofOptions())
+    return step, NeededConjuncts(Examples(induction, instances(resolved, "Any", ())))
 
 
 def test_the_needed_conjuncts_include_one_that_only_three_nodes_need() -> None:
-    whole, smaller = reduced_step("not v.b")
-    assert smaller is not None
-    assert [part.span and part.span.text for part in smaller.conjuncts] == ["not v.a", "not v.b"]
-    kept = (formula for at, formula in enumerate(whole.assertions) if at not in smaller.left_out)
-    query = evolve(whole, assertions=tuple(kept))
-    assert "noise" in whole.text() and "noise" not in query.text()
-    assert ask(query, ProofOptions()).status == "unsat"
+    whole, needed = step_of("not v.b")
+    first, *_, last = map(whole.without, needed.guesses(whole, ProofOptions()))
+    texts = [part.span.text for part in needed.conjuncts(whole)]
+    assert texts == ["not v.a", "not v.b"]
+    assert "noise" in whole.text() and "noise" not in last.text()
+    assert [ask(query, ProofOptions()).status for query in (first, last)] == ["sat", "unsat"]
+
+
+def test_the_first_guess_is_what_the_line_has_needed_before() -> None:
+    whole, needed = step_of("not v.b")
+    assert needed.free_guess(whole) is None
+    best = needed.best_guess(whole, ProofOptions())
+    assert best and needed.free_guess(whole) == best
 
 
 def test_a_query_with_a_counterexample_is_not_reduced() -> None:
-    assert reduced_step("not v.a or v.b")[1] is None
+    whole, needed = step_of("not v.a or v.b")
+    assert needed.best_guess(whole, ProofOptions()) is None and whole in needed.refuted
 
 
 @pytest.fixture
@@ -96,5 +109,5 @@ def test_a_proof_succeeds_without_the_hypothesis_that_swamps_the_solver() -> Non
 def test_a_core_that_lacks_a_line_neither_proves_nor_refutes(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(needed_conjuncts, "_further_conjuncts", lambda *_: set())
+    monkeypatch.setattr(needed_conjuncts, "_further_hypotheses", lambda *_: set())
     assert verdict() is ProofVerdict.UNKNOWN

@@ -7,7 +7,9 @@ import pytest
 from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.engines.solver.formulas.algebra import NUMBER, applied, either, equal, excludes
 from modelcheck.engines.solver.induction import Induction, Situation
-from modelcheck.engines.solver.queries import ProofOptions, Query, SolverEffort, ask
+from modelcheck.engines.solver.options import ProofOptions, SolverEffort
+from modelcheck.engines.solver.queries import ask
+from modelcheck.engines.solver.query import Query
 from modelcheck.language.resolve.proof import open_proof
 
 from .tokens import opened

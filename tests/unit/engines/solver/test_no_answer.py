@@ -10,7 +10,8 @@ from modelcheck import describe
 from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.engines.proving import explanation, obligations, table
 from modelcheck.engines.solver import queries
-from modelcheck.engines.solver.queries import Answer, ProofOptions, Query
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.report.proofs.json_output import record
 from modelcheck.support.deadline import Deadline
@@ -169,3 +170,11 @@ def test_a_spent_limit_is_not_called_a_short_try(monkeypatch: pytest.MonkeyPatch
     shown = report("v.mark >= 0", options=ProofOptions(deadline=deadline))
     assert "stuck (the time limit was reached)" in shown
     assert "no counterexample was found" not in shown
+
+
+@pytest.mark.slow
+def test_an_open_query_says_at_which_sizes_it_is_inductive() -> None:
+    (result,) = run_proofs(opened(LOG.format(goal="v.mark <= len(v.log)", mark="len(v.log)")))
+    assert "stuck (it gave up) inductive with MAX = 4 " in " ".join(describe(result).split())
+    sizes = [query["inductive_at"] for query in record(result)["arguments"][0]["queries"]]
+    assert list(filter(None, sizes)) == [[{"MAX": "4"}]]

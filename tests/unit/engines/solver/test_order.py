@@ -11,8 +11,10 @@ import z3
 
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.solver.formulas.algebra import NUMBER, TRUTH, applied, exists, for_all
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.order import ordered
-from modelcheck.engines.solver.queries import ProofOptions, ask, build_query
+from modelcheck.engines.solver.queries import ask
+from modelcheck.engines.solver.query import build_query
 from modelcheck.engines.solver.strategies import GROUPS
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
@@ -57,7 +59,7 @@ def test_nothing_lies_between_a_number_and_the_next(step: int, expected: Any) ->
 def test_an_example_that_lacks_numbers_is_no_answer(monkeypatch: pytest.MonkeyPatch) -> None:
     holes = [for_all([X], z3.And(has(X), X <= 7))]
     assert answer(ordered(holes)) == z3.sat
-    first = [each for each in GROUPS["last"] if each.order]
+    first = [each for each in GROUPS["last"] if each.rewriting == "order"]
     monkeypatch.setitem(GROUPS, "quick", (*first, *GROUPS["quick"]))
     assert ask(build_query("", "", 0, holes), ProofOptions()).status == "unsat"
 

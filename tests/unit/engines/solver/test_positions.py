@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from threading import Event
 from typing import Any
 
 import pytest
 import z3
 
 from modelcheck.core.results.query_subject import BaseCase
-from modelcheck.engines.solver import positions, queries, strategies
-from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.queries import ProofOptions, Query, ask, ask_all, build_query
+from modelcheck.engines.solver import positions, strategies
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.process import server
+from modelcheck.engines.solver.queries import ask, ask_all
+from modelcheck.engines.solver.query import Query, build_query
 from modelcheck.engines.solver.strategies import Strategy
+from tests.solver_calls import solve_in_this_process
 
 from .test_repeatable import only
 
@@ -68,16 +70,19 @@ SATISFIABLE = {
 }
 
 
+(SHIFTED,) = (each for each in strategies.GROUPS["short"] if each.rewriting == "positions")
+
+
 @pytest.fixture(autouse=True)
 def only_shifted(monkeypatch: pytest.MonkeyPatch) -> None:
     """Without models as a source of instances, only the rewriting can find the positions."""
-    matching = strategies._SHIFTED._replace(options=strategies._MATCHING)
+    matching = SHIFTED._replace(options=strategies._MATCHING)
     only(monkeypatch, quick=[matching])
 
 
 def test_a_read_at_an_offset_is_matched(monkeypatch: pytest.MonkeyPatch) -> None:
     assert ask(history_is_positive(), ProofOptions()).status == "unsat"
-    only(monkeypatch, quick=[Strategy(100_000, strategies._MATCHING, light=True)])
+    only(monkeypatch, quick=[Strategy(100_000, strategies._MATCHING, preprocessing="light")])
     assert ask(history_is_positive(), ProofOptions()).status == "unknown"
 
 
@@ -93,44 +98,32 @@ def test_a_wrong_offset_proves_nothing_false(error: int, monkeypatch: pytest.Mon
     def off_by_one(*arguments: Any) -> Iterator[Any]:
         return (value for right in shifts(*arguments) for value in (right, right + error))
 
+    solve_in_this_process(monkeypatch)
     monkeypatch.setattr(positions._Rewriter, "_shifts", off_by_one)
     for false_goal in (history_is_positive(first=0), history_is_positive(beyond=1)):
         assert ask(false_goal, ProofOptions()).status == "unknown"
 
 
 def test_a_model_of_the_instances_is_no_counterexample(monkeypatch: pytest.MonkeyPatch) -> None:
-    only(monkeypatch, quick=[strategies._SHIFTED])
+    only(monkeypatch, quick=[SHIFTED])
     # `n` is no position, so only the instance for `history(0)` is left, and that has a model.
     valid = query("(forall ((n Int)) (< n length))", "(> (history 0) 0)")
     assert ask(valid, ProofOptions()).status == "unknown"
 
 
 def test_the_rewriting_has_a_limit_on_its_work(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(queries, "_MOST_TERMS", 10)
+    solve_in_this_process(monkeypatch)
+    monkeypatch.setattr(server, "_MOST_TERMS", 10)
     assert ask(history_is_positive(), ProofOptions()).status == "unknown"
 
 
 def test_the_rewriting_counts_as_work_of_the_query(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(queries, "_MOST_TERMS", 10)
-    only(monkeypatch, quick=[strategies._SHIFTED, Strategy(100_000, {})])
+    solve_in_this_process(monkeypatch)
+    monkeypatch.setattr(server, "_MOST_TERMS", 10)
+    only(monkeypatch, quick=[SHIFTED, Strategy(100_000, {})])
     easy = query(POSITIVE, "(> length 0)", "(= (tail 1) 0)")
     assert ask(easy, ProofOptions()).status == "unsat"
-    assert ask(easy, ProofOptions(work=queries._TERM_WORK)).status == "unknown"
-
-
-def test_an_interruption_ends_the_rewriting(monkeypatch: pytest.MonkeyPatch) -> None:
-    dropped = Event()
-    options = ProofOptions(memory=Memory())
-
-    def interrupted(assertions: list[Any]) -> None:
-        dropped.set()
-        positions.at_positions(assertions * 10)
-        pytest.fail("the rewriting has run to its end")
-
-    with monkeypatch.context() as patches:
-        patches.setattr(queries, "at_positions", interrupted)
-        assert ask(history_is_positive(), options, dropped).reason == queries.TIME_UP
-    assert ask(history_is_positive(), options).status == "unsat", "the attempt is not remembered"
+    assert ask(easy, ProofOptions(work=server._TERM_WORK)).status == "unknown"
 
 
 def test_several_threads_rewrite_at_once() -> None:

@@ -13,7 +13,7 @@ from attrs import define, field
 import modelcheck
 from modelcheck.core.model.proof import Instances, Proof
 from modelcheck.core.results.proof import ProofResult
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from tests.command import Ran, run
 

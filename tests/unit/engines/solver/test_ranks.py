@@ -16,7 +16,9 @@ from modelcheck.core.results.proof import ProofResult, ProofVerdict, Reach
 from modelcheck.core.results.proof_runs import run_of
 from modelcheck.core.results.query_subject import RankCondition
 from modelcheck.engines.reference.replay import replay
-from modelcheck.engines.solver.queries import Answer, ProofOptions, Query, SolverEffort, ask
+from modelcheck.engines.solver.options import ProofOptions, SolverEffort
+from modelcheck.engines.solver.queries import ask
+from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.engines.solver.rank.prover import Prover
 from modelcheck.engines.solver.task import Task
 from modelcheck.frontends.lsp.completion import complete

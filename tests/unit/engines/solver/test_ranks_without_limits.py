@@ -14,7 +14,7 @@ import pytest
 from modelcheck import describe
 from modelcheck.core.results.outcome import Verdict
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from tests.loading import load
 from tests.searching import plain_search

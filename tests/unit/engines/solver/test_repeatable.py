@@ -13,23 +13,19 @@ import z3
 from modelcheck import describe
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
 from modelcheck.core.results.query_subject import BaseCase
-from modelcheck.engines.solver import interruptible, queries
+from modelcheck.engines.solver import queries
 from modelcheck.engines.solver.memory import Memory
+from modelcheck.engines.solver.options import OUT_OF_WORK, STALLED, TIME_UP, ProofOptions
 from modelcheck.engines.solver.positional import PositionalNames
-from modelcheck.engines.solver.queries import (
-    OUT_OF_WORK,
-    STALLED,
-    TIME_UP,
-    ProofOptions,
-    Query,
-    ask,
-    ask_all,
-    ask_by_cases,
-    build_query,
-)
+from modelcheck.engines.solver.process import client
+from modelcheck.engines.solver.process.calls import Attempt
+from modelcheck.engines.solver.process.script import Script
+from modelcheck.engines.solver.queries import ask, ask_all, ask_by_cases
+from modelcheck.engines.solver.query import Query, build_query
 from modelcheck.engines.solver.strategies import GROUPS, SHARED, Strategy
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.support.deadline import Deadline
+from tests.solver_calls import recorded_calls
 from tests.uncached import cached
 
 from .tokens import opened
@@ -74,18 +70,16 @@ def proof_of(text: str, **options: Any) -> ProofResult:
 
 def calls_of_z3(text: str, **options: Any) -> list[tuple[str, str, int]]:
     """Prove a file, and list the text, the answer and the work of each call of Z3."""
-    calls = []
-    check = interruptible.check
-
-    def recording(solver: Any, *assumptions: Any, **limits: Any) -> Any:
-        status = check(solver, *assumptions, **limits)
-        calls.append((solver.sexpr(), str(status), queries._work_done(solver)))
-        return status
-
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(interruptible, "check", recording)
+        calls = recorded_calls(patch)
         assert proof_of(text, **options).verdict is ProofVerdict.PROVED
-    return calls
+    return [(formulas_of(request), reply.status, reply.work) for request, reply in calls]
+
+
+def formulas_of(request: Any) -> str:
+    scripts = [request.script] if isinstance(request, Attempt) else getattr(request, "changes", ())
+    texts = (script.text for script in scripts if isinstance(script, Script))
+    return " ".join(formula.sexpr() for text in texts for formula in z3.parse_smt2_string(text))
 
 
 def only(monkeypatch: pytest.MonkeyPatch, **groups: list[Strategy]) -> None:
@@ -149,16 +143,16 @@ def test_an_answer_names_the_limit_that_has_ended_it(monkeypatch: pytest.MonkeyP
     assert ask(pigeons(30), ProofOptions()).reason == OUT_OF_WORK
     only(monkeypatch, quick=[Strategy(4_000_000_000, {}), HOPELESS])
     assert ask(pigeons(30), ProofOptions(seconds=0.05)).reason == TIME_UP
-    monkeypatch.setattr(interruptible, "_allowed_seconds", lambda _: 0.01)
+    monkeypatch.setattr(client, "_allowed_seconds", lambda _: 0.01)
     assert ask(pigeons(30), ProofOptions()).reason == STALLED
 
 
 def test_a_query_that_keeps_stalling_is_given_up(monkeypatch: pytest.MonkeyPatch) -> None:
     only(monkeypatch, quick=[Strategy(4_000_000_000, {"random_seed": n}) for n in range(9)])
-    monkeypatch.setattr(interruptible, "_allowed_seconds", lambda _: 0.01)
-    memory = Memory()
-    assert ask(pigeons(30), ProofOptions(memory=memory)).reason == STALLED
-    assert len(memory.attempts) == queries._MOST_STALLS
+    monkeypatch.setattr(client, "_allowed_seconds", lambda _: 0.01)
+    calls = recorded_calls(monkeypatch)
+    assert ask(pigeons(30), ProofOptions()).reason == STALLED
+    assert len(calls) == queries._MOST_STALLS
 
 
 def test_a_time_limit_allows_more_work(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -196,7 +190,7 @@ def test_a_limit_that_ends_the_self_check_is_named() -> None:
 def test_a_kept_memory_gets_the_core_that_another_thread_has_found(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    """That is `--watch` with `-j 2`. The thread's formulas are in a Z3 context of their own."""
+    """That is `--watch` with `-j 2`."""
     only(monkeypatch, quick=[Strategy(100_000, {})])
     x, y = z3.Ints("x y")
     memory = Memory(is_kept=True)

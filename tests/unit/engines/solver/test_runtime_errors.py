@@ -13,8 +13,8 @@ import z3
 
 from modelcheck import describe
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
-from modelcheck.engines.solver import queries
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.incremental import Incremental
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.report.proofs import json_output as proof_json
 from tests.rendering import proof_problems
@@ -285,13 +285,13 @@ def test_the_speed_of_the_machine_does_not_choose_the_instance_that_is_shown(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """Here every query with a time limit of a few seconds exceeds it."""
-    check = queries.Incremental.check
+    check = Incremental.check
 
-    def slow(solver: queries.Incremental, *assumptions: object) -> object:
+    def slow(solver: Incremental, *assumptions: object) -> object:
         seconds = solver._options.seconds
         return z3.unknown if seconds is not None and seconds <= 2 else check(solver, *assumptions)
 
-    monkeypatch.setattr(queries.Incremental, "check", slow)
+    monkeypatch.setattr(Incremental, "check", slow)
     rejected = proved(file("x: 0..70 in 0..MAX", "")).runtime_errors.rejected
     assert rejected is not None and dict(rejected.instance)["MAX"] == "71"
 

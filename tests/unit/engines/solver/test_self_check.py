@@ -14,7 +14,7 @@ from modelcheck.engines.solver.formulas import next_state, system
 from modelcheck.engines.solver.formulas.algebra import at_most
 from modelcheck.engines.solver.formulas.scalars import value_of
 from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.rank import conditions
 from modelcheck.engines.solver.rank.prover import Prover
 from modelcheck.frontends.running.proofs import run_proofs

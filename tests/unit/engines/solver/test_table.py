@@ -12,7 +12,8 @@ from modelcheck.core.results.proof import Interrupted, ProofResult, ProofVerdict
 from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.engines.proving import lemmas
 from modelcheck.engines.solver import queries
-from modelcheck.engines.solver.queries import Answer, ProofOptions, Query
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading.file import File
 from modelcheck.report.proofs import text as proof_text
@@ -154,6 +155,7 @@ def test_a_pair_without_an_answer_is_told_apart(monkeypatch: pytest.MonkeyPatch)
 
     early: list[ProofResult] = []
     monkeypatch.setattr(queries, "ask", giving_up)
+    monkeypatch.setattr("modelcheck.engines.proving.obligations.ask", giving_up)
     monkeypatch.setattr(
         "modelcheck.engines.proving.explanation.Explanation._search_larger_instances",
         lambda *_: None,

@@ -22,11 +22,14 @@ import z3
 from modelcheck import Reporter, prove
 from modelcheck.core.model.model import Invariant
 from modelcheck.core.results.query_subject import BaseCase
-from modelcheck.engines.solver import main_context, queries
+from modelcheck.engines.solver import main_context
 from modelcheck.engines.solver.implication import follows
 from modelcheck.engines.solver.main_context import holding_main_context
 from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.queries import ProofOptions, Query, ask_all, build_query
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.queries import ask_all
+from modelcheck.engines.solver.query import Query, build_query
+from modelcheck.engines.solver.stored_memory import StoredMemory
 from modelcheck.engines.solver.strategies import GROUPS, Strategy
 from modelcheck.frontends.running.proofs import run_bounded, run_proofs
 from modelcheck.support.stopping import OutOfTime, stopping_when
@@ -50,11 +53,11 @@ proof Kept
 def threads_in_main_context(monkeypatch: pytest.MonkeyPatch) -> set[threading.Thread]:
     """Return a set that gets each thread that calls Z3 in its main context from now on.
 
-    The context of Z3's models counts too. Z3's bindings check for an error after each call. They
-    skip that only when they release an object, which any thread may do.
+    Z3's bindings check for an error after each call. They skip that only when they release an
+    object, which any thread may do.
     """
     threads = set()
-    watched = {z3.main_ctx().ref().value, queries._OF_MODELS.ref().value}
+    watched = {z3.main_ctx().ref().value}
     check_error = z3.z3core.Elementaries.Check
 
     def recording(function: Any, context: Any) -> None:
@@ -76,18 +79,16 @@ def contradiction() -> Query:
 
 @pytest.mark.parametrize(
     "memory",
-    [lambda: None, Memory, lambda: Memory(is_kept=True)],
-    ids=["no memory", "memory", "kept memory"],
+    [lambda: None, Memory, lambda: Memory(is_kept=True), lambda: StoredMemory(folder=Path("kept"))],
+    ids=["no memory", "memory", "kept memory", "stored memory"],
 )
-@pytest.mark.parametrize("kind", ["default", "order", "shifted", "simple", "light"])
 def test_the_workers_stay_out_of_the_main_context(
-    kind: str, memory: Callable[[], Memory | None], monkeypatch: pytest.MonkeyPatch
+    memory: Callable[[], Memory | None], monkeypatch: pytest.MonkeyPatch, here: Path
 ) -> None:
-    flags: dict[str, Any] = {} if kind == "default" else {kind: True}
-    only(monkeypatch, quick=[Strategy(100_000, {}, **flags)])
+    only(monkeypatch, quick=[Strategy(1, {}), Strategy(100_000, {})])
     threads = threads_in_main_context(monkeypatch)
     ((_, answer),) = ask_all([contradiction()], ProofOptions(threads=2, memory=memory()))
-    assert answer.strategy == GROUPS["quick"][0], "a worker has proved the query"
+    assert answer.strategy == GROUPS["quick"][1], "a worker has proved the query"
     assert threads == {threading.current_thread()}
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck.core.results.proof import ProofResult, ProofVerdict, Reach
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.support.diagnostics import SpecError
 from tests.markers import nightly_after

@@ -11,7 +11,8 @@ from modelcheck.core.results.proof import ProofResult, ProofVerdict
 from modelcheck.engines.solver import queries
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.induction import Induction, Situation
-from modelcheck.engines.solver.queries import Answer, ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.query import Answer
 from modelcheck.frontends.running.proofs import run_proofs
 
 from .tokens import opened

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import modelcheck
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.pipelines.proofs.result import PipelineProofResult
 

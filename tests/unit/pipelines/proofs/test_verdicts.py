@@ -11,7 +11,8 @@ import modelcheck
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.core.results.result import Status
 from modelcheck.engines.proving.obligations import Obligations
-from modelcheck.engines.solver.queries import ProofOptions, Query
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.query import Query
 from modelcheck.pipelines.proofs.prove import _PipelineRun
 from modelcheck.support.deadline import Deadline
 

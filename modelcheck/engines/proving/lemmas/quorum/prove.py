@@ -33,7 +33,9 @@ from modelcheck.engines.proving.lemmas.samples import Samples
 from modelcheck.engines.proving.lemmas.text import place_text
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.induction import Induction
-from modelcheck.engines.solver.queries import Query, SolverEffort, ask_by_cases
+from modelcheck.engines.solver.options import SolverEffort
+from modelcheck.engines.solver.queries import ask_by_cases
+from modelcheck.engines.solver.query import Query
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.stopping import OutOfTime, WorkLimit, spend
 

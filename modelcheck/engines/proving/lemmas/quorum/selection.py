@@ -21,7 +21,7 @@ from modelcheck.engines.proving.lemmas.instance import FiniteInstance
 from modelcheck.engines.proving.lemmas.quorum.candidates import Candidate
 from modelcheck.engines.proving.lemmas.quorum.remembered import CAST, RememberedVotes
 from modelcheck.engines.proving.lemmas.solver import Solver
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.support.stopping import spend
 
 _QUERY_WORK = 2_000

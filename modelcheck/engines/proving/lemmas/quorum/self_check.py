@@ -16,7 +16,7 @@ from modelcheck.engines.proving.lemmas.instance import FiniteInstance
 from modelcheck.engines.proving.lemmas.quorum.remembered import RememberedVotes
 from modelcheck.engines.proving.solver_trace import Disagreement
 from modelcheck.engines.solver.engine import refutes_initial_state
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 
 _RUNS = 12
 _STRIDE = 8

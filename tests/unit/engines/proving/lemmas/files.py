@@ -12,7 +12,7 @@ from modelcheck.core.model.values import State
 from modelcheck.core.results.proof import ProofVerdict, StepResult
 from modelcheck.engines.proving.lemmas.instance import FiniteInstance
 from modelcheck.engines.solver.counterexample import sizable
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from modelcheck.language.loading.file import File

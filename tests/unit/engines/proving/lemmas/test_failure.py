@@ -14,7 +14,7 @@ from modelcheck.core.results.proof import ProofResult, ProofVerdict
 from modelcheck.engines.proving import lemmas
 from modelcheck.engines.proving.lemmas import partial as salvaging
 from modelcheck.engines.proving.lemmas.clauses import Clause
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.task import Task
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.resolve.proof import open_proof

@@ -9,7 +9,7 @@ import pytest
 from benchmarks.proofs import hints
 from benchmarks.proofs.files import BY_INFERENCE
 from modelcheck.core.results.proof import ProofVerdict, Suggestion
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from tests.markers import release_after
 

@@ -29,7 +29,8 @@ from modelcheck.engines.proving.lemmas.quorum import prove as quorum
 from modelcheck.engines.proving.lemmas.quorum.remembered import CAST, RememberedVotes
 from modelcheck.engines.proving.lemmas.samples import Samples
 from modelcheck.engines.proving.solver_trace import Disagreement
-from modelcheck.engines.solver.queries import Answer, SolverEffort
+from modelcheck.engines.solver.options import SolverEffort
+from modelcheck.engines.solver.query import Answer
 from modelcheck.engines.solver.task import Task
 from modelcheck.frontends.running import proofs
 from modelcheck.language.resolve.proof import instances, open_proof

@@ -21,7 +21,7 @@ from modelcheck.engines.proving.lemmas.text import declaration, term_of
 from modelcheck.engines.proving.lemmas.vocabulary import Vocabulary
 from modelcheck.engines.solver.formulas.symbols import MOST_IN_TABLE, Unsupported
 from modelcheck.engines.solver.instances import with_capacities
-from modelcheck.engines.solver.queries import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.steps import StepEncoding, Steps
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.support.stopping import OutOfTime, StopCondition

@@ -1,0 +1,158 @@
+"""`Incremental`: a solver that keeps its assertions and what it has learnt between checks."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from itertools import count, groupby
+from typing import Any, Literal
+from weakref import finalize
+
+import z3
+
+from modelcheck.engines.solver.formulas.algebra import NUMBER, TRUTH, Expr, applied, term_of
+from modelcheck.engines.solver.options import ProofOptions, words
+from modelcheck.engines.solver.process.calls import Change, Check, Reply, Values
+from modelcheck.engines.solver.process.client import Ended, current_process
+from modelcheck.engines.solver.process.script import written
+from modelcheck.support.stopping import OutOfTime
+
+_NUMBERS = count()
+
+_RESULTS = {"sat": z3.sat, "unsat": z3.unsat, "unknown": z3.unknown}
+
+
+class Incremental:
+    """An incremental Z3 solver in a context of its own, which makes its results reproducible.
+
+    It lives in the solver's process, and gets the changes with the next `check`. If that process
+    was killed meanwhile, a new one gets all assertions again.
+
+    status       the result of the last `check`
+    reason       after an "unknown", why there is no answer
+    has_stalled  whether the last `check` took too long for its work, or its process has died
+    work_done    the work of all calls so far, in Z3's units
+    """
+
+    def __init__(
+        self, options: ProofOptions, z3_options: Mapping[str, Any] = {}, *, simple: bool = False
+    ) -> None:
+        self.status = z3.unknown
+        self.reason = ""
+        self.has_stalled = False
+        self.work_done = 0
+        self._options = options
+        self._z3_options = {"random_seed": options.seed, **z3_options}
+        self._is_simple = simple
+        self._work = options.finite_work
+        self._number = next(_NUMBERS)
+        self._process = current_process()
+        self._life = self._process.life
+        self._scopes: list[list[Any]] = [[]]
+        self._unsent: list[Any | Literal["push", "pop"]] = []
+        self._assumptions: dict[int, tuple[int, Any]] = {}
+        """By its address: the number that an assumption has in the process, and itself."""
+        self._core: list[Any] = []
+        finalize(self, self._process.unused.append, self._number)
+
+    def limit_work(self, work: int | None) -> None:
+        """Set the limit on work for each later `check`; None is no limit."""
+        self._work = work
+
+    def limit(self, options: ProofOptions) -> None:
+        """Take the time limits and `on_work` for each later `check` from these options."""
+        self._options = options
+
+    def add(self, *assertions: Expr) -> None:
+        """Add formulas to the solver's assertions."""
+        formulas = list(map(term_of, assertions))
+        self._scopes[-1] += formulas
+        self._unsent += formulas
+
+    def push(self) -> None:
+        """Open a scope whose assertions the next `pop` removes.
+
+        Z3 then instantiates the asserted quantifiers with no limit on work, and may stall. An
+        assumption of `check` has no such risk.
+        """
+        self._scopes.append([])
+        self._unsent.append("push")
+
+    def pop(self) -> None:
+        """Remove the assertions added since the last `push`."""
+        self._scopes.pop()
+        self._unsent.append("pop")
+
+    def check(self, *assumptions: Any) -> Any:
+        """Check satisfiability under the assumptions; return z3.sat, z3.unsat or z3.unknown.
+
+        Raises KeyboardInterrupt.
+        """
+        self.status, self._core = z3.unknown, []
+        deadline = self._options.deadline.within(self._options.seconds)
+        reply: Reply | Ended = Ended.CANCELLED
+        if not deadline.has_expired:
+            life, request = self._process.life, self._request(assumptions)
+            reply = self._process.call(request, self._work, deadline.is_over)
+            self._life = life
+        self.has_stalled = reply in (Ended.STALLED, Ended.DIED)
+        if isinstance(reply, Ended):
+            self.reason = self._options.why_ended(reply)
+            return self.status
+        self.status, self.reason = _RESULTS[reply.status], words(reply.reason)
+        self.work_done += reply.work
+        self._options.on_work(reply.work)
+        by_number = dict(self._assumptions[a.ast.value] for a in assumptions)
+        self._core = [by_number[number] for number in reply.core]
+        return self.status
+
+    def _request(self, assumptions: tuple[Any, ...]) -> Check:
+        # Until the call has returned, `_life` is None: after an exception, all is sent again.
+        if self._life is not self._process.life:
+            self._process.unused.append(self._number)
+            self._assumptions = {}
+            self._unsent = [change for scope in self._scopes for change in ("push", *scope)][1:]
+        self._life = None
+        changes: list[Change] = []
+        for is_scope, group in groupby(self._unsent, lambda change: isinstance(change, str)):
+            alike = list(group)
+            changes += alike if is_scope else [written(alike)]
+        self._unsent = []
+        new = []
+        for assumption in assumptions:
+            if assumption.ast.value not in self._assumptions:
+                self._assumptions[assumption.ast.value] = len(self._assumptions), assumption
+                new.append(assumption)
+        return Check(
+            self._number,
+            "simple" if self._is_simple else "full",
+            self._z3_options,
+            changes,
+            written(new) if new else None,
+            [self._assumptions[assumption.ast.value][0] for assumption in assumptions],
+            self._work or 0,
+        )
+
+    def core(self) -> list[Any]:
+        """Return the unsat core of the last `check`: assumptions that contradict the assertions."""
+        return self._core
+
+    def values(self) -> Mapping[str, int]:
+        """Return by name the constants of the last `check`'s model, or of its guess at one.
+
+        Raises OutOfTime if the solver's process has ended since, or does so now.
+        """
+        reply: Reply | Ended = Ended.DIED
+        if self._life is self._process.life:
+            reply = self._process.call(Values(self._number), None, self._options.deadline.is_over)
+        if isinstance(reply, Ended):
+            raise OutOfTime
+        return reply.values
+
+    def model(self) -> z3.ModelRef:
+        """Return the constants of the model that the last `check` found, for a `Decoder`."""
+        model = z3.Model()
+        for name, value in self.values().items():
+            if value:  # a `Decoder` takes the others for zero or false
+                sort = TRUTH if isinstance(value, bool) else NUMBER
+                model.update_value(applied(name, sort, ()), term_of(value))
+        return model

@@ -1,0 +1,195 @@
+"""Starts the solvers' processes, waits for their replies, and kills one whose call must end.
+
+Z3's limit on work, `rlimit`, ends a call at the same point on every run. But some of Z3's loops
+count little or no work, as in nonlinear arithmetic. So a call is also ended if it *stalls*: it
+takes far more processor time than its limit explains. That time does not grow on a busy machine.
+
+The thread that holds the main context uses one process, which keeps its incremental solvers. Each
+worker of `queries.ask_all` borrows another.
+"""
+
+from __future__ import annotations
+
+import atexit
+import os
+import pickle
+import subprocess
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from contextvars import ContextVar
+from enum import Enum, auto
+from math import inf
+from typing import Any
+
+import psutil
+
+from modelcheck.engines.solver.process.calls import Heartbeat, Reply, Request
+from modelcheck.support.deadline import count_processor_time
+
+_PROGRAM = """
+import sys
+sys.path[:] = sys.argv[1:]
+from modelcheck.engines.solver.process.server import serve
+serve()
+"""
+
+_START_BYTES = 60 << 20
+"""The size of an idle process. Most of that is the code of Z3, which all of them share."""
+
+_MOST_IDLE = 3
+_MOST_IDLE_BYTES = 200 << 20
+"""So many processes of up to this size stay for the next proof, which need not wait for them."""
+
+
+class Ended(Enum):
+    """Why a call has no reply. `DIED` is a crash, or a limit of the operating system."""
+
+    CANCELLED = auto()
+    STALLED = auto()
+    DIED = auto()
+
+
+class SolverProcess:
+    """A child process that is started when it is needed, also after it was killed.
+
+    life    differs whenever the process has lost its incremental solvers
+    unused  the numbers of those that it may delete at the next call
+    """
+
+    def __init__(self) -> None:
+        self.life = object()
+        self.unused: list[int] = []
+        self._child: Any = None
+        self._seconds = 0.0
+        _processes.append(self)
+
+    def call(
+        self, request: Request, work: int | None, is_over: Callable[[], bool]
+    ) -> Reply | Ended:
+        """Wait for the reply. If a signal handler raises an exception, the call ends first.
+
+        work     the limit that the request has; None if it cannot stall
+        is_over  asked 20 times a second; once it returns true, the call is cancelled
+        """
+        result: Reply | Ended = Ended.DIED
+        try:
+            with suppress(OSError, EOFError, pickle.UnpicklingError):
+                self._send(request)
+                result = self._wait(inf if work is None else _allowed_seconds(work), is_over)
+        finally:
+            if isinstance(result, Ended):
+                self.kill()
+        return result
+
+    def _send(self, request: Request) -> None:
+        if self._child is None:
+            self._seconds = 0.0
+            self._child = subprocess.Popen(
+                # With `-P`, no module in the user's directory can take the place of one of ours.
+                [sys.executable, "-P", "-c", _PROGRAM, *map(str, sys.path)],
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.DEVNULL,
+                start_new_session=True,  # Ctrl-C is for this process, which then ends the call
+            )
+        unused = [self.unused.pop() for _ in range(len(self.unused))]  # any thread may add one
+        pickle.dump((request, unused), self._child.stdin)
+        self._child.stdin.flush()
+
+    def _wait(self, allowed_seconds: float, is_over: Callable[[], bool]) -> Reply | Ended:
+        end = self._seconds + allowed_seconds
+        while True:
+            beat: Heartbeat = pickle.load(self._child.stdout)
+            count_processor_time(beat.seconds - self._seconds)
+            self._seconds = beat.seconds
+            if isinstance(beat.result, str):
+                raise RuntimeError(f"the solver's process has failed:\n{beat.result}")
+            if beat.result is not None:
+                return beat.result
+            if is_over():
+                return Ended.CANCELLED
+            if beat.seconds > end:
+                return Ended.STALLED
+
+    def kill(self) -> None:
+        """End the process at once, if it runs."""
+        child = self._child
+        self.abandon()
+        if child is not None:
+            child.kill()
+            child.wait()
+
+    def abandon(self) -> None:
+        """Close the pipes and forget the process, which ends once nobody has them open."""
+        child, self._child, self.life = self._child, None, object()
+        if child is not None:
+            child.stdin.raw.close()  # without writing the rest of a request
+            child.stdout.raw.close()
+
+    @property
+    def resident_bytes(self) -> int:
+        """The memory of the process; 0 if it does not run. Any thread may ask."""
+        if (child := self._child) is not None:
+            with suppress(psutil.Error):
+                return int(psutil.Process(child.pid).memory_info().rss)
+        return 0
+
+
+def _allowed_seconds(work: int) -> float:
+    """Z3 usually counts two to eight million units of work in a second."""
+    return min(3 + work / 250_000, 60)
+
+
+_processes: list[SolverProcess] = []
+_spare: list[SolverProcess] = []
+_MAIN = SolverProcess()
+_CURRENT = ContextVar("solver process", default=_MAIN)
+
+
+def current_process() -> SolverProcess:
+    """Return the process that this thread may call."""
+    return _CURRENT.get()
+
+
+@contextmanager
+def borrowing_a_process() -> Iterator[None]:
+    """Give this thread a process of its own during a block or a decorated function."""
+    try:
+        process = _spare.pop()
+    except IndexError:
+        process = SolverProcess()
+    outer = _CURRENT.set(process)
+    try:
+        yield
+    finally:
+        _CURRENT.reset(outer)
+        _spare.append(process)
+
+
+def solvers_bytes() -> int:
+    """Return by how much the solvers' processes have grown since their start."""
+    return sum(max(0, process.resident_bytes - _START_BYTES) for process in _processes)
+
+
+def free_memory() -> None:
+    """Kill the processes that are not worth keeping. No call may be under way."""
+    for number, process in enumerate(_processes):
+        if number >= _MOST_IDLE or process.resident_bytes > _MOST_IDLE_BYTES:
+            process.kill()
+
+
+@atexit.register
+def _kill_all() -> None:
+    """Wait for the processes, so that tools such as `time` count their processor time as ours."""
+    for process in _processes:
+        process.kill()
+
+
+def _after_fork() -> None:
+    for process in _processes:
+        process.abandon()
+
+
+if hasattr(os, "register_at_fork"):  # Windows does not fork
+    os.register_at_fork(after_in_child=_after_fork)

@@ -1,0 +1,218 @@
+"""No call of Z3 outlives a limit, a signal or its parent, and the next call works."""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+import psutil
+import pytest
+import z3
+
+import modelcheck
+from modelcheck.core.results.proof import ProofVerdict
+from modelcheck.engines.solver.incremental import Incremental
+from modelcheck.engines.solver.options import DIED, OUT_OF_MEMORY, STALLED, TIME_UP, ProofOptions
+from modelcheck.engines.solver.process import client
+from modelcheck.engines.solver.process.script import read, written
+from modelcheck.engines.solver.queries import ask
+from modelcheck.support.deadline import Deadline, processor_time
+from tests.command import run
+
+from .test_repeatable import pigeons
+from .test_threads import PROVABLE
+from .tokens import opened
+
+ENDLESS = Path(__file__).with_name("models") / "endless_push.smt2"
+
+posix_only = pytest.mark.skipif(os.name == "nt", reason="signals as POSIX has them")
+
+
+def endless_push(options):
+    solver = Incremental(options)
+    solver.add(*z3.parse_smt2_file(str(ENDLESS)))
+    solver.push()
+    return solver
+
+
+def running_solver():
+    """Return the child process that the next call goes to."""
+    assert Incremental(ProofOptions()).check() == z3.sat
+    return psutil.Process(client.current_process()._child.pid)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("reason", [TIME_UP, OUT_OF_MEMORY, STALLED])
+def test_a_limit_ends_a_call_that_z3_cannot_interrupt(reason, monkeypatch):
+    client.current_process().kill()
+    child = running_solver()
+    options = ProofOptions(work=2_000_000)
+    if reason == TIME_UP:
+        options = options.within(0.3)
+    elif reason == OUT_OF_MEMORY:
+        options = ProofOptions(work=2_000_000, most_bytes=40 << 20).watching_memory()
+    else:
+        monkeypatch.setattr(client, "_allowed_seconds", lambda _: 0.3)
+    solver = endless_push(options)
+    assert solver.check() == z3.unknown and solver.reason == reason
+    assert not child.is_running()
+
+
+@pytest.mark.slow
+def test_a_solver_gets_its_scopes_and_assumptions_back_in_a_new_process():
+    x = z3.Int("x")
+    is_five, is_large = x == 5, x > 20
+    solver = Incremental(ProofOptions())
+    solver.add(x > 0)
+    solver.push()
+    solver.add(x == 7)
+    assert solver.check(is_large) == z3.unsat
+    solver.pop()
+    solver.push()
+    solver.add(x < 10)
+    running_solver().kill()
+    assert solver.check() == z3.unknown and solver.reason == DIED
+    assert solver.check(is_five) == z3.sat and solver.values() == {"x": 5}
+    assert solver.check(is_large, x != 3) == z3.unsat and solver.core() == [is_large]
+    solver.pop()
+    assert solver.check(is_large) == z3.sat and solver.check(x < 0) == z3.unsat
+
+
+def test_a_process_that_cannot_be_started_is_named(monkeypatch):
+    client.current_process().kill()
+    monkeypatch.setattr(sys, "executable", "no such program")
+    assert ask(pigeons(2), ProofOptions()).reason == DIED
+
+
+def test_the_solver_uses_up_a_limit_on_processor_time():
+    before = processor_time()
+    options = ProofOptions(deadline=Deadline().within_processor_time(0.2))
+    assert ask(pigeons(30), options).reason == TIME_UP
+    assert processor_time() - before >= 0.2
+
+
+HOST = """
+import os, sys, z3
+from modelcheck.engines.solver.incremental import Incremental
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.support.deadline import Deadline
+
+told = []
+def tell():
+    if not told:
+        told.append(print("in the call", flush=True))
+
+assert Incremental(ProofOptions()).check() == z3.sat
+solver = Incremental(ProofOptions(work=2_000_000, deadline=Deadline().interrupted_by(tell)))
+solver.add(*z3.parse_smt2_file(sys.argv[1]))
+solver.push()
+try:
+    solver.check()
+except KeyboardInterrupt:
+    print("goes on:", Incremental(ProofOptions()).check())
+"""
+
+
+@posix_only
+@pytest.mark.slow
+@pytest.mark.ci_cases(2)
+@pytest.mark.parametrize("name", ["SIGINT", "SIGKILL", "SIGTERM"])
+def test_a_signal_to_the_host_ends_the_call(name, interruptible):
+    environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
+    command = [sys.executable, "-c", HOST, str(ENDLESS)]
+    with subprocess.Popen(command, env=environment, stdout=subprocess.PIPE, text=True) as host:
+        assert host.stdout.readline() == "in the call\n"
+        (child,) = psutil.Process(host.pid).children()
+        host.send_signal(getattr(signal, name))
+        assert host.stdout.read() == ("goes on: sat\n" if name == "SIGINT" else "")
+    for _ in range(300):
+        try:
+            if child.status() == psutil.STATUS_ZOMBIE:
+                return
+            child.wait(0.1)
+        except psutil.TimeoutExpired:
+            continue
+        except psutil.NoSuchProcess:
+            pass
+        return
+    child.kill()
+    pytest.fail("the solver works on")
+
+
+@pytest.fixture
+def little_memory(monkeypatch, here):
+    """The solver's process seems to have grown by 2 MB, whatever earlier tests have left."""
+    monkeypatch.setattr("modelcheck.engines.solver.options.solvers_bytes", lambda: 2 << 20)
+    monkeypatch.setattr("modelcheck.support.memory_watch._resident", lambda: 0)
+    Path("tokens.model").write_text(PROVABLE, "utf-8")
+
+
+@pytest.mark.usefixtures("little_memory")
+def test_a_proof_at_its_memory_limit_is_undecided_and_writes_its_reports():
+    ran = run("prove", "tokens.model", "--memory", "1M", "--junit", "out.xml", "--format", "json")
+    (proof,) = json.loads(ran.out)["files"][0]["proofs"]
+    assert (ran.code, proof["stopped"]) == (3, OUT_OF_MEMORY)
+    assert OUT_OF_MEMORY in Path("out.xml").read_text("utf-8")
+    (result,) = modelcheck.prove("tokens.model", memory=1 << 20)
+    assert (result.verdict, result.stopped) == (ProofVerdict.UNKNOWN, OUT_OF_MEMORY)
+    assert modelcheck.prove("tokens.model", memory=3 << 20)
+
+
+@pytest.mark.usefixtures("little_memory")
+def test_a_bounded_search_names_its_memory_limit():
+    Path("tokens.model").write_text(f"{PROVABLE}stops when true\n", "utf-8")
+    ran = run("prove", "tokens.model", "--bounded", "5000", "--memory", "1M")
+    assert ran.code == 3 and "stopped by memory: 1M" in " ".join(ran.out.split())
+
+
+def test_formulas_arrive_as_they_were():
+    x, y = z3.Ints("x y")
+    a, b = z3.Bool("é ü"), z3.Bool("s.节点!0")
+    has = z3.Function("has", z3.IntSort(), z3.BoolSort())
+    formulas = [
+        z3.BoolVal(True),
+        z3.And(z3.And(a, b), a == b),
+        z3.AtMost(a, b, 1),
+        z3.If(a, x / y, x % -3) == -x - (-(2**70)),
+        z3.ForAll([x], has(x), qid="cut", patterns=[has(x)]),
+        z3.BoolVal(False),
+    ]
+    arrived = read(written(formulas), z3.main_ctx())
+    assert [formula.sexpr() for formula in arrived] == [formula.sexpr() for formula in formulas]
+
+
+def test_a_quantifier_that_two_formulas_share_stays_one_term():
+    x = z3.Int("x")
+    shared = z3.ForAll([x], x * x >= 0)
+    first, second = read(written([shared, z3.Not(shared)]), z3.Context())
+    assert first.eq(second.arg(0))
+
+
+NAMES = """\
+protocol Names
+sort {sort}
+param {number}: int
+state
+  each {sort}
+    n: int = 0
+action up(m in {sort})
+  when m.n < {number}
+  m.n += 1
+invariant Goal
+  forall m in {sort}: forall i in 1..m.n: i <= {number} + {slack}
+proof Any
+  for any {sort}, {number}
+  Goal by induction
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("sort", "number"), [("Real", "Array"), ("Int", "Seq"), ("String", "RNE")])
+def test_a_name_of_the_model_may_be_one_of_smt_lib(sort, number):
+    for slack, verdict in ((0, ProofVerdict.PROVED), (-1, ProofVerdict.VIOLATED)):
+        (result,) = modelcheck.prove(opened(NAMES.format(sort=sort, number=number, slack=slack)))
+        assert result.verdict is verdict
