@@ -221,6 +221,11 @@ TABLES = (
         (watched("kafka_transactions", _KAFKA, _ISSUED, f"{_ISSUED} and m.producer_epoch > 0"),),
     ),
     Table(
+        "edits",
+        ("whole proof s", "after the edit s", "counterexample s"),
+        (Case("kafka_replication", (script("benchmarks.proofs.edits"),)),),
+    ),
+    Table(
         "with_lemmas",
         ("verdict", "lemmas"),
         (evolve(with_lemmas("decentralized_lock"), is_quick=True), *map(with_lemmas, WITH_LEMMAS)),

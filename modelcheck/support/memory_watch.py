@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import os
 import time
 from collections.abc import Callable
+from contextlib import suppress
 
 from modelcheck.support.limits import Stop, StopReason
 
@@ -51,6 +53,20 @@ class MemoryWatch:
 
 
 def _resident() -> int:
+    return resident_bytes(os.getpid())
+
+
+def resident_bytes(pid: int) -> int:
+    """Return the resident memory of a process; 0 if it has ended."""
     import psutil
 
-    return int(psutil.Process().memory_info().rss)
+    with suppress(psutil.Error):
+        return int(psutil.Process(pid).memory_info().rss)
+    return 0
+
+
+def free_bytes() -> int:
+    """Return the memory that the machine has free."""
+    import psutil
+
+    return int(psutil.virtual_memory().available)

@@ -25,9 +25,10 @@ from modelcheck.engines.native.jit import (
     object_code,
     room_to_compile,
 )
-from modelcheck.engines.native.memory import address_space_limit, resident_bytes
+from modelcheck.engines.native.memory import address_space_limit
 from modelcheck.support.cache import cached
 from modelcheck.support.effort import charged_to, count_one
+from modelcheck.support.memory_watch import resident_bytes
 from modelcheck.support.orphan_guard import OrphanGuard
 
 _BETWEEN_LOOKS_SECONDS = 0.02

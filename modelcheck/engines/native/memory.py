@@ -67,13 +67,6 @@ def count_as_available(reclaimable: Callable[[], int], at_most: int) -> None:
     _available_at_fork = at_most
 
 
-def resident_bytes(pid: int) -> int:
-    """Return the resident memory of a process; 0 if it has ended."""
-    with contextlib.suppress(psutil.Error):
-        return int(psutil.Process(pid).memory_info().rss)
-    return 0
-
-
 def is_in_memory(folder: Path) -> bool:
     """Return true if the folder is on a file system that keeps its files in memory."""
     real = folder.resolve()

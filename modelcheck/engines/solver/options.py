@@ -8,7 +8,6 @@ from enum import Enum, auto
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-import psutil
 from attrs import evolve, field
 
 from modelcheck.engines.solver.memory import Memory
@@ -18,7 +17,7 @@ from modelcheck.engines.solver.strategies import GROUPS, Strategy
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.limits import Stop
-from modelcheck.support.memory_watch import MemoryWatch
+from modelcheck.support.memory_watch import MemoryWatch, free_bytes
 from modelcheck.support.stopping import OutOfTime, is_time_up, stopping_when
 
 if TYPE_CHECKING:
@@ -141,7 +140,7 @@ class ProofOptions:
 
     def watching_memory(self) -> ProofOptions:
         """Return a copy for work that starts now, whose deadline also comes when memory is full."""
-        default = min(_MOST_BYTES, psutil.virtual_memory().available * 4 // 5)
+        default = min(_MOST_BYTES, free_bytes() * 4 // 5)
         watch = MemoryWatch(self.most_bytes or default, children=solvers_bytes)
         deadline = self.deadline.interrupted_by(watch.was_exceeded)
         return evolve(self, deadline=deadline, memory_watch=watch)

@@ -92,7 +92,7 @@ class _Roles:
                 case z3.Z3_QUANTIFIER_AST:
                     body = z3.Z3_get_quantifier_body(self._c, term)
                     inner = self.read(body, scope + self._variables(term))
-                    self._terms[key] = _Term(None, True, (body,), inner.ground)
+                    self._terms[key] = inner._replace(place=None, has_quantifier=True, parts=(body,))
                 case z3.Z3_APP_AST:
                     self._terms[key] = self._read_application(term, scope)
                 case _:

@@ -22,10 +22,9 @@ from enum import Enum, auto
 from math import inf
 from typing import Any
 
-import psutil
-
 from modelcheck.engines.solver.process.calls import Heartbeat, Reply, Request
 from modelcheck.support.deadline import count_processor_time
+from modelcheck.support.memory_watch import resident_bytes
 
 _PROGRAM = """
 import sys
@@ -128,12 +127,10 @@ class SolverProcess:
             child.stdout.raw.close()
 
     @property
-    def resident_bytes(self) -> int:
-        """The memory of the process; 0 if it does not run. Any thread may ask."""
-        if (child := self._child) is not None:
-            with suppress(psutil.Error):
-                return int(psutil.Process(child.pid).memory_info().rss)
-        return 0
+    def size(self) -> int:
+        """The bytes of the process; 0 if it does not run. Any thread may ask."""
+        child = self._child
+        return 0 if child is None else resident_bytes(child.pid)
 
 
 def _allowed_seconds(work: int) -> float:
@@ -169,13 +166,13 @@ def borrowing_a_process() -> Iterator[None]:
 
 def solvers_bytes() -> int:
     """Return by how much the solvers' processes have grown since their start."""
-    return sum(max(0, process.resident_bytes - _START_BYTES) for process in _processes)
+    return sum(max(0, process.size - _START_BYTES) for process in _processes)
 
 
 def free_memory() -> None:
     """Kill the processes that are not worth keeping. No call may be under way."""
     for number, process in enumerate(_processes):
-        if number >= _MOST_IDLE or process.resident_bytes > _MOST_IDLE_BYTES:
+        if number >= _MOST_IDLE or process.size > _MOST_IDLE_BYTES:
             process.kill()
 
 

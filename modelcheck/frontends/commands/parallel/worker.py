@@ -20,7 +20,7 @@ from typing import Any, NoReturn
 from attrs import Factory
 
 from modelcheck.core.results.progress import Progress, Snapshot
-from modelcheck.engines.native.memory import available_memory, count_as_available, resident_bytes
+from modelcheck.engines.native.memory import available_memory, count_as_available
 from modelcheck.frontends.commands.console import Console
 from modelcheck.frontends.commands.events import ExitCode
 from modelcheck.frontends.commands.interruption import interruption
@@ -30,6 +30,7 @@ from modelcheck.frontends.commands.parallel.transfer import encode
 from modelcheck.frontends.commands.parallel.turns import NO_TASK, Turns, shared_number
 from modelcheck.frontends.commands.terminal import report_bug
 from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.memory_watch import resident_bytes
 
 _LONG_SECONDS = 1.0
 """A search that has run for this long is taken to keep all cores busy."""
