@@ -60,6 +60,10 @@ class Inferred(NamedTuple):
         return next((size for size in sizes if self.holds(size, number)), sizes[-1])
 
 
+WINDOW = Inferred("range", "int", "window")
+"""The range that stands for all integers in a finite instance of a proof: see `integers.py`."""
+
+
 @frozen
 class Raised:
     """The sizes of a check's inferred bounds, and how they came about.

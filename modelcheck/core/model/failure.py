@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from attrs import field
 
-from modelcheck.core.model.capacities import Inferred
+from modelcheck.core.model.capacities import WINDOW, Inferred
 from modelcheck.core.model.model import ErrorKind
 from modelcheck.core.model.types import Bag, Range, Seq, Set, Type
 from modelcheck.support.lazy_attrs import frozen
@@ -53,3 +53,8 @@ class Failure:
     def exceeds_inferred_bound(self) -> bool:
         """True if the exceeded bound was inferred by the tool, not written in the file."""
         return self.overflow is not None and self.overflow.inferred is not None
+
+    @property
+    def leaves_window(self) -> bool:
+        """True if a finite instance of a proof has met an integer outside its window."""
+        return self.overflow is not None and self.overflow.inferred == WINDOW

@@ -13,7 +13,7 @@ from typing import Literal, Protocol, TypeAlias
 
 from attrs import evolve, field
 
-from modelcheck.core.model.capacities import Inferred
+from modelcheck.core.model.capacities import WINDOW, Inferred
 from modelcheck.core.model.model import Action, Invariant, Model, StepProperty, is_lemma
 from modelcheck.core.model.proof_scope import ChosenScope
 from modelcheck.core.model.rank import Ranking
@@ -154,6 +154,11 @@ class Proof(Documented):
     def fixed_settings(self) -> Settings:
         """Everything that the proof covers for one value only: its settings and the defaults."""
         return self.settings | self.defaults
+
+    @property
+    def has_window(self) -> bool:
+        """True for a finite instance in which a short range stands for all integers."""
+        return WINDOW in dict(self.capacities)
 
     @property
     def assumed_budgets(self) -> tuple[Action, ...]:

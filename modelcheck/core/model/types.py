@@ -206,10 +206,14 @@ class Seq(_Collection):
 
 @frozen(cache_hash=True)
 class Map:
-    """The type of total maps from a finite key type to a value type."""
+    """The type of total maps from a finite key type to a value type.
+
+    elsewhere  if `key` is a window of the integers (`integers.py`), the value at all the others
+    """
 
     key: Type
     value: Type
+    elsewhere: Any = field(default=None, eq=False, repr=False, kw_only=True)
 
 
 @frozen

@@ -341,7 +341,13 @@ def show(type_: Type, value: Value, field_names: bool = False) -> str:
         case Map(key, item):
             assert isinstance(value, tuple)
             pairs = zip(values_of(key), value, strict=True)
-            entries = (f"{show(key, k)}: {show(item, v, field_names)}" for k, v in pairs)
+            entries = [
+                f"{show(key, k)}: {show(item, v, field_names)}"
+                for k, v in pairs
+                if v != type_.elsewhere
+            ]
+            if type_.elsewhere is not None:
+                entries.append(f"_: {show(item, type_.elsewhere, field_names)}")
             return "{" + ", ".join(entries) + "}"
         case Nothing():
             return "?"

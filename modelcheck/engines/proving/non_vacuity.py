@@ -9,7 +9,7 @@ from attrs import evolve
 
 from modelcheck.core.interpreter.frame import Failed
 from modelcheck.core.results.query_subject import NonVacuity
-from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.engines.reference.semantics import ActionInstance, Semantics
 from modelcheck.engines.solver.counterexample import LARGER_CAPACITIES, SMALL, scopes
 from modelcheck.engines.solver.formulas.algebra import some
 from modelcheck.engines.solver.formulas.symbols import Unsupported
@@ -59,9 +59,14 @@ def _can_step(semantics: Semantics) -> bool:
     for state in islice(semantics.combinations(), _MOST_CANDIDATES):
         with suppress(Failed):
             steps = semantics.successors(state) if semantics.is_initial(state) else ()
-            if any(step.after is not None for step in steps):
+            if any(map(_is_possible, steps)):
                 return True
     return False
+
+
+def _is_possible(step: ActionInstance) -> bool:
+    """Return true if a step is taken, or is enabled and writes a key that no instance may store."""
+    return step.after is not None or (step.failure is not None and step.failure.leaves_window)
 
 
 def _by_solver(task: Task) -> dict[str, int] | None:

@@ -13,6 +13,7 @@ from attrs import evolve
 
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.rank import RankObligation
+from modelcheck.core.model.values import State
 from modelcheck.core.results.proof import Counterexample, ProofVerdict, Reach, StepResult
 from modelcheck.core.results.trace import Step, Trace
 from modelcheck.engines.proving.proof_search import (
@@ -122,7 +123,8 @@ def _confirmed(
         if (initial and depth > 0) or deadline.has_expired:
             reach = Reach.UNKNOWN
             break
-        if (nearest := checker.breach(condition, reached)) is not None:
+        nearest = checker.breach(condition, reached)
+        if nearest is not None and not _lacks_steps(semantics, reached, nearest):
             targets = Targets(depth, [TraceTarget(number)])
             path = trace_of(run.graph, shortest_path(run.graph, targets), model.actions)
             reach = Reach.REACHABLE
@@ -141,6 +143,13 @@ def _confirmed(
         witness=path and _ended(path, breach),
         failed_condition=breach.failed_condition,
     )
+
+
+def _lacks_steps(semantics: Semantics, state: State, breach: Breach) -> bool:
+    """Return true if a breach may only be due to steps that write a key outside the window."""
+    states = _ended(Trace((state,), ()), breach).states
+    steps = (step for before in states for step in semantics.successors(before))
+    return any(step.failure is not None and step.failure.leaves_window for step in steps)
 
 
 def _ended(trace: Trace, breach: Breach) -> Trace:

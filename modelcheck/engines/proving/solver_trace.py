@@ -132,6 +132,6 @@ def first_false_conjunct(
         try:
             if not all(map(semantics.evaluators.of(part), frames)):
                 return index
-        except Failed:
-            return index
+        except Failed as failed:
+            return None if failed.failure.leaves_window else index
     return None

@@ -25,6 +25,7 @@ from modelcheck.engines.solver.formulas.algebra import Expr, operands_of
 from modelcheck.engines.solver.formulas.finite_sets import FiniteSets, facts_of
 from modelcheck.engines.solver.formulas.listing import listing_for
 from modelcheck.engines.solver.formulas.names import name_scope
+from modelcheck.engines.solver.formulas.path_condition import INFERRED_BOUND
 from modelcheck.engines.solver.formulas.ranges import ranges_in
 from modelcheck.engines.solver.formulas.space import Space
 from modelcheck.engines.solver.formulas.symbols import Sym
@@ -211,6 +212,17 @@ class Encoder:
             (state.origin, code),
             lambda system: system.holds((conjunct,), state.values, assumed),
         )
+
+    def exceeds_inferred_bound(self, conjunct: Term, state: SymbolicState) -> Expr:
+        """Build the formula that a finite instance is too small to evaluate the conjunct."""
+
+        def build(system: System) -> Expr:
+            frame = system.frame(state.values)
+            frame.truth(conjunct)
+            return frame.reach.failed.get(INFERRED_BOUND, False)
+
+        code = digest(conjunct)
+        return self._piece(f"{state.name} exceeds {code[:12]}", (state.origin, code), build)
 
     def assume(self, conjuncts: Iterable[Term]) -> None:
         """Assert conjuncts of invariants in the last state."""

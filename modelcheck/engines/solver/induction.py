@@ -369,4 +369,6 @@ def _false_at_end(about: Subject, run: Encoder, invariant: Invariant, conjunct: 
 def broken(run: Encoder, conjunct: Term, state: SymbolicState) -> Expr:
     """Build the formula that a conjunct is false or undefined in the state."""
     fails: Expr = negated(run.holds(conjunct, state))
+    if run.encoding.proof.has_window:  # outside it, the conjunct may well be true
+        return both(fails, negated(run.exceeds_inferred_bound(conjunct, state)))
     return fails

@@ -12,7 +12,8 @@ from pathlib import Path
 from attrs import evolve
 
 from modelcheck.core.analysis.limit_lemmas import limit_lemmas
-from modelcheck.core.model.capacities import SIZES, Inferred
+from modelcheck.core.model.capacities import SIZES, WINDOW, Inferred
+from modelcheck.core.model.integers import has_integer_keys, needs_window
 from modelcheck.core.model.model import Invariant, Model, StepProperty
 from modelcheck.core.model.proof import Goal, Proof, ProofStep
 from modelcheck.core.model.settings import Settings, value_from_text
@@ -42,6 +43,7 @@ from modelcheck.language.resolve.symbols.names import (
     VariantEntity,
 )
 from modelcheck.language.resolve.symbols.types import BoundInference
+from modelcheck.language.resolve.window import with_window
 from modelcheck.support.diagnostics import Collector, SpecError
 from modelcheck.support.lazy_attrs import define
 
@@ -311,6 +313,11 @@ class _Proving:
         axioms_on_variables = validate_axioms(protocol.axioms, self.instantiation.collector)
         validate_choices(protocol.properties, self.instantiation.collector, _MOST_CHOICES)
         self.instantiation.collector.raise_if_errors()
+        if needs_window(model.properties) or any(has_integer_keys(v.type) for v in model.variables):
+            inference = self.instantiation.terms.inference
+            assert inference is not None
+            size = inference.capacities.setdefault(WINDOW, inference.first_sizes[WINDOW.kind])
+            model = with_window(model, size)
         return evolve(model, init=(*model.init, *axioms_on_variables))
 
     def _step(self, goal: tree.Goal, model: Model, protocol: Protocol) -> ProofStep:

@@ -14,6 +14,7 @@ from attrs import evolve
 
 from modelcheck.core.interpreter.frame import Evaluator, Failed, Frame
 from modelcheck.core.interpreter.terms import Evaluators
+from modelcheck.core.model.integers import needs_window
 from modelcheck.core.model.model import Check, Invariant, Model
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.terms import Number, Parameter, Truth
@@ -106,6 +107,8 @@ class FiniteInstance:
         match part:
             case Variable():
                 return self.proof.model.variables[part.position]
+            case Invariant(name) if needs_window(part):  # a lemma of the file, never a candidate
+                return self.proof.model.property(name)
             case Parameter(name, type=Bool()):
                 return Truth(bool(self.sizes[name]))
             case Parameter(name):

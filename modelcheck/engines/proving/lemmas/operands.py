@@ -14,6 +14,7 @@ from itertools import combinations, islice, product
 from attrs import evolve
 
 from modelcheck.core.analysis.members import types_in
+from modelcheck.core.model.integers import has_integer_keys, needs_window
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.subtypes import agree
 from modelcheck.core.model.terms import (
@@ -104,7 +105,9 @@ class Operands:
         self.patterns = patterns(proof)
         self._constructed = [p.term.type for p in self.patterns if isinstance(p.term, Make)]
         self._static = static
-        self.lets = [let for let in proof.lets if _is_useful(let.body)]
+        # No candidate reads a map with `int` keys, because finite instances store it differently.
+        self._variables = [v for v in self.model.variables if not has_integer_keys(v.type)]
+        self.lets = [let for let in proof.lets if _is_useful(let.body) and not needs_window(let)]
         self._operands: dict[tuple[Place, ...], list[Operand]] = {}
         self._basic: dict[tuple[Place, ...], list[Operand]] = {}
         """The operands that come from no pattern. Only these fill the holes of patterns."""
@@ -347,7 +350,7 @@ class Operands:
         of several elements have no roots: they come from lookups and patterns.
         """
         if not places:
-            for variable in self.model.variables:
+            for variable in self._variables:
                 if variable.owner.key is None:
                     read = Read(variable, None, type=variable.type)
                     yield Operand(read, static=self._is_static(read))
@@ -386,7 +389,7 @@ class Operands:
             return
         if own:
             result = evolve(key, indirect=True)
-            for variable in self.model.variables:
+            for variable in self._variables:
                 group = variable.owner.key
                 if group and is_key(key.type, group) and self._denotes(key.term, variable):
                     read = Read(variable, key.term, type=variable.type)

@@ -30,6 +30,7 @@ from attrs import evolve
 from modelcheck.core.analysis.dependencies import variables_read
 from modelcheck.core.model import statements as stmt
 from modelcheck.core.model import terms as core
+from modelcheck.core.model.integers import needs_window
 from modelcheck.core.model.model import Invariant, StepProperty
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.subtypes import always_fits, covers
@@ -164,6 +165,8 @@ def patterns(proof: Proof) -> list[Pattern]:
     sources += [(node, 1) for node in walk(code, called=False) if _is_new(node, keys)]
     found: dict[object, Pattern] = {}
     for term, weight in sources:
+        if needs_window(term):
+            continue
         if isinstance(term, core.Make):
             weight = 0
         elif isinstance(term, core.Forall | core.Exists | core.Or):

@@ -253,6 +253,8 @@ class Prover:
         without_errors: bool,
     ) -> Example | None:
         """Find a state of one finite instance that violates the condition, or None."""
+        if proof.has_window and not without_errors:  # the error may be that a key is outside it
+            return None
         key = (*sizes.items(), *proof.capacities)
         try:
             if key not in self._conditions:

@@ -132,7 +132,7 @@ def _ways_to_have(
     )
     match term := bare(term):
         case tree.Quantified(word, binders, body) if word == _WITH_WITNESS[value]:
-            made, bound = bind(e, binders, scope)
+            made, bound = bind(e, binders, scope, is_logical=True)
             for condition, inner in _ways_to_have(e, body, value, bound, needed):
                 yield core.Exists(made, condition), inner
         case tree.LetTerm():

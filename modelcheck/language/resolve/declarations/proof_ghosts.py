@@ -1,7 +1,7 @@
 """Validates `proof` variables: ghost variables that exist only in proofs.
 
 A check drops their updates, each `if` and `for` that reads them, and the lines of lemmas that read
-them.
+them or that range over `int`.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ from attrs import evolve
 
 from modelcheck.core.model import statements as stmt
 from modelcheck.core.model import terms as core
+from modelcheck.core.model.integers import has_integer_keys, is_over_integers
 from modelcheck.core.model.message import ViolationMessage
 from modelcheck.core.model.model import Invariant, Property, Refinement, UntestedLemma
 from modelcheck.core.model.visit import children, names_read, walk
@@ -22,8 +23,14 @@ from modelcheck.support.source import Span
 
 
 def is_for_proofs(part: object) -> bool:
-    """Return true if a model node is a lemma that reads a `proof` variable."""
-    return isinstance(part, Invariant) and part.lemma and any(_reads(walk(part)))
+    """Return true if a model node is a lemma with a line that only `prove` reads."""
+    return isinstance(part, Invariant) and part.lemma and _needs_proof(part)
+
+
+def _needs_proof(part: object) -> bool:
+    """Return true if a model node reads a `proof` variable, or quantifies over `int`."""
+    nodes = list(walk(part))
+    return any(_reads(nodes)) or any(map(is_over_integers, nodes))
 
 
 def is_dropped_by_checks(part: object) -> bool:
@@ -52,7 +59,7 @@ def _reads(nodes: Iterable[object]) -> Iterator[core.Read]:
 
 
 def as_tested(prop: Property) -> Property | None:
-    """Return a property without the lines that read a `proof` variable; None if none remains."""
+    """Return a property without the lines that only `prove` reads; None if none remains."""
     if not (isinstance(prop, Invariant) and is_for_proofs(prop)):
         return prop
     tested = (_tested(part, []) for part in prop.parts)
@@ -62,7 +69,7 @@ def as_tested(prop: Property) -> Property | None:
         for message in prop.messages
         if message.line in parts
     )
-    shown = tuple(message for message in messages if not any(_reads(walk(message))))
+    shown = tuple(message for message in messages if not _needs_proof(message))
     return evolve(prop, parts=tuple(parts.values()), messages=shown) if parts else None
 
 
@@ -79,7 +86,7 @@ def untested_lemmas(properties: Iterable[Property]) -> Iterator[UntestedLemma]:
 def _tested(
     claim: core.Term, dropped: list[Span | None], unknown: frozenset[str] = frozenset()
 ) -> core.Term | None:
-    """Return a consequence of a claim that reads no `proof` variable; None if there is none.
+    """Return a consequence of a claim that a check can test; None if there is none.
 
     It consists of the claim's conjuncts, also those below a `forall`, an `implies` or a `let`. A
     conjunct may be undefined where a dropped one before it is false, but then the lemma is false.
@@ -89,7 +96,7 @@ def _tested(
     """
 
     def is_known(part: object) -> bool:
-        return not any(_reads(walk(part))) and unknown.isdisjoint(names_read(part))
+        return not _needs_proof(part) and unknown.isdisjoint(names_read(part))
 
     if is_known(claim):
         return claim
@@ -121,14 +128,26 @@ def _without_untested_lines(message: ViolationMessage) -> ViolationMessage:
 def validate_proof_ghosts(
     parts: Sequence[object], module: SymbolTable, collector: Collector
 ) -> None:
-    """Report every use that would make a check depend on a `proof` variable."""
-    lemmas = {u.name: u for u in untested_lemmas(p for p in parts if isinstance(p, Invariant))}
+    """Report every use that would make a check depend on a `proof` variable, or on all integers."""
+    _reject_whole_maps(parts, collector)
+    declared = {part.name: part for part in parts if isinstance(part, Invariant)}
+    lemmas = {untested.name: untested for untested in untested_lemmas(declared.values())}
     spans = [read.span for read in _reads(_in_checks(parts))]
     for node in tree.nodes((module.file,)):
         if isinstance(node, tree.ExpectProperty) and node.name in lemmas:
             # The tested lines can show that a lemma fails, but not that it holds.
-            if lemmas[node.name].is_whole or node.verdict != "fails":
+            if not lemmas[node.name].is_whole and node.verdict == "fails":
+                continue
+            if any(_reads(walk(declared[node.name]))):
                 spans.append(node.span)
+            else:
+                collector.error(
+                    "integers-as-domain",
+                    f"a check cannot test `{node.name}`, which iterates over all integers",
+                    node.span,
+                    notes=("`prove` alone reads such a line of a lemma",),
+                    help=("remove this `expect`, or use a range with two ends: `x in 0..MAX`",),
+                )
         elif isinstance(node, tree.Variable) and node.modifier == "proof" and node.choice:
             spans.append(node.choice.span)
     for span in spans:
@@ -142,6 +161,27 @@ def validate_proof_ghosts(
             ),
             help=("declare the variable `ghost` instead of `proof`",),
         )
+
+
+def _reject_whole_maps(parts: Sequence[object], collector: Collector) -> None:
+    """Report each use of a map with `int` keys other than reading or writing one of its entries.
+
+    A finite instance relies on it that all entries which no step has written are the initial one.
+    """
+    nodes = list(walk(tuple(parts)))
+    indexed = {id(node.map) for node in nodes if isinstance(node, core.Lookup)}
+    for node in nodes:
+        is_access = isinstance(node, core.Read | core.Lookup | stmt.Place)
+        if is_access and has_integer_keys(node.type) and id(node) not in indexed:
+            collector.error(
+                "not-finite",
+                "a map with `int` keys cannot be used as a whole",
+                node.span,
+                help=(
+                    "read or assign one entry, `m[k]`; to compare two maps in a lemma, write "
+                    "`forall k in int: a[k] == b[k]`",
+                ),
+            )
 
 
 def _in_checks(parts: Sequence[object]) -> Iterator[object]:

@@ -81,6 +81,7 @@ class Properties:
         made: Invariant | Reachable | CoreAlwaysPossible | StepProperty | Liveness
         match declared:
             case tree.Invariant():
+                scope = scope.at(evolve(PROPERTY, integers=declared.lemma))
                 parts, _ = self.terms.conjunction(declared.body, scope)
                 made = Invariant(name, parts, declared.lemma)
             case tree.Reachable():

@@ -24,6 +24,7 @@ from modelcheck.core.interpreter.choices import domain_values
 from modelcheck.core.interpreter.frame import Evaluator, Failed, Frame
 from modelcheck.core.interpreter.terms import Evaluators
 from modelcheck.core.model import terms as core
+from modelcheck.core.model.integers import ALL_INTEGERS, has_integer_keys
 from modelcheck.core.model.model import Initial
 from modelcheck.core.model.subtypes import agree
 from modelcheck.core.model.types import (
@@ -51,6 +52,7 @@ from modelcheck.language.resolve.expressions.constructors import big
 from modelcheck.language.resolve.expressions.context import checked_as, is_literal
 from modelcheck.language.resolve.expressions.fresh import reject_restored_value
 from modelcheck.language.resolve.expressions.mismatch import help_for_initial_entry
+from modelcheck.language.resolve.expressions.purpose import Purpose
 from modelcheck.language.resolve.expressions.terms import Elaborator
 from modelcheck.language.resolve.symbols.builtins import number_of_values
 from modelcheck.language.resolve.symbols.duplicates import is_new, twice
@@ -64,6 +66,9 @@ from modelcheck.support.source import Span
 
 LARGEST_KEY = 1 << 17
 """The maximum number of keys of a map or an `each` group."""
+
+_UNUSED_KEYS = Range(0, 0)
+"""Stands for the `int` keys of a `proof` variable in a check, which neither reads nor writes it."""
 
 INITIAL = ExpressionSite("an initial value", state=False, fresh="initial")
 CHOICE = ExpressionSite("a set of initial values", state=False)
@@ -152,9 +157,8 @@ class StateBlock:
                 continue
             if declared.private and not instance:
                 reject_private_outside_module(declared, self.terms.collector)
-            type_ = self.terms.types.of(declared.type, self.module)
             called = self._name_in_model(name)
-            type_ = self.terms.types.sized(type_, owner.name, called)
+            type_ = self.terms.types.sized(self._type_of(declared), owner.name, called)
             self._validate_type(type_, declared, owner)
             variable = Variable(
                 called,
@@ -173,6 +177,15 @@ class StateBlock:
             self.module.state.add_variable(variable)
             self._waiting.append((declared, variable, member))
 
+    def _type_of(self, declared: tree.Variable) -> Type:
+        """Resolve the type of a variable. That of a `proof` variable may have `int` keys."""
+        purpose = self.terms.purpose
+        # An auxiliary model, such as the abstract side of a refinement, updates `proof` variables.
+        if declared.modifier != "proof" or purpose is Purpose.AUXILIARY:
+            return self.terms.types.of(declared.type, self.module)
+        keys = _UNUSED_KEYS if purpose.is_check else ALL_INTEGERS
+        return self.terms.types.of_proof_variable(declared.type, self.module, keys)
+
     def begin(self, init: list[core.Term] | None = None) -> None:
         """Elaborate the initial values, once all variables have been declared.
 
@@ -189,6 +202,14 @@ class StateBlock:
                     first = Initial(choice=any_value(variable.type))
                     init.append(line)
             self.module.state.set_initial(variable, first)
+            if has_integer_keys(variable.type) and first.value is None and declared.initial:
+                self.terms.error(
+                    "dependent-initial",
+                    f"the initial value of `{variable.name}` is not a constant",
+                    declared.initial.span,
+                    notes=("a map with `int` keys starts with the same constant at every key",),
+                    help=("start with a constant such as `none`, and set entries in the actions",),
+                )
             if variable.volatile:
                 reject_restored_value(self.terms.collector, declared.initial, variable.type)
 
@@ -266,9 +287,7 @@ class StateBlock:
         elif declared.initial is not None:
             initial = self.initial(declared.initial, type_, scope)
             if not self.terms.collector.errors and self.terms.settled(initial):
-                value = evaluate(initial, self.terms.collector, declared.initial.span)
-                if value is not None:
-                    self._validate_values([value], type_, declared, declared.initial.span)
+                self._validate_constant(initial, type_, declared, declared.initial.span)
         else:
             self.terms.error(
                 "no-initial-value",
@@ -354,7 +373,8 @@ class StateBlock:
         counts the maps that have been entered.
         """
         if isinstance(type_, Map):
-            value = None if _is_no_map(term) else self.terms.term(term, scope, type_)
+            is_entry = _is_no_map(term) or has_integer_keys(type_)
+            value = None if is_entry else self.terms.term(term, scope, type_)
             if (
                 value is None
                 or not isinstance(value.type, Map)
@@ -457,6 +477,16 @@ class StateBlock:
                     "set the parameters so that the type has at least one value, or widen the type",
                 ),
             )
+
+    def _validate_constant(
+        self, initial: core.Term, type_: Type, declared: tree.Variable, span: Span
+    ) -> None:
+        """Report an initial value that is undefined or does not fit; for `int` keys, its entry."""
+        if has_integer_keys(type_):
+            assert isinstance(initial, core.MapOf) and isinstance(type_, Map)
+            self._validate_constant(initial.body, type_.value, declared, span)
+        elif (value := evaluate(initial, self.terms.collector, span)) is not None:
+            self._validate_values([value], type_, declared, span)
 
     def _validate_values(
         self, values: Iterable[Value], type_: Type, declared: tree.Variable, span: Span

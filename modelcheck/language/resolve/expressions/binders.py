@@ -14,6 +14,7 @@ from attrs import evolve
 
 from modelcheck.core.analysis.collection_sizes import most_of_type
 from modelcheck.core.model import terms as core
+from modelcheck.core.model.integers import ALL_INTEGERS
 from modelcheck.core.model.types import (
     INT,
     NOTHING,
@@ -35,6 +36,7 @@ from modelcheck.language.resolve.expressions.constructors import (
     universe,
 )
 from modelcheck.language.resolve.expressions.context import ElaborationContext
+from modelcheck.language.resolve.expressions.let_cache import Reads
 from modelcheck.language.resolve.symbols import intervals
 from modelcheck.language.resolve.symbols.builtins import (
     element_type,
@@ -44,24 +46,38 @@ from modelcheck.language.resolve.symbols.builtins import (
 from modelcheck.language.resolve.symbols.ordered_enums import is_ordered_enum, variants_between
 from modelcheck.language.resolve.symbols.scope import Bound, Lets, Scope
 from modelcheck.language.resolve.symbols.types import describe
+from modelcheck.support.diagnostics import Label
 from modelcheck.support.source import Span
 
 LARGEST_SUBSET_BASE = 16
 """The maximum size of a set whose subsets a binder may enumerate."""
 
+ANY_IN_INSTANCE = Range(-500, 500)
+"""The type of `x in int` in a finite instance. It has the window and its margins: `window.py`."""
+
 
 def bind(
-    e: ElaborationContext, binders: Sequence[tree.Binder], scope: Scope, *, rebinds: bool = False
+    e: ElaborationContext,
+    binders: Sequence[tree.Binder],
+    scope: Scope,
+    *,
+    rebinds: bool = False,
+    is_logical: bool = False,
 ) -> tuple[tuple[core.Binder, ...], Scope]:
     """Elaborate binders such as `x in S where P` in order; return them and the extended scope.
 
-    rebinds  whether the binders replace locals of a process, which is not shadowing
+    rebinds     whether the binders replace locals of a process, which is not shadowing
+    is_logical  whether they belong to a `forall` or `exists`. Nothing else may range over `int`,
+                because the solver assumes that all sets, counts and sums are finite
     """
     done: list[core.Binder] = []
     for binder in binders:
         name = binder.name.name
         with e.watch() as reads:
-            domain, type_ = domain_of(e, binder.domain, scope)
+            if is_logical and scope.site.integers and _is_int(binder.domain):
+                domain, type_ = _all_integers(e, binder.domain.span)
+            else:
+                domain, type_ = domain_of(e, binder.domain, scope)
         if not rebinds:
             e.reject_shadowing(name, binder.name.span, scope)
         # Where ghosts may not be read, the read has been reported already. Do not report each use
@@ -113,19 +129,38 @@ def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple
             )
         case tree.InSubsets():
             return _subsets(e, domain, scope)
-        case tree.InType(tree.BasicType("int")):
-            e.error(
-                "integers-as-domain",
-                "cannot iterate over all integers",
-                domain.span,
-                help=("use a range with two ends: `x in 0..MAX`",),
-            )
-            return core.Values(e.wrong(domain.span), span=domain.span), NOTHING
+        case tree.InType() if _is_int(domain):
+            return core.Values(reject_integers(e, domain.span), span=domain.span), NOTHING
         case tree.InType(written):
             values = universe(e, e.types.of(written, scope.module), domain.span)
             return core.Values(values, span=domain.span), element_type(values.type)
         case _:
             assert_never(domain)
+
+
+def _is_int(domain: tree.Domain) -> bool:
+    match domain:
+        case tree.InType(tree.BasicType("int")):
+            return True
+    return False
+
+
+def _all_integers(e: ElaborationContext, span: Span) -> tuple[core.Domain, Type]:
+    e.note(Reads(integers=span))
+    values = core.Universe(ALL_INTEGERS, type=Set(INT), span=span)
+    return core.Values(values, span=span), INT if e.inference is None else ANY_IN_INSTANCE
+
+
+def reject_integers(e: ElaborationContext, span: Span, *labels: Label) -> core.Term:
+    """Report an iteration over `int`, or the call of a `let` with one, where it is not allowed."""
+    return e.error(
+        "integers-as-domain",
+        "cannot iterate over all integers",
+        span,
+        labels=labels,
+        notes=("only `forall` and `exists` in a `lemma` can; `prove` alone reads such a line",),
+        help=("use a range with two ends: `x in 0..MAX`",),
+    )
 
 
 def _interval_type(e: ElaborationContext, low: Type, high: Type, span: Span, wide: bool) -> Type:
@@ -213,7 +248,8 @@ def _collected(domain: core.Domain, element: Type) -> core.Term:
 
 def quantified(e: ElaborationContext, term: tree.Quantified, scope: Scope) -> core.Term:
     """Elaborate a `forall`, `exists`, `count`, `sum` or `the` expression."""
-    binders, inner = bind(e, term.binders, scope)
+    is_logical = term.quantifier in ("forall", "exists")
+    binders, inner = bind(e, term.binders, scope, is_logical=is_logical)
     span = term.span
     match term.quantifier:
         case "forall":

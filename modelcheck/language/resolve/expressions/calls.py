@@ -12,6 +12,7 @@ from typing import assert_never
 from modelcheck.core.model import terms as core
 from modelcheck.core.model.types import NOTHING, Nothing, Type
 from modelcheck.language.parse import tree
+from modelcheck.language.resolve.expressions.binders import reject_integers
 from modelcheck.language.resolve.expressions.constructors import number_of
 from modelcheck.language.resolve.expressions.context import ElaborationContext, shortened
 from modelcheck.language.resolve.expressions.fresh import fresh_value
@@ -262,6 +263,10 @@ def apply_let(
     if reads.ghost is not None:
         what = f"`{entity.name}` reads a ghost variable"
         e.ghost_read(span, scope, what, (Label(reads.ghost, "read here"),))
+    if reads.integers is not None:
+        e.note(Reads(integers=span))
+        if not scope.site.integers:
+            return reject_integers(e, span, Label(reads.integers, "iterates over them here"))
     if isinstance(made.result, Nothing):
         return e.wrong(span)
     return core.Call(made, elaborated, type=made.result, span=span)
@@ -341,7 +346,7 @@ def function(
         return None
     written = entity.renamed or tuple(p.name for p in entity.parameters)
     names = tuple(identifier.name for identifier in written)
-    scope = Scope(entity.module, ExpressionSite("a `let`", ghosts=True))
+    scope = Scope(entity.module, ExpressionSite("a `let`", ghosts=True, integers=True))
     spans = [p.span for p in entity.parameters]
     for identifier, type_, where in zip(written, types, spans, strict=True):
         e.reject_shadowing(identifier.name, where, scope)

@@ -520,7 +520,9 @@ class ElaborationContext(ABC):
             )
 
 
-def checked_as(owner: str, name: str, type_: Type, value: core.Term, span: Span) -> core.Term:
+def checked_as(
+    owner: str, name: str, type_: Type, value: core.Term, span: Span | None
+) -> core.Term:
     """Wrap an expression so that a value outside `type_` is a runtime error about `name`."""
     # The argument of a function is checked against the type of its parameter.
     identity = core.Function(owner, ((name, type_),), type_, core.Name(name, type=type_))

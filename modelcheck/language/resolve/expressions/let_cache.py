@@ -17,17 +17,22 @@ from modelcheck.support.source import Span
 
 @define
 class Reads:
-    """The first source position at which an expression reads the state, a ghost or `result`."""
+    """The first source position at which an expression reads the state, a ghost or `result`.
+
+    integers  the first at which it quantifies over `int`
+    """
 
     state: Span | None = None
     ghost: Span | None = None
     result: Span | None = None
+    integers: Span | None = None
 
     def add(self, later: Reads) -> None:
         """Add the reads of a later part of the expression."""
         self.state = self.state or later.state
         self.ghost = self.ghost or later.ghost
         self.result = self.result or later.result
+        self.integers = self.integers or later.integers
 
 
 Specialisation: TypeAlias = tuple[LetEntity, tuple[Type, ...]]

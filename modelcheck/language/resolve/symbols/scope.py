@@ -70,6 +70,7 @@ class ExpressionSite:
     operations      whether a statement may call an operation of a module
     fresh           what makes the value of `fresh(T)`; None where it is not available
     under_ghost     where an enclosing `if` or `for` reads a ghost; then only ghosts may be written
+    integers        whether `forall` and `exists` may range over `int`
     """
 
     word: str
@@ -82,6 +83,7 @@ class ExpressionSite:
     operations: bool = False
     fresh: Literal["step", "initial"] | None = None
     under_ghost: Span | None = None
+    integers: bool = False
 
 
 @frozen

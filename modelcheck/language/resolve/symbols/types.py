@@ -164,6 +164,35 @@ class TypeTable:
             case _:
                 assert_never(ref)
 
+    def of_proof_variable(self, ref: tree.TypeRef, module: SymbolTable, keys: Type) -> Type:
+        """Resolve a type as `of` does, but allow `int` keys in a map and in maps of maps.
+
+        keys  the type that stands for them
+        """
+        written, home = self._behind_aliases(ref, module)
+        if not isinstance(written, tree.MapType):
+            return self.of(ref, module)
+        key, _ = self._behind_aliases(written.key, home)
+        is_int = isinstance(key, tree.BasicType) and key.name == "int" and not key.optional
+        return Map(
+            keys if is_int else self.key(written.key, home),
+            self.of_proof_variable(written.value, home, keys),
+        )
+
+    def _behind_aliases(
+        self, ref: tree.TypeRef, module: SymbolTable
+    ) -> tuple[tree.TypeRef, SymbolTable]:
+        """Follow declarations such as `type Epoch = int` to the syntax that they stand for."""
+        while isinstance(ref, tree.NamedType) and not ref.optional:
+            entity = module.find_upper(ref.name)
+            if not (isinstance(entity, TypeEntity) and isinstance(entity.declaration, tree.Alias)):
+                break
+            self.uses.add(ref.span, entity)
+            if not self.instantiated and _has_error(self.declared(entity, ref.span)):
+                break  # it may be recursive
+            ref, module = entity.declaration.type, entity.module
+        return ref, module
+
     def _collection(
         self, ref: tree.SetType | tree.BagType | tree.SeqType, module: SymbolTable
     ) -> Type:
@@ -308,6 +337,7 @@ class TypeTable:
                 "not-finite",
                 "a map cannot have infinitely many keys",
                 ref.span,
+                notes=("only a `proof` variable can be a `map int to ...`",),
                 help=("give the numbers in the key a range, such as `0..MAX`",),
             )
             return NOTHING
@@ -464,6 +494,10 @@ class TypeTable:
         made = Variant(variant.name.name, tuple(fields))
         self.uses.declare(made, variant.name.span)
         return made
+
+
+def _has_error(type_: Type) -> bool:
+    return NOTHING in types_in(type_)
 
 
 def fits(type_: Type, wanted: Type) -> bool:

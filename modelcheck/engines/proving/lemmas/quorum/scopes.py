@@ -7,6 +7,7 @@ from functools import cached_property
 
 from attrs import evolve
 
+from modelcheck.core.model.integers import has_integer_keys
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.terms import (
     And,
@@ -124,7 +125,11 @@ def variables_of(proof: Proof, member: Term) -> Iterator[Operand]:
     """Yield a member's variables, and its entries in the maps of single groups."""
     for variable in proof.model.variables:
         whole = variable.whole_type
-        if isinstance(whole, Map) and is_key(member.type, whole.key):
+        if (
+            isinstance(whole, Map)
+            and is_key(member.type, whole.key)
+            and not has_integer_keys(whole)
+        ):
             if variable.owner.key is None:
                 yield Operand(Lookup(Read(variable, type=whole), member, type=whole.value))
             else:
