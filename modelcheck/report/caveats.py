@@ -192,7 +192,8 @@ def _untested_lemmas(outcomes: Sequence[Outcome]) -> Iterator[str]:
     lemmas = {lemma.name: lemma for outcome in outcomes for lemma in outcome.check.untested_lemmas}
     if lemmas:
         named = ", ".join(map(_untested_lines, lemmas.values()))
-        yield f"not tested, since only `prove` reads `proof` variables: {named}"
+        reason = "only `prove` ranges over `int` or reads `proof` variables"
+        yield f"not tested, since {reason}: {named}"
 
 
 def _untested_lines(lemma: UntestedLemma) -> str:

@@ -18,6 +18,7 @@ VIOLATED_IN = {
     "proof_breaks_check": None,
     "proof_error_blocks_step": {"Node": "2"},
     "proof_fifo_has_no_proof": None,
+    "proof_history_with_int_keys": None,
     "proof_last_to_arrive": None,
     "proof_local_set_from_a_parameter": None,
     "proof_loop_needs_open_state": None,

@@ -163,7 +163,7 @@ class Invariant(Formula):
 
 @frozen
 class UntestedLemma:
-    """The lines of a lemma that no check tests, because they read a `proof` variable.
+    """The lines of a lemma that no check tests: they read a `proof` variable, or range over `int`.
 
     is_whole  true if the lemma has no other line
     """
@@ -606,7 +606,7 @@ class Check(Documented):
     numbers  the size of each sort and the value of each number parameter, including the defaults
     removed  the places of the named rules that the check removes
     skipped  the names of the properties that the model lacks because it only follows a real system
-    untested_lemmas  the lines of lemmas that it lacks because they read a `proof` variable
+    untested_lemmas  the lines of lemmas that it lacks because only `prove` reads them
     """
 
     name: str

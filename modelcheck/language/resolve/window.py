@@ -98,13 +98,15 @@ def _window(model: Model, size: int) -> Range:
 class _Rewriter:
     """Rewrites the parts of one model. The argument `level` counts the enclosing far binders.
 
-    _offsets, _depth  of the current line: the distances of its far numbers, and the deepest level
+    _gap, _depth  of the current line: its `gap`, and its deepest level
+    _may_exceed   whether that line uses a far number in a way that needs it inside the window
     """
 
     model: Model
     window: Range
-    _offsets: set[int] = Factory(set)
+    _gap: int = 1
     _depth: int = 0
+    _may_exceed: bool = False
     _called: dict[object, Any] = Factory(dict)
     _numbers: Iterator[int] = Factory(count)
 
@@ -116,15 +118,27 @@ class _Rewriter:
 
     def line(self, line: core.Term) -> core.Term:
         """Rewrite a line of a lemma. The first pass only measures it, for the margins."""
-        self._offsets, self._depth = {0}, 0
+        self._gap, self._depth, self._may_exceed = 1, 0, False
         for _ in range(2):
             self._called.clear()
             made: core.Term = self.part(line)
+        if self._may_exceed and (inside := self._inside_window(line)) != line:
+            # The margin comes first and may have no answer, which would hide every violation.
+            return core.And((self.part(inside), made), span=line.span)
         return made
+
+    def _inside_window(self, line: core.Term) -> core.Term:
+        """Weaken a line, so that the `forall`s that it begins with range only over the window."""
+        if not isinstance(line, core.Forall):
+            return line
+        window = core.Interval(core.literal(self.window.low), core.literal(self.window.high))
+        binders = (evolve(b, domain=window) if is_over_integers(b) else b for b in line.binders)
+        return evolve(line, binders=tuple(binders), body=self._inside_window(line.body))
 
     def part(self, node: Any, far: _Far = _NONE_FAR, level: int = 0) -> Any:
         """Rewrite any node. If it is a number, the result is not far."""
         if self._offset(node, far) is not None:
+            self._may_exceed = True
             return self._within(self.window, node)
         match node:
             case _ if isinstance(node, Type):
@@ -176,7 +190,7 @@ class _Rewriter:
             case core.Arithmetic("+" | "-" as sign, rest, core.Number(step)):
                 offset = _plus(self._offset(rest, far), step if sign == "+" else -step)
         if offset is not None:
-            self._offsets.add(offset)
+            self._gap = max(self._gap, abs(offset) + 1)
         return offset
 
     def _within(self, bounds: Range, number: core.Term) -> core.Term:
@@ -189,9 +203,10 @@ class _Rewriter:
         self, left: core.Term, right: core.Term, far: _Far, level: int
     ) -> tuple[core.Term, core.Term]:
         """Rewrite two values that are compared. One that is far stays so."""
-        is_far = [self._offset(side, far) is not None for side in (left, right)]
-        if not any(is_far):
+        first, second = self._offset(left, far), self._offset(right, far)
+        if first is None and second is None:
             return self.part(left, far, level), self.part(right, far, level)
+        self._gap = max(self._gap, abs((first or 0) - (second or 0)) + 1)
         return self._far_or_inside(left, far, level), self._far_or_inside(right, far, level)
 
     def _far_or_inside(self, number: core.Term, far: _Far, level: int) -> core.Term:
@@ -250,9 +265,8 @@ class _Rewriter:
                     return None
                 return core.Interval(*self._compared(low, high, far, level))
             case _ if is_over_integers(binder):
-                gap = max(self._offsets) - min(self._offsets) + 1
                 # This adds up `gap * 2^k` for this binder and for each enclosing one.
-                margin = gap * sum(2**k for k in range(self._depth)[::-1][: level + 1])
+                margin = self._gap * sum(2**k for k in range(self._depth)[::-1][: level + 1])
                 ends = self.window.low - margin, self.window.high + margin
                 numbers = (evolve(core.literal(end), span=binder.span) for end in ends)
                 fitting = evolve(ANY_IN_INSTANCE, inferred=WINDOW)

@@ -202,14 +202,6 @@ class StateBlock:
                     first = Initial(choice=any_value(variable.type))
                     init.append(line)
             self.module.state.set_initial(variable, first)
-            if has_integer_keys(variable.type) and first.value is None and declared.initial:
-                self.terms.error(
-                    "dependent-initial",
-                    f"the initial value of `{variable.name}` is not a constant",
-                    declared.initial.span,
-                    notes=("a map with `int` keys starts with the same constant at every key",),
-                    help=("start with a constant such as `none`, and set entries in the actions",),
-                )
             if variable.volatile:
                 reject_restored_value(self.terms.collector, declared.initial, variable.type)
 
@@ -236,6 +228,8 @@ class StateBlock:
         # The value reads neither the state nor the member, so it is a constant after all.
         if reads.state is None and core.Name(name) not in walk(value, called=False):
             return None
+        if has_integer_keys(type_):
+            return self._reject_for_integer_keys(variable, written.span)
         later = [
             read_variable
             for read_variable in variables_read(value)
@@ -262,6 +256,15 @@ class StateBlock:
         value = _checked(variable, value, written.span)
         return of_all(
             variable, name, core.Equal(read_of(variable, name), value, span=declared.span)
+        )
+
+    def _reject_for_integer_keys(self, variable: Variable, span: Span) -> core.Term:
+        return self.terms.error(
+            "dependent-initial",
+            f"the initial value of `{variable.name}` is not a constant",
+            span,
+            notes=("a map with `int` keys starts with the same constant at every key",),
+            help=("start with a constant such as `none`, and set the entries in actions",),
         )
 
     def _constant_start(self, declared: tree.Variable, type_: Type) -> Initial:
@@ -323,6 +326,8 @@ class StateBlock:
         """
         if not (self.terms.general and (variables := variables_read(first.choice or first.value))):
             return None
+        if has_integer_keys(variable.type):
+            return self._reject_for_integer_keys(variable, declared.span)
         read = next(iter(variables)).name
         if first.value is None:
             assert first.choice is not None and declared.choice is not None

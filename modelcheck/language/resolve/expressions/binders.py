@@ -74,7 +74,7 @@ def bind(
     for binder in binders:
         name = binder.name.name
         with e.watch() as reads:
-            if is_logical and scope.site.integers and _is_int(binder.domain):
+            if is_logical and scope.site.integers and _is_int(e, binder.domain, scope):
                 domain, type_ = _all_integers(e, binder.domain.span)
             else:
                 domain, type_ = domain_of(e, binder.domain, scope)
@@ -129,7 +129,7 @@ def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple
             )
         case tree.InSubsets():
             return _subsets(e, domain, scope)
-        case tree.InType() if _is_int(domain):
+        case tree.InType(tree.BasicType("int")):
             return core.Values(reject_integers(e, domain.span), span=domain.span), NOTHING
         case tree.InType(written):
             values = universe(e, e.types.of(written, scope.module), domain.span)
@@ -138,10 +138,13 @@ def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple
             assert_never(domain)
 
 
-def _is_int(domain: tree.Domain) -> bool:
+def _is_int(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> bool:
     match domain:
-        case tree.InType(tree.BasicType("int")):
-            return True
+        case tree.InType(written):
+            return e.types.is_int(written, scope.module)
+        case tree.InTerm(tree.Upper(name)):
+            named = tree.NamedType(name, optional=False, span=domain.span)
+            return e.types.is_int(named, scope.module)
     return False
 
 

@@ -172,11 +172,16 @@ class TypeTable:
         written, home = self._behind_aliases(ref, module)
         if not isinstance(written, tree.MapType):
             return self.of(ref, module)
-        key, _ = self._behind_aliases(written.key, home)
-        is_int = isinstance(key, tree.BasicType) and key.name == "int" and not key.optional
         return Map(
-            keys if is_int else self.key(written.key, home),
+            keys if self.is_int(written.key, home) else self.key(written.key, home),
             self.of_proof_variable(written.value, home, keys),
+        )
+
+    def is_int(self, ref: tree.TypeRef, module: SymbolTable) -> bool:
+        """Return true for `int` and its aliases, which `of` may not tell from an open range."""
+        written, _ = self._behind_aliases(ref, module)
+        return (
+            isinstance(written, tree.BasicType) and written.name == "int" and not written.optional
         )
 
     def _behind_aliases(
