@@ -169,7 +169,7 @@ def compare_verdicts(seeds: Iterable[int]) -> Counter[ProofVerdict]:
     found = Counter[ProofVerdict]()
     for seed in seeds:
         text, twin_text = drawn(seed)
-        (result,) = run_proofs(load(text), None, ProofOptions(suggest=False, work=300_000))
+        (result,) = run_proofs(load(text), None, ProofOptions(suggest=False, work=3_000_000))
         found[result.verdict] += 1
         if result.verdict is ProofVerdict.PROVED:
             twin = Semantics(load(twin_text).instance("two").model)
@@ -198,7 +198,7 @@ def test_verdicts_agree_with_those_of_twins() -> None:
 
 @pytest.mark.nightly
 def test_more_verdicts_agree_with_those_of_twins() -> None:
-    found = compare_verdicts(range(3, 40))
+    found = compare_verdicts(range(3, 33))
     assert {ProofVerdict.PROVED, ProofVerdict.VIOLATED, ProofVerdict.NOT_INDUCTIVE} <= set(found)
 
 

@@ -32,6 +32,7 @@ from modelcheck.engines.solver.instances import (
     nearest_sizes,
     searchable,
     sizes_for_axioms,
+    unwritten_entries,
     weight,
     with_capacities,
 )
@@ -298,7 +299,8 @@ class Examples:
             return None
         with self._attempt(query):
             solver = Incremental(options)
-            solution = smallest(situation.query, situation.states, solver)
+            unwritten = unwritten_entries(instance.model, situation.states[0])
+            solution = smallest(situation.query, situation.states, solver, unwritten)
             self._work_left -= solver.work_done / Z3_UNITS
             if solution is not None:
                 is_large = len(list(leaves(situation.states[0]))) > _MOST_SCALARS
@@ -381,7 +383,7 @@ def _decoded(
 
 
 def smallest(
-    query: Query, states: Sequence[Sequence[Sym]], solver: Incremental
+    query: Query, states: Sequence[Sequence[Sym]], solver: Incremental, wishes: Iterable[Any] = ()
 ) -> z3.ModelRef | None:
     """Find a solver model of the query with few elements and small numbers, or None.
 
@@ -389,19 +391,23 @@ def smallest(
     in no unsat core are simply set to zero, and only the sum of the others is minimised.
 
     solver  a new one
+    wishes  formulas that the model should satisfy, as far as it can, before it is made small
     """
     solver.add(*query.assertions)
     if solver.check() != z3.sat:
         return None
     first = solver.model()
     solver.limit_work(_SHRINKING_WORK)
+    for wish in wishes:
+        if solver.check(wish) == z3.sat:
+            solver.add(wish)
     scalars = [leaf for state in states for leaf in leaves(state)]
     zeros = [(scalar, z3.Not(scalar) if z3.is_bool(scalar) else scalar == 0) for scalar in scalars]
     needed = []
     while solver.check(*(zero for _, zero in zeros)) == z3.unsat:
-        core = set(map(id, solver.core()))
-        needed += [scalar for scalar, zero in zeros if id(zero) in core]
-        zeros = [(scalar, zero) for scalar, zero in zeros if id(zero) not in core]
+        core = {zero.get_id() for zero in solver.core()}
+        needed += [scalar for scalar, zero in zeros if zero.get_id() in core]
+        zeros = [(scalar, zero) for scalar, zero in zeros if zero.get_id() not in core]
     solver.add(*(zero for _, zero in zeros))
     solution = lightest(solver, total(map(weight, needed)))
     return first if solution is None else solution

@@ -15,11 +15,11 @@ import z3
 from attrs import evolve
 
 from modelcheck.core.model.constant import constant
-from modelcheck.core.model.model import Initial
+from modelcheck.core.model.model import Initial, Model
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.size_conditions import SizeCondition
 from modelcheck.core.model.terms import SetOf, Values
-from modelcheck.core.model.types import Set
+from modelcheck.core.model.types import Map, Set, Type
 from modelcheck.core.model.values import State, Value, cardinality
 from modelcheck.engines.solver.formulas.algebra import TRUTH, Expr, at_most, choose, negated, total
 from modelcheck.engines.solver.formulas.decode import Decoder
@@ -32,6 +32,9 @@ from modelcheck.engines.solver.formulas.symbols import (
     Tagged,
     Unordered,
     Unsupported,
+    is_small,
+    lift,
+    same,
 )
 from modelcheck.engines.solver.formulas.system import System
 from modelcheck.engines.solver.formulas.unknowns import typed
@@ -228,6 +231,21 @@ def weight(scalar: Any) -> Any:
     if z3.is_bool(scalar):
         return choose(scalar, 1, 0)
     return choose(scalar < 0, -scalar, scalar)
+
+
+def unwritten_entries(model: Model, state: Sequence[Sym]) -> Iterator[Expr]:
+    """Yield for each entry in a window of `int` keys the formula that it has its initial value."""
+
+    def of_map(type_: Type, sym: Sym) -> Iterator[Expr]:
+        if isinstance(type_, Map) and isinstance(sym, Entries) and is_small(type_.key):
+            for entry in sym.table.values():
+                if type_.elsewhere is not None:
+                    yield same(entry, lift(type_.value, type_.elsewhere))
+                yield from of_map(type_.value, entry)
+
+    variables = (variable for variable in model.variables if variable.for_proofs)
+    formulas = (f for v in variables for f in of_map(v.whole_type, state[v.position]))
+    return (formula for formula in formulas if not isinstance(formula, bool))
 
 
 def leaves(state: Sequence[Sym]) -> Iterator[Any]:

@@ -70,7 +70,8 @@ def with_window(model: Model, size: int) -> Model:
 
     def in_lemma(lemma: Any) -> Invariant:
         assert isinstance(lemma, Invariant)
-        return evolve(lemma, parts=tuple(map(rewriter.line, lemma.parts)), messages=())
+        parts = tuple(map(rewriter.line, lemma.parts))
+        return evolve(lemma, parts=parts, messages=tuple(map(rewriter.measured, lemma.messages)))
 
     return evolve(
         model,
@@ -116,12 +117,17 @@ class _Rewriter:
         pairs = zip(self.model.variables, self.model.initial, strict=True)
         return tuple(evolve(v, type=self._stored(v.type, first.value)) for v, first in pairs)
 
-    def line(self, line: core.Term) -> core.Term:
-        """Rewrite a line of a lemma. The first pass only measures it, for the margins."""
+    def measured(self, node: Any) -> Any:
+        """Rewrite a node that may quantify over `int`. A first pass finds the margins."""
         self._gap, self._depth, self._may_exceed = 1, 0, False
         for _ in range(2):
             self._called.clear()
-            made: core.Term = self.part(line)
+            made = self.part(node)
+        return made
+
+    def line(self, line: core.Term) -> core.Term:
+        """Rewrite a line of a lemma."""
+        made: core.Term = self.measured(line)
         if self._may_exceed and (inside := self._inside_window(line)) != line:
             # The margin comes first and may have no answer, which would hide every violation.
             return core.And((self.part(inside), made), span=line.span)
@@ -157,7 +163,7 @@ class _Rewriter:
                 return self._lookup(node, far, level)
             case core.At(sequence, index) if self._offset(index, far) is not None:
                 # No sequence has an element below the window, so that error is a real one.
-                index = self._within(evolve(self.window, low=index.type.low), index)
+                index = self._within(evolve(self.window, low=ANY_IN_INSTANCE.low), index)
                 return evolve(node, sequence=self.part(sequence, far, level), index=index)
             case core.Forall() | core.Exists():
                 return self._quantified(node, far, level)

@@ -127,6 +127,19 @@ def test_a_missing_line_gets_a_counterexample_that_shows_only_the_entries_that_m
 
 
 @pytest.mark.slow
+def test_a_counterexample_leaves_other_entries_at_an_initial_value_that_is_not_zero() -> None:
+    text = edited(
+        with_variable("proof lives: map int to int = 9"),
+        (RECORD, f"{RECORD}  n.lives[next] -= 1\n"),
+        with_line("forall n in Node, e in int: n.lives[e] != 0"),
+    )
+    step = first_counterexample(proved(text))
+    epoch, *_, lives = step.trace.states[0]
+    assert isinstance(epoch, int)
+    assert show(step.model.variables[-1].whole_type, lives) == f"{{n1: {{{epoch + 1}: 1, _: 9}}}}"
+
+
+@pytest.mark.slow
 def test_a_runtime_error_in_an_entry_is_found() -> None:
     update = RECORD, f"{RECORD}  n.won[next] := next\n"
     result = proved(edited(with_variable("proof won: map int to 0..1 = 0"), update))
