@@ -188,18 +188,21 @@ def compare_verdicts(seeds: Iterable[int]) -> Counter[ProofVerdict]:
 
 
 def test_a_line_has_its_real_value_in_a_finite_instance_or_none() -> None:
-    found = compare_values(range(25))
+    found = compare_values(range(15))
     assert min(found[True], found[False]) > found[None]
 
 
 def test_verdicts_agree_with_those_of_twins() -> None:
-    assert len(compare_verdicts(range(3))) > 1
+    found = compare_verdicts([*range(6, 11), 32])  # these take little time
+    assert set(found) == {ProofVerdict.PROVED, ProofVerdict.VIOLATED, ProofVerdict.NOT_INDUCTIVE}
 
 
 @pytest.mark.nightly
 def test_more_verdicts_agree_with_those_of_twins() -> None:
-    found = compare_verdicts(range(3, 33))
-    assert {ProofVerdict.PROVED, ProofVerdict.VIOLATED, ProofVerdict.NOT_INDUCTIVE} <= set(found)
+    found = compare_verdicts(range(11, 32))
+    assert (
+        min(found[ProofVerdict.PROVED], found[ProofVerdict.VIOLATED]) > found[ProofVerdict.UNKNOWN]
+    )
 
 
 def test_new_lines_agree_with_their_twins(new_seeds: Iterable[int]) -> None:

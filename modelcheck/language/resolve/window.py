@@ -66,7 +66,7 @@ _NONE_FAR: _Far = MappingProxyType({})
 
 def with_window(model: Model, size: int) -> Model:
     """Return the model of a finite instance with a window, for this size of the bound `WINDOW`."""
-    rewriter = _Rewriter(model, _window(model, size))
+    rewriter = _Windowing(model, _window(model, size))
 
     def in_lemma(lemma: Any) -> Invariant:
         assert isinstance(lemma, Invariant)
@@ -96,7 +96,7 @@ def _window(model: Model, size: int) -> Range:
 
 
 @define(eq=False)
-class _Rewriter:
+class _Windowing:
     """Rewrites the parts of one model. The argument `level` counts the enclosing far binders.
 
     _gap, _depth  of the current line: its `gap`, and its deepest level

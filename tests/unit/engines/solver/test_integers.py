@@ -77,6 +77,11 @@ TRUE = {
             "forall n in Node, e in int: is_unused(n, e) and (forall t in n.terms[e]: t == e)"
         ),
     ],
+    "an initial value with members": [
+        with_variable("proof lost: map int to set of Node = Node"),
+        (RECORD, f"{RECORD}  n.lost[next] -= n\n"),
+        with_line("forall a in Node, b in Node, e in int: a == b or b in a.lost[e]"),
+    ],
     "inference beside the lemma": [("by induction", "by inference")],
 }
 
@@ -145,6 +150,18 @@ def test_a_runtime_error_in_an_entry_is_found() -> None:
     result = proved(edited(with_variable("proof won: map int to 0..1 = 0"), update))
     failure = first_counterexample(result).failure
     assert failure is not None and failure.reason.startswith("`n1.won[2]` would become 2")
+
+
+@pytest.mark.nightly
+def test_a_step_that_leaves_the_window_is_no_counterexample_to_a_rank() -> None:
+    text = edited(
+        ("action elect", "fair action elect"),
+        (RECORD, f"{RECORD}  controller.winner[next + 1000] := none\n"),
+        with_declaration("liveness Ends\n  eventually controller.epoch >= CHANGES"),
+        ("OnePerEpoch by induction using Winners", "Ends by rank CHANGES - controller.epoch"),
+    )
+    assert proved(text).verdict is ProofVerdict.PROVED
+    assert proved(text.replace("fair action", "action")).verdict is not ProofVerdict.PROVED
 
 
 def test_a_check_skips_only_the_lines_over_int() -> None:
