@@ -23,6 +23,7 @@ from modelcheck.engines.solver.queries import ProofOptions
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.resolve.proof import instances
 from tests.loading import load
+from tests.markers import nightly_after
 
 FILE = """\
 protocol History
@@ -187,24 +188,26 @@ def compare_verdicts(seeds: Iterable[int]) -> Counter[ProofVerdict]:
     return found
 
 
-def test_a_line_has_its_real_value_in_a_finite_instance_or_none() -> None:
-    found = compare_values(range(15))
+@pytest.mark.parametrize("lines", nightly_after(1, [10, 150]))
+def test_a_line_has_its_real_value_in_a_finite_instance_or_none(lines: int) -> None:
+    found = compare_values(range(lines))
     assert min(found[True], found[False]) > found[None]
 
 
 def test_verdicts_agree_with_those_of_twins() -> None:
-    found = compare_verdicts([*range(6, 11), 32])  # these take little time
+    found = compare_verdicts([6, 7, 32])  # these take little time
     assert set(found) == {ProofVerdict.PROVED, ProofVerdict.VIOLATED, ProofVerdict.NOT_INDUCTIVE}
 
 
 @pytest.mark.nightly
 def test_more_verdicts_agree_with_those_of_twins() -> None:
-    found = compare_verdicts(range(11, 32))
+    found = compare_verdicts(range(8, 32))
     assert (
         min(found[ProofVerdict.PROVED], found[ProofVerdict.VIOLATED]) > found[ProofVerdict.UNKNOWN]
     )
 
 
+@pytest.mark.nightly
 def test_new_lines_agree_with_their_twins(new_seeds: Iterable[int]) -> None:
     for seed in new_seeds:
         compare_values([seed])

@@ -131,7 +131,7 @@ def test_a_missing_line_gets_a_counterexample_that_shows_only_the_entries_that_m
     assert shown in (f"{{{epoch + 1}: {node}, _: none}}" for node in ("n1", "n2"))
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_counterexample_leaves_other_entries_at_an_initial_value_that_is_not_zero() -> None:
     text = edited(
         with_variable("proof lives: map int to int = 9"),
