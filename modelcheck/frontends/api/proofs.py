@@ -96,7 +96,7 @@ def prove(
         most_bytes=memory,
     )
     relay = Relay(reporter)
-    loaded = as_file(file)
+    loaded = as_file(file).for_proofs
     waivers = as_names(waive)
 
     def report(stage: str) -> None:

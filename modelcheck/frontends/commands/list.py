@@ -21,7 +21,8 @@ def list_files(files: Sequence[str]) -> int:
     for argument in files or map(str, [*shipped.protocols(), *shipped.library()]):
         loader.load_path(argument)
     for file in loader.files:
-        out.printer.show(_listing(file))
+        with out.guarded(f"listing {file.path}"):  # the proof file that it names may have errors
+            out.printer.show(_listing(file))
     return out.ledger.exit_code()
 
 

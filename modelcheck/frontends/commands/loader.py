@@ -131,8 +131,8 @@ class Loader:
         return selected
 
     def to_check(self, selection: Selection) -> list[tuple[File, list[str]]]:
-        """Load like `load`, but skip libraries found in a directory unless nothing else remains."""
-        return self._without_libraries(self.load(selection))
+        """Load like `load`, but skip a directory's libraries and proof files if more remains."""
+        return self._announced(self._without_libraries(self._selected(selection)))
 
     def to_check_from(
         self, selection: Selection, start: str, options: CheckOptions
@@ -151,7 +151,7 @@ class Loader:
         selected: list[tuple[File | CachedFile, list[str]]] = list(self._selected(selection))
         if not all(isinstance(file, File) for file in self._in_order):
             selected = [(file, []) for file in self._in_order]
-        return self._without_libraries(self._announced(selected))
+        return self._announced(self._without_libraries(selected))
 
     def _without_libraries(
         self, selected: list[tuple[AnyFile, list[str]]]
@@ -159,7 +159,7 @@ class Loader:
         return [
             (file, names)
             for file, names in selected
-            if not isinstance(file, File) or file.protocol or file not in self.inside
+            if not isinstance(file, File) or _has_own_checks(file) or file not in self.inside
         ] or selected
 
     def has_errors(self) -> bool:
@@ -216,9 +216,19 @@ class Loader:
 
     def _add(self, path: Path) -> None:
         file = (self.cache and self.cache.look_up(path)) or load_file(path)
+        if self.proofs and isinstance(file, File) and file.for_proofs is not file:
+            # A design stands for the proof file that it names, which a directory may have too.
+            file = file.for_proofs
+            if real_path(file.path) in self._paths:
+                return
+            self._paths.add(real_path(file.path))
         self._in_order.append(file)
         if isinstance(file, File):
             self.files.append(file)
+
+
+def _has_own_checks(file: File) -> bool:
+    return file.protocol is not None and not file.is_proof_file
 
 
 def load_single(out: Console, argument: str, otherwise: str) -> list[File]:

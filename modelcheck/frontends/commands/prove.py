@@ -89,7 +89,9 @@ class Proving:
         unnamed = (f for f, _ in selected if f not in skipped and not named_proofs(f))
         self.out.emit(Selected({file.path: 1 for file in unnamed}))
         pipelines = [file.path for file in skipped if is_proved_by_stages(file.resolved)]
-        protocols = [file.path for file in skipped if file.protocol and file.path not in pipelines]
+        extended = {f.syntax.span.source.real_path for f, _ in selected if f.is_proof_file}
+        unproved = (file for file in skipped if file.resolved.source.real_path not in extended)
+        protocols = [file.path for file in unproved if file.protocol and file.path not in pipelines]
         self.out.skip(pipelines, "no check expects the pipeline to hold")
         self.out.skip(protocols, "no `proof` block; name a file to run its default proof")
         if len(skipped) == len(selected) and not loader.has_errors():

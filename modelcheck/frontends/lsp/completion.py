@@ -230,23 +230,25 @@ def _probe(
     # Resolve the typed declaration, in place of its older version, with only those that it may
     # need.
     needed = (*_GIVES_NAMES, *_BINDS_FOR.get(type(typed), ()))
-    others = (
+    parsed = analysis.parsed
+    others = tuple(
         declaration
-        for declaration in analysis.parsed.declarations
-        if isinstance(declaration, needed)
+        for declaration in (parsed.declarations if parsed.extends is None else parsed.for_proofs)
+        if isinstance(declaration, needed) and _identity(declaration) != _identity(typed)
     )
-    declarations = (
-        typed,
-        *(declaration for declaration in others if _identity(declaration) != _identity(typed)),
-    )
+    if parsed.extends is not None:
+        file = evolve(parsed, for_proofs=(parsed.extends, typed, *others))
+    elif isinstance(typed, tree.ForProofs):
+        return None, None
+    else:
+        file = evolve(parsed, declarations=(typed, *others))
     uses = Uses()
     with suppress(SpecError):
-        file = evolve(analysis.parsed, declarations=declarations)
         loader.load_tree(analysis.source, file, workspace.read_import, uses)
     return uses.unknown.get(_PROBE, (None, None))
 
 
-def _identity(declared: tree.AnyDeclaration) -> tuple[type, list[str]]:
+def _identity(declared: tree.Node) -> tuple[type, list[str]]:
     """Return a key that is equal for two versions of one declaration."""
     return type(declared), [declaration.name.text for declaration in declared_by(declared)]
 

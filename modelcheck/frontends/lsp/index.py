@@ -307,6 +307,10 @@ class _Tables:
             case tree.Incident(steps=steps):
                 for step_name in steps:
                     self._named(step_name, "action", names)
+            case tree.AddedBlock(extended=name):
+                last = _words(name)[-1]
+                if self._named(last, "action", names) is None:
+                    self._named(last, "effect", names)
             case tree.Symptom(name):
                 self._named(name, "property", names)
             case tree.RuleAxis(rules):

@@ -245,7 +245,7 @@ class Server(LanguageServer):
         analysis = self.analysis(uri)
         runs = self.runs_of(analysis)
         file = analysis.parsed
-        named = [d for d in file.declarations if isinstance(d, tree.Check | tree.Proof)]
+        named = [d for d in file.written if isinstance(d, tree.Check | tree.Proof)]
         places = [(declaration.name.name, declaration.span) for declaration in named]
         if file.protocol and any(isinstance(declaration, tree.Check) for declaration in named):
             places.insert(0, (ALL, file.protocol.span))
@@ -326,7 +326,7 @@ def _hover(ls: Server, params: lsp.HoverParams) -> lsp.Hover | None:
 
 def _definition(ls: Server, params: lsp.DefinitionParams) -> list[lsp.Location]:
     analysis, offset = ls.pointed(params)
-    for declaration in (*analysis.parsed.declarations, *analysis.parsed.for_proofs):
+    for declaration in analysis.parsed.written:
         if not isinstance(declaration, tree.Import | tree.ProofImport | tree.Extends):
             continue
         if declaration.path_span.start <= offset < declaration.path_span.end:
@@ -405,7 +405,7 @@ def _format(ls: Server, params: lsp.DocumentFormattingParams) -> list[lsp.TextEd
 
 
 def _symbols(ls: Server, params: lsp.DocumentSymbolParams) -> list[lsp.DocumentSymbol]:
-    return list(_outline(ls, ls.analysis(params.text_document.uri).parsed.declarations))
+    return list(_outline(ls, ls.analysis(params.text_document.uri).parsed.written))
 
 
 def _outline(ls: Server, nodes: Iterable[tree.Node]) -> Iterator[lsp.DocumentSymbol]:

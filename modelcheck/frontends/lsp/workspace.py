@@ -156,7 +156,8 @@ class Workspace:
         try:
             made.file = loader.load_tree(source, made.parsed, read, made.uses)
             made.diagnostics = (*made.file.warnings, *made.file.proof_errors())
-            made.diagnostics += extension_errors(source, made.parsed, read, shipped.is_library)
+            if not made.file.is_proof_file:
+                made.diagnostics += extension_errors(source, made.parsed, read, shipped.is_library)
         except SpecError as error:
             made.diagnostics = error.diagnostics
         if syntax.errors:

@@ -70,6 +70,7 @@ def run_proofs(
               pipeline, with its declared gaps
     waive     the names of the gaps to accept
     """
+    file = file.for_proofs
     waivers = as_names(waive)
     options = options or ProofOptions()
     progress = progress or (lambda _: None)

@@ -20,8 +20,9 @@ from modelcheck.language.loading.long_chains import rejecting_long_chains
 from modelcheck.language.loading.versions import Texts, Versions
 from modelcheck.language.parse.stored import parse, parse_library
 from modelcheck.language.resolve.baselines import use_at
-from modelcheck.language.resolve.file import Parsed, ResolvedFile, resolve
+from modelcheck.language.resolve.file import Parsed, ResolvedFile
 from modelcheck.language.resolve.instance import Overrides, instantiate
+from modelcheck.language.resolve.proof_file import resolve_any
 from modelcheck.support.source import Spanned, real_path
 
 _MOST_BASELINES = 16
@@ -111,4 +112,4 @@ def resolve_without(file: ResolvedFile, edits: Sequence[LineEdit]) -> ResolvedFi
         found = import_paths.find_import(importing, path)
         return parsed(real_path(found)) if found and real_path(found) in sources else None
 
-    return resolve(*parsed(file.source.real_path), read, is_verified=shipped.is_library)
+    return resolve_any(*parsed(file.source.real_path), read, is_verified=shipped.is_library)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
-from functools import partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
 from attrs import asdict, evolve, field
@@ -76,8 +76,24 @@ class File:
 
     @property
     def proofs(self) -> tuple[ProofInfo, ...]:
-        """The descriptions of the file's proofs, in source order."""
-        return self.resolved.proofs
+        """The descriptions of the file's proofs, and of those in the proof file that it names.
+
+        Raises SpecError if that file has errors.
+        """
+        return self.for_proofs.resolved.proofs
+
+    @property
+    def is_proof_file(self) -> bool:
+        """True for the proof file of a design. It has the design's protocol and checks too."""
+        return self.syntax.added is not None
+
+    @cached_property
+    def for_proofs(self) -> File:
+        """The proof file that this design names, or else this file. Raises SpecError."""
+        from modelcheck.language.loading.loader import load_proof_file
+
+        proof_file = load_proof_file(self)
+        return self if proof_file is None else proof_file
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
@@ -124,7 +140,7 @@ class File:
         from modelcheck.language.resolve.proof import open_proof
 
         errors: dict[object, Diagnostic] = {}
-        for proof in self.proofs:
+        for proof in self.resolved.proofs:
             try:
                 open_proof(self.resolved, proof.name)
             except SpecError as spec_error:

@@ -57,6 +57,25 @@ def load_parsed(source: Source, parsed: tree.File) -> File:
     return load_tree(source, parsed, import_reader())
 
 
+@deep_recursion()
+def load_proof_file(design: File) -> File | None:
+    """Load the proof file that a design names with `proof import`, if any. Raises SpecError."""
+    from modelcheck.language.resolve.proof_file import named_proof_file
+
+    read = import_reader(design.resolved.sources)
+    named = named_proof_file(design.syntax, read)
+    return None if named is None else load_tree(*named, read)
+
+
+@deep_recursion()
+def proof_file_path(design: File) -> Path | None:
+    """Return the absolute path of that proof file, without type-checking it. Raises SpecError."""
+    from modelcheck.language.resolve.proof_file import named_proof_file
+
+    named = named_proof_file(design.syntax, import_reader(design.resolved.sources))
+    return None if named is None else Path(os.path.abspath(named[0].path))
+
+
 def import_reader(loaded: Iterable[Source] = ()) -> Read:
     """Return a function that parses each import once, and reads it from disk unless `loaded`."""
     return partial(_read_import, known={}, loaded={source.real_path: source for source in loaded})
@@ -66,11 +85,11 @@ def import_reader(loaded: Iterable[Source] = ()) -> Read:
 def load_tree(source: Source, parsed: tree.File, read: Read, uses: Uses | None = None) -> File:
     """Resolve a file that is already parsed, using `read` for its imports. Raises SpecError."""
     from modelcheck.language.parse.tree import Import
-    from modelcheck.language.resolve.file import resolve
+    from modelcheck.language.resolve.proof_file import resolve_any
     from modelcheck.language.resolve.symbols.uses import UNWANTED
 
     try:
-        resolved = resolve(
+        resolved = resolve_any(
             source, parsed, read, import_paths.importable, uses or UNWANTED, shipped.is_library
         )
     except SpecError as error:
@@ -102,7 +121,7 @@ def declared_names(source: Source, kind: str) -> list[str]:
     from modelcheck.language.parse.parser import parse_partly
 
     wanted: type[tree.Check | tree.Proof] = tree.Check if kind == "check" else tree.Proof
-    declarations = parse_partly(source, Collector()).declarations
+    declarations = parse_partly(source, Collector()).written
     return [
         declaration.name.name for declaration in declarations if isinstance(declaration, wanted)
     ]

@@ -221,8 +221,12 @@ def read(path: Path) -> bytes:
 
 
 def protocols() -> list[Path]:
-    """Return the paths of all shipped protocols, preferring copies in `./protocols`."""
-    return [shown(_own_copy(path)) for path in _models_in(protocols_directory())]
+    """Return the paths of all shipped protocols, preferring copies in `./protocols`.
+
+    Their proof files are left out. Each protocol names its own.
+    """
+    paths = (path for path in _models_in(protocols_directory()) if not path.stem.endswith("_proof"))
+    return [shown(_own_copy(path)) for path in paths]
 
 
 def library() -> list[Path]:

@@ -22,8 +22,14 @@ _BODY: Final = """\
 EXAMPLES: Final[dict[str, str]] = {
     "protocol": "protocol LeaseServer",
     "import": 'import "network.model" (Message, delivered)',
-    "extends": 'extends "./stages.model"',
-    "extend": "extend Relay\n  lemma Bounded if retries\n    relay.sent <= 2",
+    "extends": 'extends "./design.model"',
+    "extend": """\
+extend vote
+  history.votes += n
+
+extend Relay
+  lemma Bounded if retries
+    relay.sent <= 2""",
     "replace": "replace type Offset = 1..ROOM",
     "param": "param MAX: int\nparam RETRY, LOG: bool = true",
     "axis": "axis ORDERED: bool",

@@ -88,13 +88,13 @@ def parse_partly(source: Source, collector: Collector) -> t.File:
     return _file(layout, sound)
 
 
-def declaration(source: Source) -> t.AnyDeclaration | None:
+def declaration(source: Source) -> t.AnyDeclaration | t.ForProofs | None:
     """Parse a text as one declaration, or return None without diagnosing the error."""
     try:
         _raw(lay_out(source).masked)
     except UnexpectedInput:
         return None
-    return next(iter(parse_partly(source, Collector()).declarations), None)
+    return next(iter(parse_partly(source, Collector()).written), None)
 
 
 def _parse_piece(

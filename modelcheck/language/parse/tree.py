@@ -1568,7 +1568,7 @@ class Proof(Declaration):
     faults: tuple[Budget, ...] | None = None
 
 
-# --- what only the proof of a pipeline reads -----------------------------------------
+# --- what only proofs read -----------------------------------------------------------
 
 
 @frozen
@@ -1621,10 +1621,34 @@ class AddedValues(Declaration):
 
 @frozen
 class AddedUpdates(Declaration):
-    """Updates of `proof` variables at the end of an action or effect: `extend process`."""
+    """Updates of `proof` variables at the end of an action or effect: `extend process`.
 
+    kind  the keyword before the name, as in `extend effect publish`; None without one
+    """
+
+    kind: str | None
     name: Identifier
     body: tuple[Statement, ...]
+
+
+@frozen
+class AddedBlock(IfStatement):
+    """The lines of an `AddedUpdates` inside what they extend. Its condition is `true`.
+
+    extended  the name after `extend`
+    states    the `state` blocks whose variables the lines may write
+    """
+
+    extended: Identifier
+    states: tuple[Span, ...] = field(eq=False, repr=False)
+
+
+@frozen
+class ExtendedCheck(Declaration):
+    """The lemmas that a design's check leaves out or takes back: `extend check old_version`."""
+
+    name: Identifier
+    lines: tuple[tuple[Setting, ...], ...]
 
 
 @frozen
@@ -1696,7 +1720,9 @@ class Extension(Declaration):
     additions: tuple[Addition, ...]
 
 
-ForProofs: TypeAlias = ProofImport | Extends | Replacement | Extension
+ForProofs: TypeAlias = (
+    ProofImport | Extends | Replacement | Extension | AddedUpdates | ExtendedCheck
+)
 
 AnyDeclaration: TypeAlias = (
     Import
@@ -1750,8 +1776,20 @@ class File(Node):
     declarations: tuple[AnyDeclaration, ...]
     doc: str | None = field(default=None, kw_only=True)
     for_proofs: tuple[ForProofs | AnyDeclaration, ...] = field(default=(), kw_only=True, repr=False)
-    """What only the proof of a pipeline reads, which in a proof file is everything. `nodes` and
-    `children` leave it out, so that it affects no check."""
+    """What only proofs read, which in a proof file is everything. `nodes` and `children` leave it
+    out, so that it affects no check."""
+    added: Span | None = field(default=None, kw_only=True, eq=False, repr=False)
+    """The whole text of the proof file that has been merged into this design, if any."""
+
+    @property
+    def written(self) -> tuple[ForProofs | AnyDeclaration, ...]:
+        """All declarations of the text, whether checks read them or not."""
+        return (*self.declarations, *self.for_proofs)
+
+    @property
+    def extends(self) -> Extends | None:
+        """The first line of a proof file; None in any other file."""
+        return next((line for line in self.for_proofs if isinstance(line, Extends)), None)
 
 
 def nodes(part: Node | tuple[object, ...]) -> Iterator[Node]:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from modelcheck.language.parse import tree
 from modelcheck.language.resolve.declarations.pipeline import stage_name
+from modelcheck.language.resolve.extensions import read_named
 from modelcheck.language.resolve.file import IsVerified, Read
-from modelcheck.pipelines.proofs.proof_text import proof_text, read_named
+from modelcheck.pipelines.proofs.proof_text import proof_text
 from modelcheck.pipelines.proofs.slices import Slicer
 from modelcheck.support.diagnostics import Diagnostic, SpecError
 from modelcheck.support.source import Source
@@ -18,8 +19,8 @@ def extension_errors(
     if all(isinstance(declaration, tree.ProofImport) for declaration in file.for_proofs):
         return ()
     try:
-        if isinstance(header := file.for_proofs[0], tree.Extends):
-            source, file = read_named(header, read)
+        if file.extends is not None:
+            source, file = read_named(file.extends, read)
         text = proof_text(source, file, read, is_shipped)
         stages = [
             stage_name(declaration)

@@ -8,28 +8,37 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import partial
-from typing import Any, NoReturn
+from typing import Any
 
 from attrs import evolve
 
 from modelcheck.language.parse import tree
 from modelcheck.language.parse.rewrite import rewritten
-from modelcheck.support.diagnostics import Diagnostic, Label, SpecError, hint
-from modelcheck.support.source import Span, one_line
-
-_Declarations = list[tree.AnyDeclaration]
-
-Added = Mapping[str, Collection[str]]
-"""The fields and parameters that any file adds, by the name of their record or template."""
-
-
-def reject(headline: str, at: Span | None, advice: str) -> NoReturn:
-    """Raise SpecError for a mistake in the text that only proofs read."""
-    label = None if at is None else Label(one_line(at))
-    raise SpecError([Diagnostic("invalid-extension", headline, label, help=(advice,))])
+from modelcheck.language.resolve.extensions import (
+    Declarations,
+    add_updates,
+    add_variables,
+    reject,
+    reject_hiding,
+)
+from modelcheck.support.diagnostics import hint
+from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Span
 
 
-def extended(file: tree.File, added_fields: Added) -> tree.File:
+@frozen
+class Added:
+    """What all proof files of a pipeline add together.
+
+    fields  the fields and parameters, by the name of their record or template
+    states  the `state` blocks
+    """
+
+    fields: Mapping[str, Collection[str]]
+    states: Sequence[Span]
+
+
+def extended(file: tree.File, all_added: Added) -> tree.File:
     """Merge `file.for_proofs` into the file's declarations. Raises SpecError."""
     declarations = list(file.declarations)
     extensions: dict[int, tree.Extension] = {}
@@ -52,7 +61,7 @@ def extended(file: tree.File, added_fields: Added) -> tree.File:
             _add_fields(declarations, extension)
     for position, declared in enumerate(declarations):
         if isinstance(declared, tree.Template | tree.DeferredTemplate):
-            merge = partial(_extended_template, declared, extensions.get(position), added_fields)
+            merge = partial(_extended_template, declared, extensions.get(position), all_added)
             is_deferred = isinstance(declared, tree.DeferredTemplate)
             deferred = tree.DeferredTemplate(declared.name, merge, span=declared.span)
             declarations[position] = deferred if is_deferred else merge()
@@ -70,25 +79,19 @@ def _find(among: Sequence[Any], name: tree.Identifier, kinds: Any, noun: str) ->
 
 
 def _reject_hiding(added: Sequence[tree.Identifier], host: tree.Node) -> None:
-    """Raise SpecError for a new name that would change the meaning of the extended text."""
-    read = {node.name for node in tree.nodes(host) if isinstance(node, tree.Name)}
-    read |= {node.function.name for node in tree.nodes(host) if isinstance(node, tree.Call)}
-    read |= {node.effect.name for node in tree.nodes(host) if isinstance(node, tree.EffectCall)}
-    for name in added:
-        if name.name in read and name.name not in tree.names_bound_in(host):
-            reject(
-                f"the extended text uses `{name.name}` already", name.span, "choose another name"
-            )
+    """A name that the host binds itself, as the parameter of a template, keeps its meaning."""
+    bound = tree.names_bound_in(host)
+    reject_hiding((name for name in added if name.name not in bound), host)
 
 
-def _replace(declarations: _Declarations, replacement: tree.Replacement) -> None:
+def _replace(declarations: Declarations, replacement: tree.Replacement) -> None:
     new = replacement.declared
     kinds = tree.Let | tree.Alias | tree.Union
     position, old = _find(declarations, new.name, kinds, "type or `let`")
     declarations[position] = evolve(new, name=old.name)  # `used(...)` goes by the name's position
 
 
-def _add_fields(declarations: _Declarations, added: tree.Extension) -> None:
+def _add_fields(declarations: Declarations, added: tree.Extension) -> None:
     """Add fields to a record, and their values to the file's calls of its constructor."""
     position, record = _find(declarations, added.name, tree.Union, "record")
     if [variant.name for variant in record.variants] != [added.name] or added.additions:
@@ -110,7 +113,7 @@ def _add_fields(declarations: _Declarations, added: tree.Extension) -> None:
 def _extended_template(
     written: tree.Template | tree.DeferredTemplate,
     extension: tree.Extension | None,
-    added_fields: Added,
+    all_added: Added,
 ) -> tree.Template:
     template = written if isinstance(written, tree.Template) else written.parse()
     additions = () if extension is None else extension.additions
@@ -120,12 +123,12 @@ def _extended_template(
         addition for addition in additions if isinstance(addition, tree.Let | tree.Effect)
     )
     _reject_hiding([f.name for f in fields] + [d.name for d in definitions], template)
-    members: _Declarations = [
+    members: Declarations = [
         evolve(member, incidents=()) if isinstance(member, tree.Assumption) else member
         for member in template.members
     ]
     for addition in additions:
-        _add(members, addition, added_fields)
+        _add(members, addition, all_added)
     if members and not template.members:
         headline = f"`{template.name.name}` has only properties, so it can get only lemmas"
         reject(headline, members[0].span, "move this declaration out of the `extend` block")
@@ -161,7 +164,7 @@ def _lemmas(template: tree.Template, additions: Iterable[tree.Addition]) -> Iter
             )
 
 
-def _add(members: _Declarations, addition: tree.Addition, added_fields: Added) -> None:
+def _add(members: Declarations, addition: tree.Addition, all_added: Added) -> None:
     """Apply one declaration of an `extend` block to the members of its template."""
     match addition:
         case tree.Let() | tree.Effect() | tree.Assumption():
@@ -170,15 +173,17 @@ def _add(members: _Declarations, addition: tree.Addition, added_fields: Added) -
             _replace(members, addition)
         case tree.State(groups):
             for group in groups:
-                _add_variables(members, group)
-        case tree.AddedUpdates(name, body):
-            position, old = _find(members, name, tree.Action | tree.Effect, "action or effect")
-            members[position] = evolve(old, body=(*old.body, *body))
+                # The template's own text cannot name them, so they need not be ghosts. As ghosts
+                # they could not be in an added field of a record whose other fields a guard reads,
+                # nor in a replacement.
+                add_variables(members, group, as_ghosts=False)
+        case tree.AddedUpdates():
+            add_updates(members, addition, all_added.states)
         case tree.AddedArguments():
-            _add_arguments(members, addition, added_fields)
+            _add_arguments(members, addition, all_added.fields)
         case tree.AddedValues(name, fields):
             for field, _ in fields:
-                if not any(field.name in field_names for field_names in added_fields.values()):
+                if not any(field.name in field_names for field_names in all_added.fields.values()):
                     advice = "set only fields that an `extend` has added to the record"
                     reject(f"a proof cannot change the field `{field.name}`", field.span, advice)
             position, old = _find(members, name, tree.Let, "`let`")
@@ -191,7 +196,9 @@ def _add(members: _Declarations, addition: tree.Addition, added_fields: Added) -
             members[position] = evolve(old, unless=unless)
 
 
-def _add_arguments(members: _Declarations, added: tree.AddedArguments, parameters: Added) -> None:
+def _add_arguments(
+    members: Declarations, added: tree.AddedArguments, parameters: Mapping[str, Collection[str]]
+) -> None:
     for position, use in enumerate(members):
         if isinstance(use, tree.Use) and (use.alias or use.template) == added.name:
             for name in (binding.name for binding in added.bindings):
@@ -202,22 +209,3 @@ def _add_arguments(members: _Declarations, added: tree.AddedArguments, parameter
             return
     advice = "write the name after `as`, or that of the template if there is none"
     reject(f"the extended template has no `use` named `{added.name.name}`", added.name.span, advice)
-
-
-def _add_variables(members: _Declarations, added: tree.Group) -> None:
-    """Add `proof` variables to the template's group of the same name, or as a new group."""
-    for variable in added.variables:
-        if variable.modifier != "proof":
-            advice = f"write `proof {variable.name.name}`"
-            reject("an `extend` block can add only `proof` variables", variable.span, advice)
-    # The template's own text cannot name them, so they need not be ghosts. As ghosts they could not
-    # be in an added field of a record whose other fields a guard reads, nor in a replacement.
-    added = evolve(added, variables=tuple(evolve(v, modifier=None) for v in added.variables))
-    for position, state in enumerate(members):
-        if isinstance(state, tree.State):
-            groups = {group.name.name: group for group in state.groups}
-            old = groups.get(added.name.name, evolve(added, variables=()))
-            groups[added.name.name] = evolve(old, variables=(*old.variables, *added.variables))
-            members[position] = evolve(state, groups=tuple(groups.values()))
-            return
-    members.append(tree.State((added,), span=added.span))

@@ -22,6 +22,7 @@ from modelcheck.language.resolve.declarations.disabled_faults import is_disabled
 from modelcheck.language.resolve.declarations.passes import elaborate_protocol
 from modelcheck.language.resolve.declarations.pipeline import stage_name
 from modelcheck.language.resolve.expressions.purpose import Purpose
+from modelcheck.language.resolve.extensions import reject
 from modelcheck.language.resolve.file import IsVerified, ResolvedFile
 from modelcheck.language.resolve.instantiate import Instantiation
 from modelcheck.language.resolve.settings import settings_of
@@ -33,7 +34,6 @@ from modelcheck.language.resolve.symbols.names import (
     TemplateEntity,
     TypeEntity,
 )
-from modelcheck.pipelines.proofs.extensions import reject
 from modelcheck.pipelines.proofs.model import LemmaLine, ProofGap, SinkProof
 from modelcheck.pipelines.proofs.proof_text import ProofText
 from modelcheck.pipelines.proofs.slices import Slicer

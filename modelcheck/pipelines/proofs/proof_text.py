@@ -12,15 +12,12 @@ from attrs import evolve
 
 from modelcheck.language.parse import tree
 from modelcheck.language.parse.rewrite import rewritten
+from modelcheck.language.resolve.extensions import read_named, read_proof_file, reject
 from modelcheck.language.resolve.file import IsVerified, Parsed, Read, ResolvedFile, resolve
-from modelcheck.pipelines.proofs.extensions import extended, reject
+from modelcheck.language.resolve.proof_file import IN_STAGES_PROOF_FILE
+from modelcheck.pipelines.proofs.extensions import Added, extended
 from modelcheck.support.lazy_attrs import frozen
-from modelcheck.support.source import NotAModelFile, Source
-
-_IN_PROOF_FILE = (
-    *(tree.Import, tree.Parameter, tree.Sort, tree.Alias, tree.Union, tree.Let, tree.Axiom),
-    *(tree.Replacement, tree.Extension),
-)
+from modelcheck.support.source import Source
 
 
 @frozen
@@ -64,7 +61,10 @@ def proof_text(source: Source, root: tree.File, read: Read, is_shipped: IsVerifi
         extension.name.name: [field.name.name for field in extension.fields]
         for extension in extensions
     }
-    files = {path: (own, extended(file, fields)) for path, (own, file) in hosts.items()}
+    states = [node.span for node in tree.nodes(tuple(additions)) if isinstance(node, tree.State)]
+    files = {
+        path: (own, extended(file, Added(fields, states))) for path, (own, file) in hosts.items()
+    }
     # A proof can leave open only what the model's own file can name.
     imports = (
         tree.Import(path, names, path_span=names[0].span, span=names[0].span)
@@ -107,18 +107,6 @@ def proof_text(source: Source, root: tree.File, read: Read, is_shipped: IsVerifi
     )
 
 
-def read_named(line: tree.Import | tree.ProofImport | tree.Extends, read: Read) -> Parsed:
-    """Parse the file that a line names. Raises SpecError."""
-    try:
-        found = read(line.span.source.path, line.path)
-    except NotAModelFile:
-        found = None
-    if found is None:
-        advice = "the path of a file of your own begins with `./`, and ends in `.model`"
-        reject(f"cannot find the file `{line.path}`", line.path_span, advice)
-    return found
-
-
 def _collect(source: Source, file: tree.File, read: Read, hosts: dict[str, Parsed]) -> None:
     """Enter a file and its imports, each with the contents of its proof file in `for_proofs`."""
     if source.real_path in hosts:
@@ -144,14 +132,9 @@ def _collect(source: Source, file: tree.File, read: Read, hosts: dict[str, Parse
 
 def _proof_file(line: tree.ProofImport, read: Read) -> tree.File:
     """Parse a proof file, and validate its kinds of declarations. Raises SpecError."""
-    _, file = read_named(line, read)
-    header = None if file.declarations else next(iter(file.for_proofs), None)
-    host = read_named(header, read)[0].real_path if isinstance(header, tree.Extends) else None
-    if host != line.span.source.real_path:
-        advice = "begin it with `extends`, followed by the path of this file in quotes"
-        reject(f"`{line.path}` is not a proof file of this file", line.path_span, advice)
+    _, file = read_proof_file(line, read)
     for declaration in file.for_proofs[1:]:
-        if not isinstance(declaration, _IN_PROOF_FILE):
+        if not isinstance(declaration, IN_STAGES_PROOF_FILE):
             advice = "put lemmas, variables and effects into an `extend` block"
             reject("this declaration is not allowed in a proof file", declaration.span, advice)
         if isinstance(declaration, tree.Axiom):

@@ -8,17 +8,16 @@ from attrs import Factory, evolve
 
 from modelcheck.core.interpreter.frame import Frame
 from modelcheck.core.interpreter.message import filled
-from modelcheck.core.model import statements as stmt
-from modelcheck.core.model.visit import dependence, walk
+from modelcheck.core.model.visit import dependence
 from modelcheck.language.parse import tree
 from modelcheck.language.resolve.declarations.assumptions import with_faults_as_booleans
 from modelcheck.language.resolve.declarations.messages import text_of
 from modelcheck.language.resolve.declarations.pipeline import stage_name
 from modelcheck.language.resolve.declarations.properties import bind_parameters
 from modelcheck.language.resolve.declarations.protocol import Protocol
+from modelcheck.language.resolve.extensions import reject
 from modelcheck.language.resolve.symbols.names import SymbolTable, TemplateEntity
 from modelcheck.language.resolve.symbols.scope import ExpressionSite, Scope
-from modelcheck.pipelines.proofs.extensions import reject
 from modelcheck.support.diagnostics import hint
 from modelcheck.support.lazy_attrs import define, frozen
 from modelcheck.support.source import Span
@@ -58,7 +57,6 @@ def stage_proof(use: tree.Use, protocol: Protocol) -> StageProof:
     for names in reader.read(use, protocol.module, stage_name(use)):
         if line := [lemma for name in names if (lemma := reader.lemmas[name])]:
             reader.found.lines.append(line)
-    _validate_updates(reader.additions, protocol)
     return reader.found
 
 
@@ -70,7 +68,6 @@ class _StageReader:
     stage: str
     found: StageProof = Factory(StageProof)
     lemmas: dict[str, ChosenLemma | None] = Factory(dict)
-    additions: list[tree.Addition] = Factory(list)
 
     def read(self, use: tree.Use, user: SymbolTable, prefix: str) -> list[list[str]]:
         """Record the notes of a `use`, and return its lines of lemmas, including inner ones."""
@@ -80,7 +77,6 @@ class _StageReader:
         table = self._table(use, template, user)
         additions = () if declared.extension is None else declared.extension.additions
         added = {a.name.name: a for a in additions if isinstance(a, tree.StageLemma)}
-        self.additions += additions
         for addition in additions:
             if isinstance(addition, tree.ProofNote):
                 self._note(addition, table)
@@ -159,28 +155,6 @@ class _StageReader:
         if (name := dependence(part)) is not None:
             headline = f"this depends on `{name}`, which has no fixed value in a proof"
             reject(headline, at, "use only the stage's constant arguments")
-
-
-def _validate_updates(additions: Sequence[tree.Addition], protocol: Protocol) -> None:
-    """Raise SpecError if the lines that a proof adds to a step could change the model's runs."""
-
-    def is_added(at: Span | None, kind: type[tree.Node]) -> bool:
-        blocks = (addition.span for addition in additions if isinstance(addition, kind))
-        return at is not None and any(b.source is at.source and b.contains(at) for b in blocks)
-
-    def is_harmless(line: stmt.Statement) -> bool:
-        if isinstance(line, stmt.Assign | stmt.Change):
-            return is_added(line.place.variable.span, tree.State)
-        return isinstance(line, stmt.Bind | stmt.Choice | stmt.Repeat | stmt.Invoke)
-
-    for line in _statements(tuple(action.body for action in protocol.actions)):
-        if is_added(line.span, tree.AddedUpdates) and not all(map(is_harmless, _statements(line))):
-            advice = "a proof must have the same steps as a check; change the template itself"
-            reject("`extend` can update only the variables that it adds", line.span, advice)
-
-
-def _statements(part: object) -> Iterator[stmt.Statement]:
-    return (node for node in walk(part, terms=False) if isinstance(node, stmt.Statement))
 
 
 def _reordered(

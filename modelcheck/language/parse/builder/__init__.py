@@ -35,8 +35,8 @@ __all__ = ["Builder", "Item", "Protocol"]
 Item: TypeAlias = t.AnyDeclaration | t.ForProofs | Protocol
 
 _KEYWORDS: Final = words(
-    """BREAK CONTINUE COROLLARY EXTEND FOLD GOTO LIFTS LIMIT LOCAL MAPS ORDER OTHERWISE REACH
-    REPLACE RULE"""
+    """BREAK CONTINUE COROLLARY EXTEND EXTENDED_CHECK FOLD GOTO LIFTS LIMIT LOCAL MAPS ORDER
+    OTHERWISE REACH REPLACE RULE"""
 )
 """The tokens that are left out. Lark keeps these keywords only because a pattern defines them."""
 

@@ -204,12 +204,13 @@ NODE_RULES: Final[dict[str, PlainRule | type[t.Node]]] = {
     "scenario_step": t.ScenarioStep,
     "then": t.Then,
     "cannot": t.Cannot,
-    # what only the proof of a pipeline reads
+    # what only proofs read
     "replacement": t.Replacement,
     "added_arguments": t.AddedArguments,
     "added_field": t.AddedField,
     "extension": PlainRule(t.Extension, "name", "fields", "*additions"),
     "added_updates": t.AddedUpdates,
+    "extended_check": PlainRule(t.ExtendedCheck, "name", "*lines"),
     "added_values": PlainRule(t.AddedValues, "name", "*fields"),
     "stage_lemma": t.StageLemma,
     "corollary": PlainRule(t.StageLemma, is_corollary=True),

@@ -29,6 +29,7 @@ from modelcheck.core.model import terms as core
 from modelcheck.core.model.types import Bag, Range, Set
 from modelcheck.core.model.variables import Variable
 from modelcheck.core.model.visit import conjuncts, names_read, walk
+from modelcheck.language.resolve.declarations.proof_ghosts import is_added_block
 from modelcheck.language.resolve.symbols.intervals import is_number
 from modelcheck.support.lazy_attrs import define, frozen
 
@@ -248,6 +249,8 @@ class Accesses:
         for number, line in enumerate(block):
             origin = self.origin_of_reads(line, block[number + 1 :], module)
             match line:
+                case stmt.Choice() if is_added_block(line):
+                    pass
                 case stmt.Choice(condition, then, otherwise):
                     yield from self.reads(condition, keys, origin)
                     yield from self._of_block(then, assuming(keys, condition), module)

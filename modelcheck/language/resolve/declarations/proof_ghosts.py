@@ -1,7 +1,8 @@
 """Validates `proof` variables: ghost variables that exist only in proofs.
 
 A check drops their updates, each `if` and `for` that reads them, and the lines of lemmas that read
-them or that range over `int`.
+them or that range over `int`. It also drops the block that an `extend` line has added to an action
+or effect.
 """
 
 from __future__ import annotations
@@ -17,9 +18,10 @@ from modelcheck.core.model.message import ViolationMessage
 from modelcheck.core.model.model import Invariant, Property, Refinement, UntestedLemma
 from modelcheck.core.model.visit import children, names_read, walk
 from modelcheck.language.parse import tree
+from modelcheck.language.resolve.expressions.fresh import is_placeholder
 from modelcheck.language.resolve.symbols.names import SymbolTable
-from modelcheck.support.diagnostics import Collector
-from modelcheck.support.source import Span
+from modelcheck.support.diagnostics import Collector, Label
+from modelcheck.support.source import Span, one_line
 
 
 def is_for_proofs(part: object) -> bool:
@@ -38,9 +40,19 @@ def is_dropped_by_checks(part: object) -> bool:
     match part:
         case stmt.Assign(place) | stmt.Change(place):
             return place.variable.for_proofs
+        case stmt.Choice() if is_added_block(part):
+            return True
         case stmt.Choice(control) | stmt.Repeat(control):
             return _changes_only_proof_variables(part) and any(_reads(walk(control)))
     return is_for_proofs(part)
+
+
+def is_added_block(part: object) -> bool:
+    """Return true for the lines that the proof file of a design has added to a body."""
+    match part:
+        case stmt.Choice(core.Truth(True)):
+            return _changes_only_proof_variables(part)
+    return False
 
 
 def _changes_only_proof_variables(statement: stmt.Statement) -> bool:
@@ -125,6 +137,39 @@ def _without_untested_lines(message: ViolationMessage) -> ViolationMessage:
     return evolve(message, applies=core.And((*(line for line in tested if line is not None), own)))
 
 
+def validate_added_block(
+    body: Sequence[stmt.Statement], written: tree.AddedBlock, collector: Collector
+) -> None:
+    """Report each line of an `extend` block that could change the runs of what it extends."""
+
+    def is_harmless(node: object) -> bool:
+        if isinstance(node, stmt.Assign | stmt.Change):
+            declared = node.place.variable.span
+            return declared is not None and any(s.contains(declared) for s in written.states)
+        if isinstance(node, stmt.Statement):
+            return isinstance(node, stmt.Bind | stmt.Choice | stmt.Repeat | stmt.Invoke)
+        return not is_placeholder(node)  # a step waits until a fresh value is available
+
+    for line in body:
+        if isinstance(line, stmt.Choice):
+            validate_added_block((*line.then, *line.otherwise), written, collector)
+            harmless = all(map(is_harmless, walk(line.condition)))
+        else:
+            harmless = all(map(is_harmless, walk(line)))
+        if not harmless:
+            is_inside = line.span is not None and written.span.contains(line.span)
+            collector.error(
+                "invalid-extension",
+                "`extend` can update only the variables that it adds",
+                one_line(line.span if line.span and is_inside else written.span),
+                notes=(
+                    "a proof must have the same steps as a check, so added lines cannot write "
+                    "other variables, wait, or make a fresh value",
+                ),
+                help=("record the value in a `proof` variable, or change the extended text",),
+            )
+
+
 def validate_proof_ghosts(
     parts: Sequence[object], module: SymbolTable, collector: Collector
 ) -> None:
@@ -150,6 +195,8 @@ def validate_proof_ghosts(
                 )
         elif isinstance(node, tree.Variable) and node.modifier == "proof" and node.choice:
             spans.append(node.choice.span)
+    if module.file and module.file.added:
+        _reject_captured_reads(parts, module.file.added, collector)
     for span in spans:
         collector.error(
             "proof-ghost",
@@ -181,6 +228,20 @@ def _reject_whole_maps(parts: Sequence[object], collector: Collector) -> None:
                     "read or assign one entry, `m[k]`; to compare two maps in a lemma, write "
                     "`forall k in int: a[k] == b[k]`",
                 ),
+            )
+
+
+def _reject_captured_reads(parts: Sequence[object], added: Span, collector: Collector) -> None:
+    """Report each variable of a proof file that hides a field or a variable from the design."""
+    for read in _reads(walk(tuple(parts))):
+        declared = read.variable.span
+        if declared and added.contains(declared) and read.span and not added.contains(read.span):
+            collector.error(
+                "invalid-extension",
+                f"the extended text uses `{read.variable.name}` already",
+                declared,
+                labels=(Label(read.span, "used here"),),
+                help=("choose another name",),
             )
 
 

@@ -109,6 +109,8 @@ def _is_one_rule(name: tree.Identifier, module: SymbolTable, collector: Collecto
 
 def _definitions(module: SymbolTable) -> Iterator[Span]:
     """Yield the text of each definition that a file names and that may have named rules."""
+    if module.file and module.file.added:
+        yield module.file.added
     words = (
         node
         for node in tree.nodes(module.declarations)

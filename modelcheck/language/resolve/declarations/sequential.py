@@ -11,7 +11,7 @@ Where a line may touch a place that a line above it writes, these cases are erro
   order could give another result (`dependent-calls`; `_depends_on` has the exact rule).
 
 Any other line that reads the place gets `read-below-write` as a warning, unless it repeats the
-update (`repeated_updates.py`).
+update (`repeated_updates.py`). The lines that a proof file adds stand apart, and are exempt.
 
 The second rule also applies between the iterations of a `for` block. Throughout, `keys` holds what
 is known about the local names, such as `a != b`, by which `a.x` and `b.x` are different places.
@@ -38,6 +38,7 @@ from modelcheck.language.resolve.declarations.accesses import (
     with_binders,
 )
 from modelcheck.language.resolve.declarations.fresh_calls import validate_fresh_calls
+from modelcheck.language.resolve.declarations.proof_ghosts import is_added_block
 from modelcheck.language.resolve.declarations.repeated_updates import repeats_update
 from modelcheck.language.resolve.expressions.context import ElaborationContext
 from modelcheck.language.resolve.symbols.names import SymbolTable
@@ -124,6 +125,8 @@ class _SequentialChecker:
                 continue
             for number in numbers:
                 line = body[number]
+                if is_added_block(line):
+                    continue
                 # Most lines are guards above all writes, and listing their reads takes long.
                 if above or earlier or not isinstance(line, stmt.Guard | stmt.Bind):
                     origin = self.accesses.origin_of_reads(line, body[number + 1 :], self.module)

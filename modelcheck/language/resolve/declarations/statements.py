@@ -27,7 +27,11 @@ from modelcheck.language.resolve.declarations.operations import (
     validate_returns,
 )
 from modelcheck.language.resolve.declarations.privacy import validate_call, validate_write
-from modelcheck.language.resolve.declarations.proof_ghosts import is_dropped_by_checks
+from modelcheck.language.resolve.declarations.proof_ghosts import (
+    is_added_block,
+    is_dropped_by_checks,
+    validate_added_block,
+)
 from modelcheck.language.resolve.declarations.rebinding import reject_rebinding
 from modelcheck.language.resolve.declarations.sequential import validate_order
 from modelcheck.language.resolve.declarations.simultaneous import reject_double_writes
@@ -143,6 +147,8 @@ class Statements:
                 return [stmt.Bind(name.name, bound, span=span)], inner
             case tree.Update():
                 return self._update(statement, scope), scope
+            case tree.AddedBlock():
+                return self._added(statement, scope), scope
             case tree.IfStatement():
                 return self._if(statement, scope), scope
             case tree.For(binders, block):
@@ -156,10 +162,8 @@ class Statements:
                 body, _ = self.sequence(block, inside)
                 return self._unless_for_proofs(stmt.Repeat(made, body, span=span)), scope
             case tree.Lose():
-                spans = [
-                    span,
-                    *(sibling.span for sibling in beside if not isinstance(sibling, tree.Jump)),
-                ]
+                written = (s for s in beside if not isinstance(s, tree.Jump | tree.AddedBlock))
+                spans = [span, *(sibling.span for sibling in written)]
                 lines = Span(span.source, min(s.start for s in spans), max(s.end for s in spans))
                 losing = Losing(
                     self.terms,
@@ -407,6 +411,16 @@ class Statements:
             otherwise, _ = self.sequence(statement.otherwise, outer)
         choice = stmt.Choice(condition.term, then, otherwise, span=statement.span)
         return self._unless_for_proofs(choice)
+
+    def _added(self, added: tree.AddedBlock, scope: Scope) -> list[stmt.Statement]:
+        """Elaborate the lines of an `extend` block."""
+        ((_, lines),) = added.branches
+        self._reject_rebinding("if", lines, scope)
+        body, _ = self.sequence(lines, scope)
+        validate_added_block(body, added, self.terms.collector)
+        block = stmt.Choice(core.Truth(True, span=added.extended.span), body, (), span=added.span)
+        # A check drops the block as a whole. The variables of a stage are no ghosts, and stay.
+        return self._unless_for_proofs(block) if is_added_block(block) else list(body)
 
     def _unless_for_proofs(self, statement: stmt.Statement) -> list[stmt.Statement]:
         """Leave out of a check an `if` or `for` that reads a `proof` variable.

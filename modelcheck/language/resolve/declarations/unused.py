@@ -210,9 +210,10 @@ def _taken_over(abstract: object, declared: tree.Refines) -> Iterator[str]:
 
 
 def _own_variables(protocol: Protocol) -> Iterator[Variable]:
-    """Yield the variables that the file itself declares."""
+    """Yield the variables that the file itself declares, or its proof file."""
     for variable in protocol.module.state.variables:
         is_own = variable.span and variable.span.source is protocol.module.source
+        is_own = is_own or (variable.for_proofs and not variable.module)
         if is_own and not variable.is_process:
             yield variable
 

@@ -83,7 +83,8 @@ class Uses:
     def enter(self, module: SymbolTable) -> None:
         """Record the symbol table of a loaded file under the file's path."""
         if self.wanted:
-            self.modules[module.source.path] = module
+            added = module.file and module.file.added
+            self.modules[(added or module).source.path] = module
 
     def of_check(self, name: str) -> Uses:
         """Create and return an empty cross-reference for the check `name`, if recording is on."""
