@@ -3,7 +3,7 @@
 A theorem of the merged file is one of the design as it is written, for these reasons:
 
 - The design is resolved alone first, so it needs no name of the proof file. Nor can it see one:
-  `reject_hiding` rules that out for declarations, and `validate_proof_ghosts` for variables.
+  `reject_hiding` rules that out for declarations, and `footprint.py` for variables.
 - The proof file declares nothing that makes or restricts a step or an initial state (`_ALLOWED`).
 - Its updates write only its own `proof` variables, and cannot wait (`validate_added_block`).
   A runtime error in one would disable a step, but every proof shows that there is none.
@@ -17,6 +17,7 @@ from collections.abc import Iterator, Sequence
 from attrs import evolve
 
 from modelcheck.language.parse import tree
+from modelcheck.language.resolve.declarations.protocol import Protocol
 from modelcheck.language.resolve.extensions import (
     Declarations,
     add_updates,
@@ -27,6 +28,7 @@ from modelcheck.language.resolve.extensions import (
     reject_hiding,
 )
 from modelcheck.language.resolve.file import IsVerified, Names, Parsed, Read, ResolvedFile, resolve
+from modelcheck.language.resolve.footprint import validate_footprint
 from modelcheck.language.resolve.symbols.uses import UNWANTED, Uses
 from modelcheck.support.diagnostics import Label, hint
 from modelcheck.support.source import Source
@@ -49,12 +51,16 @@ def resolve_any(
     is_verified: IsVerified = lambda _: False,
 ) -> ResolvedFile:
     """Like `resolve`, but the proof file of a design stands for both files. Raises SpecError."""
-    if (design := _design_of(file, read)) is not None:
-        resolve(*design, read, names, is_verified=is_verified)
-        file = _merged(design[1], file, read)
-    else:
+    if (design := _design_of(file, read)) is None:
         _reject_stray_extensions(file)
-    return resolve(source, file, read, names, uses, is_verified)
+        return resolve(source, file, read, names, uses, is_verified)
+    checked: list[Protocol] = []
+    resolve(*design, read, names, UNWANTED, is_verified, checked.append)
+    syntax = _merged(design[1], file, read)
+    resolved = resolve(source, syntax, read, names, uses, is_verified, checked.append)
+    alone, merged = checked
+    validate_footprint(alone, merged, file.span)
+    return resolved
 
 
 def named_proof_file(design: tree.File, read: Read) -> Parsed | None:

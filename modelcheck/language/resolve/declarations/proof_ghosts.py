@@ -20,7 +20,7 @@ from modelcheck.core.model.visit import children, names_read, walk
 from modelcheck.language.parse import tree
 from modelcheck.language.resolve.expressions.fresh import is_placeholder
 from modelcheck.language.resolve.symbols.names import SymbolTable
-from modelcheck.support.diagnostics import Collector, Label
+from modelcheck.support.diagnostics import Collector
 from modelcheck.support.source import Span, one_line
 
 
@@ -195,8 +195,6 @@ def validate_proof_ghosts(
                 )
         elif isinstance(node, tree.Variable) and node.modifier == "proof" and node.choice:
             spans.append(node.choice.span)
-    if module.file and module.file.added:
-        _reject_captured_reads(parts, module.file.added, collector)
     for span in spans:
         collector.error(
             "proof-ghost",
@@ -228,20 +226,6 @@ def _reject_whole_maps(parts: Sequence[object], collector: Collector) -> None:
                     "read or assign one entry, `m[k]`; to compare two maps in a lemma, write "
                     "`forall k in int: a[k] == b[k]`",
                 ),
-            )
-
-
-def _reject_captured_reads(parts: Sequence[object], added: Span, collector: Collector) -> None:
-    """Report each variable of a proof file that hides a field or a variable from the design."""
-    for read in _reads(walk(tuple(parts))):
-        declared = read.variable.span
-        if declared and added.contains(declared) and read.span and not added.contains(read.span):
-            collector.error(
-                "invalid-extension",
-                f"the extended text uses `{read.variable.name}` already",
-                declared,
-                labels=(Label(read.span, "used here"),),
-                help=("choose another name",),
             )
 
 
