@@ -70,7 +70,7 @@ def test_a_guide_to_proofs_quotes_its_examples(name: str, models: list[str]) -> 
 
 def test_the_page_on_lemmas_quotes_its_example_and_is_explained() -> None:
     page = (ROOT / "docs/how-to/lemmas.md").read_text("utf-8")
-    names = ("backup_log", "file_sink", "term_votes", "epoch_log")
+    names = ("backup_log", "file_sink", "term_votes", "epoch_log", "tickets", "tickets_proof")
     paths = [ROOT / f"docs/examples/{name}.model" for name in names]
     example = "".join(path.read_text("utf-8") for path in paths)
     quoted = re.findall(r"^```model\n(.*?)^```$", page, re.M | re.S)
