@@ -207,7 +207,7 @@ def watched(name: str, protocol: str, old: str, new: str) -> Case:
     return Case(name, (program,), {"verdict": "proved"})
 
 
-_KAFKA = "streams/kafka_transactions"
+_KAFKA = "streams/kafka_transactions_proof"
 _ISSUED = "  forall m in network.unverified: is_issued(m.producer_epoch)"
 
 TABLES = (

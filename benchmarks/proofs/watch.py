@@ -2,8 +2,8 @@
 
     python -m benchmarks.proofs.watch PROTOCOL PROOF OLD NEW
 
-It proves a copy of a shipped protocol, replaces the text OLD by NEW, and proves it again with the
-memory of the first round. It prints the figures as JSON. Times are processor seconds.
+It proves a copy of a shipped protocol or proof file, replaces the text OLD by NEW, and proves it
+again with the memory of the first round. It prints the figures as JSON, in processor seconds.
 """
 
 from __future__ import annotations

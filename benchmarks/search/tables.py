@@ -161,7 +161,8 @@ def first_run(name: str, *arguments: object) -> Case:
 
 def every_eleventh_protocol() -> list[str]:
     """Return the names of a sample of the shipped protocols, in which no check takes minutes."""
-    paths = sorted((ROOT / "protocols").rglob("*.model"))[4::11]
+    models = sorted((ROOT / "protocols").rglob("*.model"))
+    paths = [path for path in models if not path.stem.endswith("_proof")][4::11]
     return [each.relative_to(ROOT / "protocols").with_suffix("").as_posix() for each in paths]
 
 

@@ -8,12 +8,13 @@ from typing import Any
 
 import pytest
 
+from modelcheck.language.loading import shipped
 from tests import declared
 
 from .mechanisms import PROTOCOLS
 from .systems import SECTIONS
 
-FILES = sorted(f"{path.parent.name}/{path.stem}" for path in PROTOCOLS.rglob("*.model"))
+FILES = sorted(f"{path.parent.name}/{path.stem}" for path in shipped.protocols())
 """Every shipped protocol, by the name with which the command line finds it."""
 
 SYSTEMS = sorted({name for rows in SECTIONS.values() for _, name, _ in rows})

@@ -278,7 +278,7 @@ def _expects_to_hold(check: CheckInfo, properties: tuple[str, ...]) -> bool:
 def _opened(model: str) -> dict[str, Proof]:
     """Return the proofs of a model by name."""
     file = shipped_protocol(model)
-    return {each.name: open_proof(file.resolved, each.name) for each in file.proofs}
+    return {each.name: open_proof(file.for_proofs.resolved, each.name) for each in file.proofs}
 
 
 def _proofs(model: str, properties: tuple[str, ...]) -> list[Proof]:

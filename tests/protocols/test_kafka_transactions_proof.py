@@ -87,9 +87,10 @@ each_variant = pytest.mark.parametrize("variant", VARIANTS, ids=lambda v: f"{v.g
 def edited(edit: tuple[str, str] | None) -> File:
     if edit is None:
         return shipped_protocol(MODEL)
-    text = (PROTOCOLS / f"{MODEL}.model").read_text("utf-8")
+    path = PROTOCOLS / f"{MODEL}.model"
+    text = path.read_text("utf-8")
     assert text.count(edit[0]) == 1
-    return loader.load_source(Source("kafka_transactions.model", text.replace(*edit)))
+    return loader.load_source(Source(str(path), text.replace(*edit)))
 
 
 def induction_of(name: str, proof: Proof) -> Induction:
@@ -105,9 +106,9 @@ def induction_of(name: str, proof: Proof) -> Induction:
 
 def test_every_safety_property_is_the_goal_of_a_proof() -> None:
     file = shipped_protocol(MODEL)
-    properties = file["correct"].model.properties
+    properties = file.for_proofs["correct"].model.properties
     safety = {each.name for each in properties if isinstance(each, Invariant | StepProperty)}
-    proofs = (open_proof(file.resolved, each.name) for each in file.proofs)
+    proofs = (open_proof(file.for_proofs.resolved, each.name) for each in file.proofs)
     assert safety == {name for proof in proofs for name in proof.goal_names}
 
 
@@ -122,7 +123,7 @@ def test_without_its_safeguard_a_step_is_not_proved(variant: Variant) -> None:
     file = edited(variant.edit)
     (check,) = (each for each in file.checks if each.name == variant.check)
     without = as_overrides(Settings(rules=check.settings.rules)).settings
-    proofs = (open_proof(file.resolved, each.name, without) for each in file.proofs)
+    proofs = (open_proof(file.for_proofs.resolved, each.name, without) for each in file.proofs)
     proof = next(each for each in proofs if variant.goal in each.goal_names)
     actions = tuple(each for each in proof.model.actions if each.name == variant.action)
     name = variant.lemma or variant.goal

@@ -76,7 +76,7 @@ def test_no_broken_check_is_overlooked(name: str) -> None:
 def test_the_proof_of_a_broken_variant_is_violated(name: str, check: str) -> None:
     file = shipped_protocol(name)
     (info,) = (each for each in file.checks if each.name == check)
-    proofs = (open_proof(file.resolved, each.name) for each in file.proofs)
+    proofs = (open_proof(file.for_proofs.resolved, each.name) for each in file.proofs)
     proof = next(each for each in proofs if set(EXACTLY_ONCE) <= set(each.goal_names))
     excluded = {each.name for each in proof.model.actions if each.at_most == 0}
     if any(each.name in excluded and each.at_most != 0 for each in file[check].model.actions):

@@ -75,7 +75,7 @@ def variants(file: File, info: CheckInfo) -> Iterator[Variant]:
         if isinstance(each, ExpectProperty) and each.verdict == "fails"
     }
     for each in file.proofs:
-        proof = open_proof(file.resolved, each.name)
+        proof = open_proof(file.for_proofs.resolved, each.name)
         goals = {goal.name for argument in proof.steps for goal in argument.goals}
         switches = info.settings.excluding(proof.general).excluding_faults().excluding_properties()
         if not switches and not happens_no_more_often(file[info.name].model, proof.model):
