@@ -233,8 +233,9 @@ def _probe(
     parsed = analysis.parsed
     others = tuple(
         declaration
-        for declaration in (parsed.declarations if parsed.extends is None else parsed.for_proofs)
+        for declaration in parsed.written
         if isinstance(declaration, needed) and _identity(declaration) != _identity(typed)
+        if not isinstance(declaration, tree.ForProofs)
     )
     if parsed.extends is not None:
         file = evolve(parsed, for_proofs=(parsed.extends, typed, *others))

@@ -23,6 +23,7 @@ from modelcheck.core.model.settings import is_rule
 from modelcheck.core.model.types import Type
 from modelcheck.language.parse import tree
 from modelcheck.language.resolve.declarations.assumptions import dotted_name
+from modelcheck.language.resolve.declarations.proof_ghosts import AddedBlock
 from modelcheck.language.resolve.file import open_elaborator
 from modelcheck.language.resolve.instantiate import SETTING
 from modelcheck.language.resolve.symbols.names import (
@@ -307,7 +308,7 @@ class _Tables:
             case tree.Incident(steps=steps):
                 for step_name in steps:
                     self._named(step_name, "action", names)
-            case tree.AddedBlock(extended=name):
+            case AddedBlock(extended=name):
                 last = _words(name)[-1]
                 if self._named(last, "action", names) is None:
                     self._named(last, "effect", names)

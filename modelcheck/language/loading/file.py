@@ -43,6 +43,9 @@ class File:
     resolved: ResolvedFile
     versions: Versions | None = field(default=None, eq=False, repr=False)
     base_warning: Diagnostic | None = field(default=None, eq=False, repr=False)
+    _load_proof_file: Callable[[File], File | None] = field(
+        default=lambda _: None, eq=False, repr=False
+    )
 
     @property
     def protocol(self) -> str | None:
@@ -90,9 +93,7 @@ class File:
     @cached_property
     def for_proofs(self) -> File:
         """The proof file that this design names, or else this file. Raises SpecError."""
-        from modelcheck.language.loading.loader import load_proof_file
-
-        proof_file = load_proof_file(self)
+        proof_file = self._load_proof_file(self)
         return self if proof_file is None else proof_file
 
     @property

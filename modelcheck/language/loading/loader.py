@@ -12,6 +12,8 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from attrs import evolve
+
 from modelcheck.language.loading import import_paths, shipped
 from modelcheck.language.loading.file import File
 from modelcheck.language.loading.long_chains import rejecting_long_chains
@@ -41,7 +43,7 @@ def load(path: str | os.PathLike[str]) -> File:
 def load_file(path: Path) -> File:
     """Load the model file at exactly this path, without any lookup. Raises SpecError."""
     file = load_source(read_source(path))
-    return File(file.path, file.resolved, Versions(file.resolved.sources))
+    return evolve(file, versions=Versions(file.resolved.sources))
 
 
 @deep_recursion()
@@ -58,7 +60,7 @@ def load_parsed(source: Source, parsed: tree.File) -> File:
 
 
 @deep_recursion()
-def load_proof_file(design: File) -> File | None:
+def _load_proof_file(design: File) -> File | None:
     """Load the proof file that a design names with `proof import`, if any. Raises SpecError."""
     from modelcheck.language.resolve.proof_file import named_proof_file
 
@@ -69,7 +71,7 @@ def load_proof_file(design: File) -> File | None:
 
 @deep_recursion()
 def proof_file_path(design: File) -> Path | None:
-    """Return the absolute path of that proof file, without type-checking it. Raises SpecError."""
+    """Return the absolute path of a design's proof file, without loading it. Raises SpecError."""
     from modelcheck.language.resolve.proof_file import named_proof_file
 
     named = named_proof_file(design.syntax, import_reader(design.resolved.sources))
@@ -99,7 +101,7 @@ def load_tree(source: Source, parsed: tree.File, read: Read, uses: Uses | None =
         origins = {name.name: import_.path for import_ in imports for name in import_.names}
         origins |= {import_.path: import_.path for import_ in imports if not import_.names}
         raise import_paths.offering_local(error, source.path, origins) from None
-    return File(source.path, resolved)
+    return File(source.path, resolved, load_proof_file=_load_proof_file)
 
 
 def read_source(path: Path) -> Source:

@@ -1632,18 +1632,6 @@ class AddedUpdates(Declaration):
 
 
 @frozen
-class AddedBlock(IfStatement):
-    """The lines of an `AddedUpdates` inside what they extend. Its condition is `true`.
-
-    extended  the name after `extend`
-    states    the `state` blocks whose variables the lines may write
-    """
-
-    extended: Identifier
-    states: tuple[Span, ...] = field(eq=False, repr=False)
-
-
-@frozen
 class ExtendedCheck(Declaration):
     """The lemmas that a design's check leaves out or takes back: `extend check old_version`."""
 

@@ -14,6 +14,7 @@ from attrs import evolve
 
 from modelcheck.language.parse import tree
 from modelcheck.language.parse.rewrite import rewritten
+from modelcheck.language.resolve.declarations.proof_ghosts import AddedBlock
 from modelcheck.language.resolve.file import Parsed, Read
 from modelcheck.support.diagnostics import Diagnostic, Label, SpecError, did_you_mean, listing
 from modelcheck.support.source import NotAModelFile, Span, one_line
@@ -130,7 +131,7 @@ def add_updates(host: Declarations, added: tree.AddedUpdates, states: Sequence[S
     position, target = _target(host, added)
     name = added.name
     always = tree.BoolLiteral(True, span=name.span)
-    block = tree.AddedBlock(((always, added.body),), None, name, tuple(states), span=added.span)
+    block = AddedBlock(((always, added.body),), None, name, tuple(states), span=added.span)
     # The lines of a process's action below a jump do not run in every step.
     jumps = (number for number, line in enumerate(target.body) if _has_jump(line))
     end = next(jumps, len(target.body))

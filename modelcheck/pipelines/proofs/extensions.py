@@ -54,6 +54,7 @@ def extended(file: tree.File, all_added: Added) -> tree.File:
             case tree.ProofImport() | tree.Extends() | tree.Axiom():
                 pass
             case _:
+                assert not isinstance(declaration, tree.ForProofs), "only for a design"
                 declarations.append(declaration)
     _reject_hiding([d.name for d in file.for_proofs if isinstance(d, tree.Let)], file)
     for position, extension in extensions.items():

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from attrs import evolve
+from attrs import evolve, field
 
 from modelcheck.core.model import statements as stmt
 from modelcheck.core.model import terms as core
@@ -21,7 +21,20 @@ from modelcheck.language.parse import tree
 from modelcheck.language.resolve.expressions.fresh import is_placeholder
 from modelcheck.language.resolve.symbols.names import SymbolTable
 from modelcheck.support.diagnostics import Collector
+from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.source import Span, one_line
+
+
+@frozen
+class AddedBlock(tree.IfStatement):
+    """The lines of an `extend` block inside what they extend. Its condition is `true`.
+
+    extended  the name after `extend`
+    states    the `state` blocks whose variables the lines may write
+    """
+
+    extended: tree.Identifier
+    states: tuple[Span, ...] = field(eq=False, repr=False)
 
 
 def is_for_proofs(part: object) -> bool:
@@ -138,7 +151,7 @@ def _without_untested_lines(message: ViolationMessage) -> ViolationMessage:
 
 
 def validate_added_block(
-    body: Sequence[stmt.Statement], written: tree.AddedBlock, collector: Collector
+    body: Sequence[stmt.Statement], written: AddedBlock, collector: Collector
 ) -> None:
     """Report each line of an `extend` block that could change the runs of what it extends."""
 

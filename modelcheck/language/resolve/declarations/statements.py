@@ -28,6 +28,7 @@ from modelcheck.language.resolve.declarations.operations import (
 )
 from modelcheck.language.resolve.declarations.privacy import validate_call, validate_write
 from modelcheck.language.resolve.declarations.proof_ghosts import (
+    AddedBlock,
     is_added_block,
     is_dropped_by_checks,
     validate_added_block,
@@ -147,7 +148,7 @@ class Statements:
                 return [stmt.Bind(name.name, bound, span=span)], inner
             case tree.Update():
                 return self._update(statement, scope), scope
-            case tree.AddedBlock():
+            case AddedBlock():
                 return self._added(statement, scope), scope
             case tree.IfStatement():
                 return self._if(statement, scope), scope
@@ -162,7 +163,7 @@ class Statements:
                 body, _ = self.sequence(block, inside)
                 return self._unless_for_proofs(stmt.Repeat(made, body, span=span)), scope
             case tree.Lose():
-                written = (s for s in beside if not isinstance(s, tree.Jump | tree.AddedBlock))
+                written = (s for s in beside if not isinstance(s, tree.Jump | AddedBlock))
                 spans = [span, *(sibling.span for sibling in written)]
                 lines = Span(span.source, min(s.start for s in spans), max(s.end for s in spans))
                 losing = Losing(
@@ -412,7 +413,7 @@ class Statements:
         choice = stmt.Choice(condition.term, then, otherwise, span=statement.span)
         return self._unless_for_proofs(choice)
 
-    def _added(self, added: tree.AddedBlock, scope: Scope) -> list[stmt.Statement]:
+    def _added(self, added: AddedBlock, scope: Scope) -> list[stmt.Statement]:
         """Elaborate the lines of an `extend` block."""
         ((_, lines),) = added.branches
         self._reject_rebinding("if", lines, scope)
