@@ -106,7 +106,7 @@ def induction_of(name: str, proof: Proof) -> Induction:
 
 def test_every_safety_property_is_the_goal_of_a_proof() -> None:
     file = shipped_protocol(MODEL)
-    properties = file.for_proofs["correct"].model.properties
+    properties = file["correct"].model.properties
     safety = {each.name for each in properties if isinstance(each, Invariant | StepProperty)}
     proofs = (open_proof(file.for_proofs.resolved, each.name) for each in file.proofs)
     assert safety == {name for proof in proofs for name in proof.goal_names}

@@ -39,7 +39,7 @@ EVENTS_BEFORE_MISTAKE = {
 
 @cache
 def opened_proof(model: str, name: str) -> Proof:
-    return open_proof(modelcheck.load(model).resolved, name)
+    return open_proof(modelcheck.load(model).for_proofs.resolved, name)
 
 
 @pytest.mark.ci_cases(1)
