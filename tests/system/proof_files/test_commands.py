@@ -23,11 +23,13 @@ def proofs_run(*arguments: str) -> list[tuple[str, str, str]]:
     return [(f["path"], proof["name"], proof["verdict"]) for f in files for proof in f["proofs"]]
 
 
-@pytest.mark.parametrize("arguments", [[PROOF], [DESIGN, "AnySize"], ["."]], ids=" ".join)
+@pytest.mark.ci_cases(2)
+@pytest.mark.parametrize("arguments", [["."], [DESIGN, "AnySize"], [PROOF]], ids=" ".join)
 def test_the_proof_runs_once(arguments: list[str]) -> None:
     assert proofs_run(*arguments) == [(PROOF, "AnySize", "proved")]
 
 
+@pytest.mark.nightly
 def test_the_design_need_not_name_its_proof_file() -> None:
     unlink_proof()
     ran = run("prove", ".", "-j", "1")
@@ -35,6 +37,7 @@ def test_the_design_need_not_name_its_proof_file() -> None:
     assert "1 passed in" in ran.out and "skipped" not in ran.both
 
 
+@pytest.mark.nightly
 def test_the_api_follows_the_design_to_its_proof_file() -> None:
     results = modelcheck.prove(DESIGN, threads=1)
     assert results and not results.warnings
@@ -68,6 +71,7 @@ def test_a_check_can_leave_out_a_lemma() -> None:
     assert modelcheck.check(PROOF)
 
 
+@pytest.mark.nightly
 def test_removing_a_rule_removes_the_added_lines_with_its_name() -> None:
     edit(PROOF, "  Unique by induction using Issued\n", "")
     edit(DESIGN, "expect holds", "expect Unique holds")

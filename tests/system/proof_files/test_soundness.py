@@ -244,6 +244,7 @@ def test_what_the_proof_file_assumes_is_in_the_result() -> None:
     assert "assumed: LAST <= 3; axiom Several" in ran.out
 
 
+@pytest.mark.nightly
 def test_a_broken_design_is_not_proved() -> None:
     edit(DESIGN, "hand_over(c, next)", "hand_over(c, 1)")
     (result,) = modelcheck.prove(PROOF, threads=1)
