@@ -11,7 +11,7 @@ import z3
 
 from modelcheck.engines.solver.formulas.algebra import NUMBER, TRUTH, Expr, applied, term_of
 from modelcheck.engines.solver.options import ProofOptions, words
-from modelcheck.engines.solver.process.calls import Change, Check, Reply, Values
+from modelcheck.engines.solver.process.calls import Change, IncrementalCheck, Reply, Values
 from modelcheck.engines.solver.process.client import Ended, current_process
 from modelcheck.engines.solver.process.script import written
 from modelcheck.support.stopping import OutOfTime
@@ -105,7 +105,7 @@ class Incremental:
         self._core = [by_number[number] for number in reply.core]
         return self.status
 
-    def _request(self, assumptions: tuple[Any, ...]) -> Check:
+    def _request(self, assumptions: tuple[Any, ...]) -> IncrementalCheck:
         # Until the call has returned, `_life` is None: after an exception, all is sent again.
         if self._life is not self._process.life:
             self._process.unused.append(self._number)
@@ -122,7 +122,7 @@ class Incremental:
             if assumption.ast.value not in self._assumptions:
                 self._assumptions[assumption.ast.value] = len(self._assumptions), assumption
                 new.append(assumption)
-        return Check(
+        return IncrementalCheck(
             self._number,
             "simple" if self._is_simple else "full",
             self._z3_options,

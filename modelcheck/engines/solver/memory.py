@@ -23,7 +23,7 @@ from modelcheck.support.lazy_attrs import define
 _T = TypeVar("_T")
 
 
-class Failure(NamedTuple):
+class FailedAttempt(NamedTuple):
     """How an attempt at a query has ended, if it has not proved it.
 
     is_rewritten  whether the assertions were rewritten, so that "sat" may be spurious
@@ -50,7 +50,7 @@ class Memory:
     done: set[Hashable] = field(factory=set, init=False)
     _cores: dict[int, list[frozenset[int]]] = field(factory=dict, init=False)
     """By the last assertion of the query, which belongs to each core."""
-    _failures: dict[Hashable, Failure] = field(factory=dict, init=False)
+    _failures: dict[Hashable, FailedAttempt] = field(factory=dict, init=False)
     _formulas: dict[int, Any] = field(factory=dict, init=False)
     _latest: dict[Hashable, tuple[object, Any]] = field(factory=dict, init=False)
 
@@ -84,11 +84,13 @@ class Memory:
         """Do as `refutes` with the answers of other processes, which only a `StoredMemory` has."""
         return False
 
-    def failure(self, assertions: tuple[int, ...], attempt: str) -> Failure | None:
+    def failure(self, assertions: tuple[int, ...], attempt: str) -> FailedAttempt | None:
         """Return how an attempt at the formulas at these addresses has failed, if it has."""
         return self._failures.get((assertions, attempt))
 
-    def add_failure(self, assertions: tuple[int, ...], attempt: str, failure: Failure) -> None:
+    def add_failure(
+        self, assertions: tuple[int, ...], attempt: str, failure: FailedAttempt
+    ) -> None:
         """Record a failed attempt that no deadline has ended."""
         self._failures[assertions, attempt] = failure
 

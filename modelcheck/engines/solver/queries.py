@@ -25,7 +25,7 @@ from modelcheck.core.results.query_subject import Consequence
 from modelcheck.engines.solver.formulas.algebra import operands_of
 from modelcheck.engines.solver.formulas.finite_sets import COSTLY, PREFIX
 from modelcheck.engines.solver.incremental import Incremental
-from modelcheck.engines.solver.memory import Failure, Memory
+from modelcheck.engines.solver.memory import FailedAttempt, Memory
 from modelcheck.engines.solver.options import ProofOptions, SolverEffort, words
 from modelcheck.engines.solver.positional import PositionalNames
 from modelcheck.engines.solver.process.calls import Attempt, Reply
@@ -189,7 +189,7 @@ class _HardQuery:
         started = time.monotonic()
         reason = "no solver strategy was tried"
         too_weak: list[tuple[bool, bool]] = []
-        failures: list[Failure] = []
+        failures: list[FailedAttempt] = []
         for strategy in strategies:
             if options.deadline.is_over() or _are_enough(failures, options):
                 break
@@ -228,7 +228,7 @@ class _HardQuery:
 
     def _failure_of(
         self, strategy: Strategy, chosen: Sequence[int], options: ProofOptions
-    ) -> Failure | None:
+    ) -> FailedAttempt | None:
         """Make an attempt, unless it has failed before; None if it proves the query."""
         key = f"{options.seed} {strategy!r}"
         if (failure := self._memory.failure(self._addresses, key)) is not None:
@@ -236,13 +236,15 @@ class _HardQuery:
         reply = self._attempt(strategy, chosen, options)
         if isinstance(reply, Ended):
             has_stalled = reply is not Ended.CANCELLED
-            failure = Failure("unknown", options.why_ended(reply), has_stalled=has_stalled)
+            failure = FailedAttempt("unknown", options.why_ended(reply), has_stalled=has_stalled)
         else:
             options.on_work(reply.work)
             if reply.status == "unsat":
                 self._remember(strategy, chosen, options)
                 return None
-            failure = Failure(reply.status, words(reply.reason), reply.work, reply.is_rewritten)
+            failure = FailedAttempt(
+                reply.status, words(reply.reason), reply.work, reply.is_rewritten
+            )
         if not options.deadline.is_over():
             self._memory.add_failure(self._addresses, key, failure)
         return failure
@@ -280,7 +282,7 @@ class _HardQuery:
         return current_process().call(attempt, work, options.deadline.is_over)
 
 
-def _are_enough(failures: Sequence[Failure], options: ProofOptions) -> bool:
+def _are_enough(failures: Sequence[FailedAttempt], options: ProofOptions) -> bool:
     """Return true if no further attempt is begun after these."""
     if options.work and sum(failure.work for failure in failures) >= options.work:
         return True

@@ -11,7 +11,7 @@ from attrs import evolve
 from modelcheck.core.model.terms import Term
 from modelcheck.core.results.query_subject import Subject
 from modelcheck.engines.solver.formulas.algebra import Expr, term_of
-from modelcheck.engines.solver.process.calls import Status
+from modelcheck.engines.solver.process.calls import SatStatus
 from modelcheck.engines.solver.strategies import Strategy
 from modelcheck.support.lazy_attrs import frozen
 
@@ -81,7 +81,7 @@ class Answer:
     is_cached  whether the "unsat" is that of an earlier run, read from a folder
     """
 
-    status: Status
+    status: SatStatus
     seconds: float
     reason: str | None = None
     strategy: Strategy | None = None

@@ -14,7 +14,7 @@ Like `formulas/algebra.py`, this uses Z3's C interface, because its Python class
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterator, Sequence
 from typing import Any, NamedTuple, TypeAlias
 
 import z3
@@ -40,13 +40,16 @@ def with_roles(assertions: Sequence[Any]) -> list[Any]:
     roles = _Roles(context)
     for formula in formulas:
         roles.read(formula.ast, ())
-    for formula in formulas:
+    for formula in formulas:  # this creates the predicates
         roles.rebuilt(formula.ast, ())
     return [roles.with_ground_terms(formula) for formula in formulas]
 
 
 class _Term(NamedTuple):
-    """What is known of a term in its scope. A formula or a numeral has no place."""
+    """What is known of a term in its scope. A formula or a numeral has no place.
+
+    ground  the addresses of the constants in it, and of the arguments that have no variable
+    """
 
     place: _Place | None
     has_quantifier: bool
@@ -55,7 +58,7 @@ class _Term(NamedTuple):
 
 
 class _Roles:
-    """Call `read` for every formula, then `rebuilt`, and then `of_ground_terms`."""
+    """Call `read` for every formula, then `rebuilt`, and then `with_ground_terms`."""
 
     def __init__(self, context: z3.Context) -> None:
         self._context = context
@@ -65,7 +68,7 @@ class _Roles:
         self._terms: dict[Hashable, _Term] = {}
         self._rebuilt: dict[Hashable, Any] = {}
         self._ground: dict[int, tuple[Any, _Place]] = {}
-        self._seeded: dict[int, Any] = {}
+        self._finished: dict[int, Any] = {}
         self._predicates: dict[Hashable, Any] = {}
 
     def _role(self, place: _Place) -> _Place:
@@ -92,7 +95,9 @@ class _Roles:
                 case z3.Z3_QUANTIFIER_AST:
                     body = z3.Z3_get_quantifier_body(self._c, term)
                     inner = self.read(body, scope + self._variables(term))
-                    self._terms[key] = inner._replace(place=None, has_quantifier=True, parts=(body,))
+                    self._terms[key] = inner._replace(
+                        place=None, has_quantifier=True, parts=(body,)
+                    )
                 case z3.Z3_APP_AST:
                     self._terms[key] = self._read_application(term, scope)
                 case _:
@@ -109,10 +114,10 @@ class _Roles:
         place: _Place | None = None
         if operator == z3.Z3_OP_UNINTERPRETED:
             place = "result", function.value
-            for index, own in placed.items():
-                self._join(own, ("argument", function.value, index))
+            for index, of_part in placed.items():
+                self._join(of_part, ("argument", function.value, index))
                 if z3.Z3_is_ground(c, parts[index]):
-                    self._ground.setdefault(parts[index].value, (parts[index], own))
+                    self._ground.setdefault(parts[index].value, (parts[index], of_part))
         elif placed and (operator in _COMPARING or operator in _COMPUTING):
             place, *others = placed.values()
             for other in others:
@@ -121,13 +126,10 @@ class _Roles:
             place = None
         elif place is not None and not parts:
             self._ground.setdefault(term.value, (term, place))
-        ground = dict.fromkeys(
-            [
-                *(at for part in read for at in part.ground),
-                *(t.value for t in (*parts, term) if t.value in self._ground),
-            ]
-        )
-        return _Term(place, any(part.has_quantifier for part in read), parts, tuple(ground))
+        inside = (at for part in read for at in part.ground)
+        own = (each.value for each in (*parts, term) if each.value in self._ground)
+        ground = tuple(dict.fromkeys([*inside, *own]))
+        return _Term(place, any(part.has_quantifier for part in read), parts, ground)
 
     # --- using them ---
 
@@ -175,22 +177,25 @@ class _Roles:
         return z3.BoolRef(made, self._context)
 
     def with_ground_terms(self, formula: Any) -> Any:
-        """Return the `rebuilt` formula, in which each case gives its own terms their roles."""
-        if (address := formula.ast.value) not in self._seeded:
+        """Return the `rebuilt` formula, in which each case gives its own terms their roles.
+
+        A goal has many cases. With the terms of all at once, four variables get too many instances.
+        """
+        if (address := formula.ast.value) not in self._finished:
             if z3.is_and(formula) or z3.is_or(formula):
                 join = z3.And if z3.is_and(formula) else z3.Or
                 made = join(list(map(self.with_ground_terms, formula.children())))
             else:
                 made = z3.BoolRef(self.rebuilt(formula.ast, ()), self._context)
-                ground = self._terms[address, ()].ground
-                if seeds := [s for at in ground if (s := self._seed(at)) is not None]:
-                    made = z3.And(made, *seeds)
-            self._seeded[address] = made
-        return self._seeded[address]
+                if has_roles := list(self._have_roles(self._terms[address, ()].ground)):
+                    made = z3.And(made, *has_roles)
+            self._finished[address] = made
+        return self._finished[address]
 
-    def _seed(self, address: int) -> Any:
-        term, place = self._ground[address]
-        key = self._role(place), z3.Z3_get_sort(self._c, term).value
-        if key in self._predicates:
-            return self._predicates[key](z3.ExprRef(term, self._context))
-        return None
+    def _have_roles(self, addresses: Sequence[int]) -> Iterator[Any]:
+        """Yield for each ground term that it has its role, if some variable has that too."""
+        for address in addresses:
+            term, place = self._ground[address]
+            key = self._role(place), z3.Z3_get_sort(self._c, term).value
+            if key in self._predicates:
+                yield self._predicates[key](z3.ExprRef(term, self._context))

@@ -18,7 +18,7 @@ from typing import Any
 import z3
 from attrs import field
 
-from modelcheck.engines.solver.memory import Failure, Memory
+from modelcheck.engines.solver.memory import FailedAttempt, Memory
 from modelcheck.engines.solver.process.script import written
 from modelcheck.support import cache
 from modelcheck.support.lazy_attrs import define
@@ -59,14 +59,16 @@ class StoredMemory(Memory):
         cores = [[self._digests[address] for address in core], *self._load("cores", core[-1:], [])]
         self._store("cores", core[-1:], cores[:_MOST_CORES])
 
-    def failure(self, assertions: tuple[int, ...], attempt: str) -> Failure | None:
+    def failure(self, assertions: tuple[int, ...], attempt: str) -> FailedAttempt | None:
         """Return how an attempt at these formulas has failed, in this run or an earlier one."""
         if (known := Memory.failure(self, assertions, attempt)) is not None:
             return known
         stored = self._load("failures", assertions, {}).get(attempt)
-        return None if stored is None else Failure(*stored)
+        return None if stored is None else FailedAttempt(*stored)
 
-    def add_failure(self, assertions: tuple[int, ...], attempt: str, failure: Failure) -> None:
+    def add_failure(
+        self, assertions: tuple[int, ...], attempt: str, failure: FailedAttempt
+    ) -> None:
         """Record how an attempt has failed; for later runs only if no clock has decided that."""
         Memory.add_failure(self, assertions, attempt, failure)
         if not failure.has_stalled:

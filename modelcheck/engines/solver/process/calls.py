@@ -7,7 +7,7 @@ from typing import Any, Literal, NamedTuple, TypeAlias
 
 from modelcheck.engines.solver.process.script import Script
 
-Status: TypeAlias = Literal["unsat", "sat", "unknown"]
+SatStatus: TypeAlias = Literal["unsat", "sat", "unknown"]
 
 Preprocessing: TypeAlias = Literal["full", "light", "simple", "none"]
 """The tactics that Z3 applies before its search. One of the "full" set, `ctx-simplify`, can use up
@@ -39,7 +39,7 @@ Change: TypeAlias = Script | Literal["push", "pop"]
 """Formulas to assert, or the start or end of a scope."""
 
 
-class Check(NamedTuple):
+class IncrementalCheck(NamedTuple):
     """Change the incremental solver that has this number, or a new one, and check it.
 
     new_assumptions  these get the next numbers
@@ -57,12 +57,12 @@ class Check(NamedTuple):
 
 
 class Values(NamedTuple):
-    """Read the model that the last `Check` of an incremental solver has found."""
+    """Read the model that the last `IncrementalCheck` of an incremental solver has found."""
 
     solver: int
 
 
-Request: TypeAlias = Attempt | Check | Values
+Request: TypeAlias = Attempt | IncrementalCheck | Values
 
 
 class Reply(NamedTuple):
@@ -76,7 +76,7 @@ class Reply(NamedTuple):
     is_rewritten  whether the `Rewriting` has applied
     """
 
-    status: Status = "unknown"
+    status: SatStatus = "unknown"
     reason: str = ""
     work: int = 0
     core: Sequence[int] = ()

@@ -22,13 +22,13 @@ from modelcheck.engines.solver.order import ordered
 from modelcheck.engines.solver.positions import at_positions
 from modelcheck.engines.solver.process.calls import (
     Attempt,
-    Check,
     Heartbeat,
+    IncrementalCheck,
     Preprocessing,
     Reply,
     Request,
     Rewriting,
-    Status,
+    SatStatus,
     Values,
 )
 from modelcheck.engines.solver.process.script import Script, read
@@ -44,7 +44,7 @@ _TERM_WORK = 150
 """The terms that `at_positions` may visit, and the work of Z3 that takes as long as one visit.
 A hard query of `streams/kafka_transactions` needs 9,000."""
 
-_STATUSES: dict[int, Status] = {z3.Z3_L_FALSE: "unsat", z3.Z3_L_TRUE: "sat"}
+_STATUSES: dict[int, SatStatus] = {z3.Z3_L_FALSE: "unsat", z3.Z3_L_TRUE: "sat"}
 
 
 @deep_recursion()
@@ -101,7 +101,7 @@ def _reply(request: Request, solvers: dict[int, _Solver]) -> Reply:
     match request:
         case Attempt():
             return _attempt(request)
-        case Check():
+        case IncrementalCheck():
             if request.solver not in solvers:
                 solvers[request.solver] = _Solver(request.preprocessing, request.options)
             return _check(solvers[request.solver], request)
@@ -177,7 +177,7 @@ def _new_solver(preprocessing: Preprocessing, context: z3.Context) -> Any:
             assert_never(preprocessing)
 
 
-def _check(solver: _Solver, check: Check) -> Reply:
+def _check(solver: _Solver, check: IncrementalCheck) -> Reply:
     for change in check.changes:
         if change == "push":
             solver.z3.push()

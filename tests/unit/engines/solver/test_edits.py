@@ -82,7 +82,11 @@ def test_a_failed_attempt_is_not_repeated(monkeypatch):
     calls = recorded_calls(monkeypatch)
     reasons = {answer(*pigeons(30).assertions).reason for _ in range(2)}
     assert len(reasons) == 1
-    assert [type(request).__name__ for request, _ in calls] == ["Check", "Attempt", "Check"]
+    assert [type(request).__name__ for request, _ in calls] == [
+        "IncrementalCheck",
+        "Attempt",
+        "IncrementalCheck",
+    ]
 
 
 @pytest.mark.slow
