@@ -16,6 +16,7 @@ from modelcheck.language.loading import loader
 VIOLATED_IN = {
     "proof_behind_range": {"SEATS": "1"},
     "proof_breaks_check": None,
+    "proof_equal_messages_with_a_set": None,
     "proof_error_blocks_step": {"Node": "2"},
     "proof_fifo_has_no_proof": None,
     "proof_history_with_int_keys": None,
@@ -30,6 +31,8 @@ VIOLATED_IN = {
     "proof_rank_raised_above_small_sizes": {"MAX": "31"},
     "proof_reads_a_polled_record": None,
     "proof_reads_shifted_positions": None,
+    "proof_record_equals_itself": None,
+    "proof_sent_message_with_a_map": None,
     "proof_set_of_records_with_sets": None,
     "proof_watch_has_no_proof": None,
     "proof_watch_with_informers": None,

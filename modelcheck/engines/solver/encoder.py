@@ -9,6 +9,7 @@ those of the pieces that it uses.
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
+from contextlib import nullcontext
 from typing import Any, TypeVar
 
 import z3
@@ -21,15 +22,22 @@ from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.terms import Term
 from modelcheck.core.model.types import Range
 from modelcheck.core.results.query_subject import Subject
-from modelcheck.engines.solver.formulas.algebra import Expr, operands_of
+from modelcheck.engines.solver.formulas.algebra import Expr, both, operands_of
 from modelcheck.engines.solver.formulas.finite_sets import FiniteSets, facts_of
+from modelcheck.engines.solver.formulas.handles import defining_handles
 from modelcheck.engines.solver.formulas.listing import listing_for
 from modelcheck.engines.solver.formulas.names import name_scope
 from modelcheck.engines.solver.formulas.path_condition import INFERRED_BOUND
 from modelcheck.engines.solver.formulas.ranges import ranges_in
 from modelcheck.engines.solver.formulas.space import Space
 from modelcheck.engines.solver.formulas.symbols import Sym
-from modelcheck.engines.solver.formulas.system import System, Transition, is_open, runtime_error
+from modelcheck.engines.solver.formulas.system import (
+    System,
+    Transition,
+    equals,
+    is_open,
+    runtime_error,
+)
 from modelcheck.engines.solver.instances import allowed_state
 from modelcheck.engines.solver.memory import Memory
 from modelcheck.engines.solver.query import Hypothesis, Query, build_query
@@ -110,7 +118,8 @@ class Encoding:
             space = Space(self._is_open, inferred_apart=True, probed=self.proof.model.probed)
             space.listing = self._listing
             space.ranges = self._ranges or {}
-            with name_scope(label):
+            # The formulas of a finite instance must be exact, and facts are not.
+            with name_scope(label), nullcontext() if self.strict else defining_handles(space.sets):
                 value = build(System(self.proof.model, self.strict, space))
             # Later pieces use the bounds of the state's numbers to enumerate shorter intervals.
             if isinstance(value, SymbolicState) and self._ranges is not None:
@@ -252,6 +261,14 @@ class Encoder:
             ]
 
         return self._piece(label, code, build)
+
+    def leads_to(self, step: SymbolicStep, state: SymbolicState) -> Expr:
+        """Build the formula that a step is taken, and that an arbitrary state is its result."""
+        return self._piece(
+            f"{step.after.name} is {state.name}",
+            step.after.origin,
+            lambda _: both(step.transition.taken, equals(step.after.values, state.values)),
+        )
 
     def may_change(self, step: SymbolicStep, conjunct: Term) -> bool:
         """Return false if the step writes no variable that the conjunct of an invariant reads.

@@ -19,6 +19,7 @@ from modelcheck.core.results.query_subject import BaseCase, InitialValue
 from modelcheck.engines.solver import initial_values
 from modelcheck.engines.solver.counterexample import solvers_sizes
 from modelcheck.engines.solver.formulas.algebra import equal
+from modelcheck.engines.solver.formulas.handles import defining_handles
 from modelcheck.engines.solver.formulas.scalars import value_of
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.formulas.system import System
@@ -113,7 +114,8 @@ def refutes_initial_state(proof: Proof, sizes: Mapping[str, int], options: Proof
     system = System(proof.model, strict=False)
     state = system.state("s")
     try:
-        assertions = [*allowed_state(system, proof, state), system.initial(state)[0]]
+        with defining_handles(system.space.sets):
+            assertions = [*allowed_state(system, proof, state), system.initial(state)[0]]
     except Unsupported:
         return False
     assertions += [equal(value_of(parameter), sizes[parameter.name]) for parameter in proof.numbers]

@@ -48,7 +48,7 @@ from modelcheck.engines.solver.formulas.algebra import (
     some,
 )
 from modelcheck.engines.solver.formulas.symbols import Sym
-from modelcheck.engines.solver.formulas.system import Transition, equals, runtime_error
+from modelcheck.engines.solver.formulas.system import Transition, runtime_error
 from modelcheck.engines.solver.memory import Memory
 from modelcheck.engines.solver.query import Query
 from modelcheck.support.lazy_attrs import define, frozen
@@ -189,8 +189,7 @@ class Induction:
             state = run.add_state()
             if number > 0:
                 possible = _steps(run, self.proof.model.actions, run.states[-2])
-                transitions = (step.transition for step in possible)
-                run.add([some(both(t.taken, equals(t.after, state.values)) for t in transitions)])
+                run.add([some(run.leads_to(step, state) for step in possible)])
             run.assume(_parts(assumed))
         return run
 

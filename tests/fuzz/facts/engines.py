@@ -9,7 +9,8 @@ import z3
 
 from modelcheck.core.model.model import Model
 from modelcheck.core.model.terms import Not, Term
-from modelcheck.engines.solver.formulas.algebra import negated, term_of
+from modelcheck.engines.solver.formulas.algebra import Expr, negated, term_of
+from modelcheck.engines.solver.formulas.handles import defining_handles
 from modelcheck.engines.solver.formulas.system import System, runtime_error
 from modelcheck.language.resolve.proof import open_proof
 from modelcheck.support.callbacks import never
@@ -81,9 +82,15 @@ def assert_formulas_allow(fact: Draft) -> None:
 
 def _real_run(model: Model, axioms: Sequence[Term], fact: Draft) -> list[z3.BoolRef]:
     system = System(model, strict=fact.error is not None)
+    with defining_handles(system.space.sets):
+        run = _formulas_of_run(system, axioms, fact)
+    return [term_of(each) for each in (*run, *system.space.facts())]
+
+
+def _formulas_of_run(system: System, axioms: Sequence[Term], fact: Draft) -> list[Expr]:
     state = system.state("s")
     run = [system.typed(state), system.initial(state)[0], system.holds(axioms, state)]
-    (claim,) = model.property(fact.goal).parts
+    (claim,) = system.model.property(fact.goal).parts
     steps = list(system.steps(state))
     if fact.error:
         cases = [[runtime_error(step.errors)] for step in steps]
@@ -97,8 +104,7 @@ def _real_run(model: Model, axioms: Sequence[Term], fact: Draft) -> list[z3.Bool
             ]
             for taken, end in ends
         ]
-    run.append(z3.Or([z3.And(*map(term_of, each)) for each in cases]))
-    return [term_of(each) for each in (*run, *system.space.facts())]
+    return [*run, z3.Or([z3.And(*map(term_of, each)) for each in cases])]
 
 
 @contextmanager

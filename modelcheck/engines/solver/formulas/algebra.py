@@ -170,6 +170,27 @@ def equal(left: Expr, right: Expr) -> Any:
     return True if _is_same(left, right) else _truth(z3.Z3_mk_eq, left, right)
 
 
+def equal_with_trigger(left: Any, right: Any) -> Any:
+    """Build the equation of two Z3 terms, in a form that a fact can have a pattern for.
+
+    An equation is no pattern. That fact must also say that `trigger_of_equation` is the equation.
+    """
+    return either(equal(left, right), trigger_of_equation(left, right))
+
+
+def trigger_of_equation(left: Any, right: Any) -> Any:
+    """Apply a predicate that stands for the equation of two Z3 terms."""
+    return applied(f"same {left.sort().name()}", TRUTH, [left, right])
+
+
+def sides_of(truth: Any) -> list[Any]:
+    """Return the two sides of an equation, which may have a trigger; [] for any other formula."""
+    if _kind(truth.ast) == z3.Z3_OP_OR and truth.num_args() == 2:
+        sides = truth.arg(0).children() if z3.is_eq(truth.arg(0)) else []
+        return sides if sides and truth.arg(1).eq(trigger_of_equation(*sides)) else []
+    return truth.children() if z3.is_eq(truth) else []
+
+
 def choose(condition: Expr, then: Expr, otherwise: Expr) -> Any:
     """Build the if-then-else term over two scalars of the same sort, folding constants."""
     if isinstance(condition, bool):

@@ -56,6 +56,7 @@ from modelcheck.engines.solver.formulas.algebra import (
     negated,
     occurs,
     operands_of,
+    sides_of,
     some,
     total,
 )
@@ -643,9 +644,9 @@ def existing(variables: Sequence[Any], body: Any) -> Any:
     conjuncts = operands_of(body, z3.Z3_OP_AND)
     for variable in variables:
         for conjunct in conjuncts:
-            if not z3.is_eq(conjunct):
+            if not (sides := sides_of(conjunct)):
                 continue
-            left, right = conjunct.children()
+            left, right = sides
             if right.eq(variable):
                 left, right = right, left
             if left.eq(variable) and not any(occurs(v, right) for v in open_):

@@ -300,6 +300,27 @@ class FiniteSets:
             self.facts["next", schema.name] = [z3.substitute(implied(inside, best), nexts)]
         return chosen(schema.arguments)
 
+    def solution(self, variable: Any, holds: Expr) -> Any:
+        """Build a term for a value of the variable that satisfies `holds`.
+
+        There must be such a value for all values of the formula's other inputs.
+        """
+        schema = self._schema([variable], holds)
+        name = f"solution of {schema.name}"
+        general = applied(name, variable.sort(), schema.places)
+        fact = z3.substitute(schema.formulas[0], (schema.elements[0], general))
+        self.facts[name] = [always(schema.places, fact, general)]
+        return applied(name, variable.sort(), schema.arguments)
+
+    def add_fact(self, variables: Sequence[Any], fact: Expr, *triggers: Any) -> None:
+        """Add a fact about all values of fresh variables, which are its only fresh constants.
+
+        They are renamed, so that a query has the fact once however many of its parts add it.
+        """
+        schema = self._schema(variables, fact, *triggers)
+        assert not schema.places
+        self.facts[schema.name] = [always(schema.elements, *schema.formulas)]
+
     def _used(self, schema: _Schema, members: Any, bound: Sequence[Any]) -> Any:
         """Record where the term of a set, or of weights, occurs under quantifiers; return it."""
         free: dict[int, Any] = {}

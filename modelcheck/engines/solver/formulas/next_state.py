@@ -57,6 +57,8 @@ from modelcheck.engines.solver.formulas.names import fresh
 from modelcheck.engines.solver.formulas.renaming import Renaming, renamed, renamed_expr
 from modelcheck.engines.solver.formulas.space import Space
 from modelcheck.engines.solver.formulas.symbols import (
+    Changed,
+    Collection,
     Counts,
     Entries,
     Indexed,
@@ -309,6 +311,35 @@ def _into(
     space: Space,
 ) -> Sym:
     """Return `old` with the write applied at the end of `path`, under the condition `hit`."""
+    new = _along(old, type_, path, write, renaming, hit, space)
+    # An assignment to the collection itself is a `merge`. Any other write makes a new object.
+    is_update = bool(path) or write.operator != ":="
+    if isinstance(new, Collection) and is_update and not _remaining(write, renaming):
+        assert isinstance(old, Collection)
+        new.origin = Changed(_happens(write, renaming, hit), old)
+    return new
+
+
+def _remaining(write: Write, renaming: Renaming) -> list[Any]:
+    """List the variables of a write's loops that no key has replaced."""
+    return [v for v in write.variables if not any(v.eq(replaced) for replaced, _ in renaming)]
+
+
+def _happens(write: Write, renaming: Renaming, hit: Expr) -> Any:
+    """Build the formula that a write is executed, and that its keys match."""
+    return both(renamed_expr(hit, renaming), renamed_expr(write.condition, renaming))
+
+
+def _along(
+    old: Sym,
+    type_: Type,
+    path: Sequence[Into],
+    write: Write,
+    renaming: Renaming,
+    hit: Expr,
+    space: Space,
+) -> Sym:
+    """Do as `_into`, without setting the `origin` of the result."""
     if not path:
         here = old if write.operator != "+=" else _widened(old, type_)
         return _leaf(here, write, renaming, hit, space)
@@ -371,8 +402,7 @@ def _at_key(
     """
     assert isinstance(old, Entries)
     key = renamed(key, renaming)
-    substituted = [variable for variable, _ in renaming]
-    remaining = [v for v in write.variables if not any(v.eq(d) for d in substituted)]
+    remaining = _remaining(write, renaming)
     key_variable = next((v for v in remaining if not isinstance(key, Tagged) and _is(key, v)), None)
 
     def at(k: Sym, before: Sym) -> Sym:
@@ -401,11 +431,9 @@ def _is(sym: Sym, variable: Any) -> bool:
 
 def _leaf(old: Sym, write: Write, renaming: Renaming, hit: Expr, space: Space) -> Sym:
     """The value at the end of the path after the write."""
-    condition = both(renamed_expr(hit, renaming), renamed_expr(write.condition, renaming))
+    condition = _happens(write, renaming, hit)
     value = renamed(write.value, renaming)
-    substituted = [variable for variable, _ in renaming]
-    remaining = [v for v in write.variables if not any(v.eq(d) for d in substituted)]
-    if remaining:
+    if remaining := _remaining(write, renaming):
         if write.operator != ":=" and isinstance(old, Members):
             return _set_of_many(old, write.operator, condition, value, remaining)
         sets = space.open_sets(write.place.variable.type, "a `for` loop")

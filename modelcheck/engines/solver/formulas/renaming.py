@@ -8,7 +8,9 @@ import z3
 
 from modelcheck.engines.solver.formulas.algebra import Expr, term_of
 from modelcheck.engines.solver.formulas.symbols import (
+    Collection,
     Entries,
+    Handle,
     Indexed,
     Members,
     Slots,
@@ -32,6 +34,14 @@ def renamed(sym: Sym, renaming: Renaming) -> Sym:
     """Substitute Z3 variables throughout a symbolic value."""
     if not renaming:
         return sym
+    result = _with_renamed_parts(sym, renaming)
+    if isinstance(sym, Collection) and isinstance(sym.origin, Handle):
+        assert isinstance(result, Collection)
+        result.origin = Handle(sym.origin.type, renamed_expr(sym.origin.term, renaming))
+    return result
+
+
+def _with_renamed_parts(sym: Sym, renaming: Renaming) -> Sym:
     match sym:
         case Tagged(tag, variants):
             return Tagged(

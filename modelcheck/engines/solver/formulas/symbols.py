@@ -22,14 +22,18 @@ each with a value and a condition that it is used.
 
 In a proof for any size a collection inside such an element is one scalar too, its *handle*: a
 member of a sort that stands for all values of its type. What is in it is a function of the handle.
+`handles.py` gives one to a collection that an expression computes.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextvars import ContextVar
 from functools import cached_property, singledispatch
 from itertools import product
-from typing import Any, ClassVar, NamedTuple, TypeAlias, assert_never
+from typing import Any, ClassVar, NamedTuple, Protocol, TypeAlias, assert_never
+
+from attrs import field
 
 from modelcheck.core.analysis.members import types_in
 from modelcheck.core.model.subtypes import join
@@ -94,8 +98,46 @@ class Tagged:
         return equal(self.tag, number)
 
 
+class Lifted(NamedTuple):
+    """The origin of a collection that is a concrete value."""
+
+    value: Value
+
+
+class Handle(NamedTuple):
+    """The origin of a collection that is the contents of a handle: its type, and the handle."""
+
+    type: Type
+    term: Any
+
+
+class Merged(NamedTuple):
+    """The origin of a collection that is `then` if the condition holds, and else `otherwise`."""
+
+    condition: Expr
+    then: Collection
+    otherwise: Collection
+
+
+class Changed(NamedTuple):
+    """The origin of a collection that equals `before`, unless the condition holds."""
+
+    condition: Expr
+    before: Collection
+
+
 @define(eq=False)
-class Unordered:
+class _WithOrigin:
+    """What all symbolic collections have in common.
+
+    origin  how it was made, if that tells something about its value or its handle
+    """
+
+    origin: Lifted | Handle | Merged | Changed | None = field(default=None, kw_only=True)
+
+
+@define(eq=False)
+class Unordered(_WithOrigin):
     """A symbolic set or bag, represented by a function from a value to its *weight* in it.
 
     items  (condition, value) of each possible element or occurrence, if it is given by such a list
@@ -147,7 +189,7 @@ class Counts(Unordered):
 
 
 @define(eq=False)
-class Entries:
+class Entries(_WithOrigin):
     """A symbolic map, or a variable of an `each` group, as a function from key to value."""
 
     key: Type
@@ -163,7 +205,7 @@ class Entries:
 
 
 @define(eq=False)
-class Slots:
+class Slots(_WithOrigin):
     """A symbolic sequence of bounded capacity: a length and slots. Unused slots are arbitrary."""
 
     element: Type
@@ -172,7 +214,7 @@ class Slots:
 
 
 @define(eq=False)
-class Indexed:
+class Indexed(_WithOrigin):
     """A symbolic sequence of any capacity: a length, and a function from position to element.
 
     Positions count from 1. Outside the sequence the function is arbitrary.
@@ -185,6 +227,23 @@ class Indexed:
 
 Collection: TypeAlias = Unordered | Entries | Slots | Indexed
 Sym: TypeAlias = "Expr | Tagged | Collection"
+
+
+class HandleSource(Protocol):
+    """Gives handles to computed collections, and collects the facts about them."""
+
+    def handle_of(self, type_: Type, value: Collection) -> tuple[Expr, Any]:
+        """Return the formula that a collection fits the type, and its handle if it does."""
+
+    def is_handle_of(self, type_: Type, handle: Any, value: Collection) -> Expr:
+        """Build the formula that a handle of this type stands for the collection."""
+
+    def note_lookup(self, weight: Any, start: int) -> None:
+        """Take note of the term for the weight of an element in a set or bag of the state."""
+
+
+HANDLE_SOURCE: ContextVar[HandleSource | None] = ContextVar("handle source", default=None)
+"""That of the enclosing block of `handles.defining_handles`; None outside such a block."""
 
 
 def is_small(type_: Type) -> bool:
@@ -205,7 +264,7 @@ def field_types(type_: Type, variant: int) -> list[Type]:
         # Variant 0 is `none`, without a field, and variant 1 has the item.
         return [type_.item] * variant
     assert isinstance(type_, Union)
-    return [field.type for field in type_.variants[variant].fields]
+    return [part.type for part in type_.variants[variant].fields]
 
 
 # --- constants ---------------------------------------------------------------------
@@ -223,6 +282,18 @@ def lift(type_: Type, value: Any) -> Sym:
             return tagged(value[0], len(variants), tuple(fields))
         case Option(item):
             return present(lift(item, value[0])) if value else ABSENT
+        case Set() | Bag() | Seq() | Map():
+            collection = _lift_collection(type_, value)
+            collection.origin = Lifted(value)
+            return collection
+        case Nothing():
+            raise ValueError("there is no value of the type without values")
+        case _:
+            assert_never(type_)
+
+
+def _lift_collection(type_: Set | Bag | Seq | Map, value: Any) -> Collection:
+    match type_:
         case Set(element):
             return members_of(element, [(True, lift(element, member)) for member in value])
         case Bag(element):
@@ -232,8 +303,6 @@ def lift(type_: Type, value: Any) -> Sym:
         case Map(key, item):
             pairs = zip(values_of(key), value, strict=True)
             return entries_of(key, {k: lift(item, v) for k, v in pairs})
-        case Nothing():
-            raise ValueError("there is no value of the type without values")
         case _:
             assert_never(type_)
 
@@ -372,12 +441,14 @@ def entries_of(key: Type, table: Mapping[Value, Sym]) -> Entries:
 
 
 def _constant(type_: Type, sym: Sym) -> Any:
-    """Return the concrete value of a symbolic one; None if it is open or contains a collection.
+    """Return the concrete value of a symbolic one; None if it is not plain to see.
 
     A table is then looked up instead of compared row by row, which matters under quantifiers.
     """
     if isinstance(sym, int):
         return sym
+    if isinstance(sym, Collection) and isinstance(sym.origin, Lifted):
+        return sym.origin.value
     if not isinstance(sym, Tagged) or not isinstance(sym.tag, int):
         return None
     variant = int(sym.tag)
@@ -420,6 +491,11 @@ def same(left: Sym, right: Sym) -> Expr:
     which need not fit its type. Comparing those would make the equation that defines an initial
     or a next state unsatisfiable, and every goal would follow.
     """
+    if isinstance(left, Collection) and (source := HANDLE_SOURCE.get()) is not None:
+        assert isinstance(right, Collection)
+        for one, other in ((left, right), (right, left)):
+            if isinstance(one.origin, Handle):
+                return source.is_handle_of(one.origin.type, one.origin.term, other)
     match left, right:
         case Tagged(), Tagged():
             if _lacks_variant_of(left, right) or _lacks_variant_of(right, left):
@@ -537,6 +613,16 @@ def merge(condition: Expr, then: Sym, otherwise: Sym) -> Sym:
                 for a, b in zip(then.variants, otherwise.variants, strict=True)
             )
             return Tagged(choose(condition, then.tag, otherwise.tag), variants)
+        case _ if isinstance(then, Collection) and isinstance(otherwise, Collection):
+            merged = _merge_collections(condition, then, otherwise)
+            merged.origin = Merged(condition, then, otherwise)
+            return merged
+        case _:
+            return choose(condition, scalar(then), scalar(otherwise))
+
+
+def _merge_collections(condition: Expr, then: Collection, otherwise: Collection) -> Collection:
+    match then, otherwise:
         case Unordered(), Unordered():
             return _merge_weights(condition, then, otherwise)
         case Entries(), Entries():
@@ -554,7 +640,7 @@ def merge(condition: Expr, then: Sym, otherwise: Sym) -> Sym:
                 _merge_slots(condition, then.slots, otherwise.slots),
             )
         case Slots(), Indexed():
-            return merge(negated(condition), otherwise, then)
+            return _merge_collections(negated(condition), otherwise, then)
         case Indexed(), Slots() | Indexed():
             one = then
             other = otherwise
@@ -564,7 +650,7 @@ def merge(condition: Expr, then: Sym, otherwise: Sym) -> Sym:
                 lambda i: merge(condition, here := one.at(i), element_or(other, i, here)),
             )
         case _:
-            return choose(condition, scalar(then), scalar(otherwise))
+            raise TypeError("collections of different kinds")
 
 
 def _merge_weights(condition: Expr, then: Unordered, otherwise: Unordered) -> Unordered:

@@ -14,12 +14,11 @@ from collections.abc import Callable, Iterable, Iterator
 from hashlib import sha256
 from itertools import product
 from typing import Any, assert_never
-from weakref import WeakKeyDictionary
 
 import z3
 
 from modelcheck.core.analysis.members import types_in
-from modelcheck.core.model.subtypes import has_capacity
+from modelcheck.core.model.subtypes import covers, has_capacity
 from modelcheck.core.model.types import (
     Bag,
     Bool,
@@ -47,6 +46,7 @@ from modelcheck.engines.solver.formulas.algebra import (
     both,
     choose,
     counted,
+    either,
     equal,
     every,
     exists,
@@ -55,15 +55,23 @@ from modelcheck.engines.solver.formulas.algebra import (
     less,
     negated,
     some,
+    term_of,
     total,
 )
 from modelcheck.engines.solver.formulas.listing import Listing
 from modelcheck.engines.solver.formulas.names import fresh, fresh_name
-from modelcheck.engines.solver.formulas.scalars import in_bounds, solver_sort, within_capacity
+from modelcheck.engines.solver.formulas.scalars import (
+    in_bounds,
+    solver_sort,
+    value_of,
+    within_capacity,
+)
 from modelcheck.engines.solver.formulas.symbols import (
+    HANDLE_SOURCE,
     Collection,
     Counts,
     Entries,
+    Handle,
     Indexed,
     Members,
     Slots,
@@ -86,6 +94,7 @@ from modelcheck.engines.solver.formulas.symbols import (
     same,
     shapes,
     universe,
+    wider,
     with_handle,
 )
 
@@ -203,20 +212,40 @@ def _with_empty_sequences(type_: Any) -> Any:
             return type_
 
 
-_HANDLES: WeakKeyDictionary[Collection, tuple[Type, Any]] = WeakKeyDictionary()
-
-
 @with_handle.register(Set)
 @with_handle.register(Bag)
 @with_handle.register(Seq)
 @with_handle.register(Map)
 def _with_handle(type_: Set | Bag | Seq | Map, name: str) -> tuple[Any, Sym, Expr]:
-    label = f"{type(type_).__name__.lower()} {sha256(repr(type_).encode()).hexdigest()[:12]}"
-    handle = fresh(z3.DeclareSort(label), name)
-    value = unknown(type_, f"of {label}", (handle,))
-    assert isinstance(value, Collection)
-    _HANDLES[value] = type_, handle
+    handle = fresh(handle_sort(type_), name)
+    value = contents(type_, handle)
+    value.origin = Handle(type_, handle)
     return handle, value, typed(type_, value)
+
+
+def handle_sort(type_: Type) -> Any:
+    """Return the Z3 sort of the handles for a type of collections."""
+    # The text of a type has only the name of a `let` in a bound, which two modules may share.
+    ends = (end for t in types_in(type_) if isinstance(t, Int) for end in (t.low, t.high))
+    text = repr([type_, *(term_of(value_of(end)).sexpr() for end in ends if end is not None)])
+    kind = type(type_).__name__.lower()
+    return z3.DeclareSort(f"{kind} {sha256(text.encode()).hexdigest()[:12]}")
+
+
+def contents(type_: Type, handle: Any) -> Collection:
+    """Return the collection that a handle stands for, without an `origin`."""
+    value = unknown(type_, f"of {handle.sort().name()}", (handle,))
+    assert isinstance(value, Collection)
+    return value
+
+
+def own_handle(type_: Type, value: Collection) -> Any:
+    """Return the handle of this type whose contents the collection is; None if it was computed."""
+    origin = value.origin
+    if isinstance(origin, Handle) and origin.type == type_:
+        # Equal types have different sorts if their records have different names.
+        return origin.term if origin.term.sort() == handle_sort(type_) else None
+    return None
 
 
 def of_any_shape(type_: Type, name: str) -> Sym:
@@ -272,13 +301,16 @@ def _predicate(
         except Unsupported:
             if sort is not TRUTH:
                 raise
-            # A collection that was computed has no handle: look for an element equal to it.
+            # Without a `HandleSource`, a computed collection has no handle: look for an equal one.
             options = shapes(element, "x")
             return some(
                 exists(s.variables, both(ask(s.value), same(s.value, value))) for s in options
             )
         for condition, suffix, scalars in parts:
-            result = choose(condition, applied(name + suffix, sort, (*at, *scalars)), result)
+            weight = applied(name + suffix, sort, (*at, *scalars))
+            if (source := HANDLE_SOURCE.get()) is not None:
+                source.note_lookup(weight, len(at))
+            result = choose(condition, weight, result)
         return result
 
     return ask
@@ -287,10 +319,13 @@ def _predicate(
 def _taken_apart(type_: Type, sym: Sym) -> list[tuple[Expr, str, tuple[Any, ...]]]:
     """List each shape that a value may have, as its condition, a name for it, and its scalars."""
     if isinstance(sym, Collection):
-        of, handle = _HANDLES.get(sym, (None, None))
-        if of != type_:
+        if (handle := own_handle(type_, sym)) is not None:
+            return [(True, "", (handle,))]
+        # The elements of an empty literal have no type.
+        if (source := HANDLE_SOURCE.get()) is None or not isinstance(type_, Set | Bag | Seq | Map):
             raise Unsupported("an unbounded collection inside an element of a bag")
-        return [(True, "", (handle,))]
+        fits, handle = source.handle_of(type_, sym)
+        return [(fits, "", (handle,))]
     if not isinstance(sym, Tagged):
         return [(True, "", (sym,))]
     result: list[tuple[Expr, str, tuple[Any, ...]]] = []
@@ -322,6 +357,9 @@ def typed(type_: Type, sym: Sym) -> Expr:
             return every(
                 implied(is_present, typed(type_.element, value)) for is_present, value in items
             )
+        case Set(element) | Bag(element) if _may_have_others(element, sym):
+            assert isinstance(sym, Unordered)
+            return _typed_with_others(type_, sym)
         case Bool() | Range() | Int() | Sort():
             return in_bounds(type_, sym)
         case Union() | Option():
@@ -363,6 +401,22 @@ def typed(type_: Type, sym: Sym) -> Expr:
             return True
         case _:
             assert_never(type_)
+
+
+def _may_have_others(element: Type, sym: Sym) -> bool:
+    """Return true if a computed set or bag may have values outside its table, or their `shapes`."""
+    assert isinstance(sym, Unordered)
+    return not covers(element, sym.element) and not (is_small(element) and is_small(sym.element))
+
+
+def _typed_with_others(type_: Set | Bag, sym: Unordered) -> Expr:
+    """Do as `typed` for a set or bag whose own type of elements has further values."""
+    no_others = for_every(
+        wider(type_.element, sym.element),
+        "x",
+        lambda x: either(equal(sym.weight(x.value), sym.nothing), typed(type_.element, x.value)),
+    )
+    return every([no_others, typed(type_, type(sym)(type_.element, sym.weight))])
 
 
 def has_unseen_capacity(type_: Type) -> bool:

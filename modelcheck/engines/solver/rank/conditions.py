@@ -51,6 +51,7 @@ from modelcheck.engines.solver.formulas.algebra import (
     some,
 )
 from modelcheck.engines.solver.formulas.choices import accepted, alternatives, bind_lets
+from modelcheck.engines.solver.formulas.handles import defining_handles
 from modelcheck.engines.solver.formulas.renaming import renamed_expr
 from modelcheck.engines.solver.formulas.stuttering import stutters
 from modelcheck.engines.solver.formulas.symbols import Sym, Unsupported, same
@@ -129,10 +130,11 @@ class Conditions:
         self.lowering: set[str] = set()
         self.helping = cache(self._helping)
         self.steps = cache(self._steps)
-        self.start = [*self._allowed(self.state), *self._chosen()]
-        # The axioms and the ranges of the parameters. Entry 0, the state's types, is there already.
-        self.start += allowed_state(self.system, proof, self.state)[1:]
-        self.pending = self._holds(ranking.pending, self.state)
+        with defining_handles(self.system.space.sets):
+            self.start = [*self._allowed(self.state), *self._chosen()]
+            # The axioms and the parameters' ranges. Entry 0, the state's types, is there already.
+            self.start += allowed_state(self.system, proof, self.state)[1:]
+            self.pending = self._holds(ranking.pending, self.state)
 
     def query(
         self, condition: RankObligation, reliable: Reliable, *, without_errors: bool = False
@@ -143,13 +145,14 @@ class Conditions:
 
         Return None if the condition holds trivially.
         """
-        fails = self._fails(condition, reliable)
-        if any(formula is False for formula in fails):
-            return None
-        if without_errors:
-            fails += self._no_fair_step_fails(self.state)
-            if condition.kind in ("disabled", "in vain"):
-                fails += self._no_fair_step_fails(self._other[0])
+        with defining_handles(self.system.space.sets):
+            fails = self._fails(condition, reliable)
+            if any(formula is False for formula in fails):
+                return None
+            if without_errors:
+                fails += self._no_fair_step_fails(self.state)
+                if condition.kind in ("disabled", "in vain"):
+                    fails += self._no_fair_step_fails(self._other[0])
         assertions = [*self.start, *fails, *self.system.space.facts()]
         subject = RankCondition(condition)
         return build_query(subject, self.ranking.name, self.ranking.conjunct, assertions)
