@@ -7,6 +7,7 @@ oracle                                            searches its instances of size
 provers                                           runs the prover on it
 comparison                                        compares the two
 without_blocks                                    does so for the default proof of the protocol
+records, payloads                                 draw protocols whose messages hold collections
 faults                                            bugs of the encoding that must be noticed
 
 Add each new construct to the generator. A failure shows the disagreement with its model; save that

@@ -13,7 +13,15 @@ from modelcheck.core.analysis.fingerprint import digest
 from modelcheck.core.model.terms import Read, Term
 from modelcheck.core.model.visit import walk
 from modelcheck.engines.solver import encoder
-from modelcheck.engines.solver.formulas import choices, finite_sets, symbols, system
+from modelcheck.engines.solver.formulas import (
+    choices,
+    containers,
+    finite_sets,
+    handles,
+    next_state,
+    symbols,
+    system,
+)
 from modelcheck.engines.solver.memory import Memory
 
 
@@ -106,3 +114,45 @@ def nearly_all_is_off_by_one() -> Iterator[None]:
 
     with patch.object(finite_sets, "_of_nearly_all", fact):
         yield
+
+
+@contextmanager
+def every_value_fits_its_handle() -> Iterator[None]:
+    """A collection outside the type is taken for the part of it that its handle has room for."""
+    with patch.object(handles, "typed", lambda *_: True):
+        yield
+
+
+@contextmanager
+def handles_defined_by_equality() -> Iterator[None]:
+    """A handle is said to equal a computed collection, even if no value of its type can."""
+    with patch.object(handles, "_copies", symbols.same):
+        yield
+
+
+@contextmanager
+def a_subset_has_the_same_handle() -> Iterator[None]:
+    """Extensionality compares sets in one direction only."""
+
+    def same(left: Any, right: Any) -> Any:
+        compare = containers.is_subset if isinstance(left, symbols.Members) else symbols.same
+        return compare(left, right)
+
+    with patch.object(handles, "same", same):
+        yield
+
+
+@contextmanager
+def an_update_keeps_the_handle() -> Iterator[None]:
+    """A collection has the same handle after `+=` as before."""
+    with patch.object(next_state, "Changed", lambda _, before: symbols.Changed(False, before)):
+        yield
+
+
+OF_HANDLES: dict[Callable[[], AbstractContextManager[None]], int] = {
+    every_value_fits_its_handle: 803,
+    handles_defined_by_equality: 218,
+    a_subset_has_the_same_handle: 1,
+    an_update_keeps_the_handle: 129,
+}
+"""Each with a seed of `records.py` whose false goal it lets the prover prove."""
