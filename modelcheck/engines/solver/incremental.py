@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from itertools import count, groupby
-from typing import Any, Literal
+from itertools import count
+from typing import Any
 from weakref import finalize
 
 import z3
@@ -48,7 +48,8 @@ class Incremental:
         self._process = current_process()
         self._life = self._process.life
         self._scopes: list[list[Any]] = [[]]
-        self._unsent: list[Any | Literal["push", "pop"]] = []
+        self._unsent: list[Any] = []
+        """Formulas, "push" and "pop"."""
         self._assumptions: dict[int, tuple[int, Any]] = {}
         """By its address: the number that an assumption has in the process, and itself."""
         self._core: list[Any] = []
@@ -112,10 +113,8 @@ class Incremental:
             self._assumptions = {}
             self._unsent = [change for scope in self._scopes for change in ("push", *scope)][1:]
         self._life = None
-        changes: list[Change] = []
-        for is_scope, group in groupby(self._unsent, lambda change: isinstance(change, str)):
-            alike = list(group)
-            changes += alike if is_scope else [written(alike)]
+        # Each formula has a script of its own, which the process may have parsed before.
+        changes: list[Change] = [c if isinstance(c, str) else written([c]) for c in self._unsent]
         self._unsent = []
         new = []
         for assumption in assumptions:

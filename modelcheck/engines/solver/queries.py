@@ -45,6 +45,9 @@ from modelcheck.support.lazy_attrs import define
 _MOST_STALLS = 3
 """After so many stalled attempts a query is given up. All strategies could take ten minutes."""
 
+# Python may free a term in any thread, also in a worker of `ask_all`.
+z3.Z3_enable_concurrent_dec_ref(z3.main_ctx().ref())
+
 
 @define(eq=False)
 class _CoreFinder:

@@ -8,11 +8,13 @@ the model as it is: see `formulas/scalars.py`.
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
+from functools import lru_cache
 from typing import Any, NamedTuple
 
 import z3
 
+_TRUE = z3.BoolVal(True)
 _NEGATIVE = re.compile(r"\(- (\d+)\)")
 
 
@@ -26,9 +28,8 @@ class Script(NamedTuple):
 def written(formulas: Sequence[Any]) -> Script:
     """Write formulas of Z3's main context."""
     array = (z3.Ast * len(formulas))(*(formula.ast for formula in formulas))
-    nothing = z3.BoolVal(True)
     text = z3.Z3_benchmark_to_smtlib_string(
-        nothing.ctx_ref(), "", "", "unknown", "", len(array), array, nothing.ast
+        _TRUE.ctx_ref(), "", "", "unknown", "", len(array), array, _TRUE.ast
     )
     _comment, _, text = text.partition("\n")
     # The parser names a quantifier after its line, so on several lines equal ones would differ.
@@ -36,12 +37,23 @@ def written(formulas: Sequence[Any]) -> Script:
     return Script(_NEGATIVE.sub(r"-\1", text.replace("\n", " ")), len(formulas))
 
 
-def read(script: Script, context: z3.Context) -> list[Any]:
-    """Return the formulas in a context.
+def read(script: Script, context: z3.Context, chosen: Iterable[int] | None = None) -> list[Any]:
+    """Return the formulas in a context, or those at the `chosen` indices.
 
     Z3's search depends on the order in which terms were made. The text has an arbitrary one, so it
     is parsed in the main context, and the terms are then copied in an order of their own.
     """
-    formulas = list(z3.parse_smt2_string(script.text).translate(context))
+    formulas = _parsed(script)
+    if chosen is not None:
+        every, formulas = formulas, z3.AstVector()
+        for index in chosen:
+            formulas.push(every[index])
+    return list(formulas.translate(context))
+
+
+@lru_cache(maxsize=512)
+def _parsed(script: Script) -> z3.AstVector:
+    """Parse once for all attempts at a query, and for all solvers that get a hypothesis."""
+    formulas = z3.parse_smt2_string(script.text)
     assert len(formulas) == script.length
     return formulas

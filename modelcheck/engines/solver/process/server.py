@@ -5,6 +5,7 @@ The process ends when its parent does, however that happens: its next read or he
 
 from __future__ import annotations
 
+import gc
 import os
 import pickle
 import sys
@@ -12,14 +13,11 @@ import time
 import traceback
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
-from functools import lru_cache
 from threading import Event, Lock, Thread
 from typing import Any, NoReturn, assert_never
 
 import z3
 
-from modelcheck.engines.solver.order import ordered
-from modelcheck.engines.solver.positions import at_positions
 from modelcheck.engines.solver.process.calls import (
     Attempt,
     Heartbeat,
@@ -31,7 +29,7 @@ from modelcheck.engines.solver.process.calls import (
     SatStatus,
     Values,
 )
-from modelcheck.engines.solver.process.script import Script, read
+from modelcheck.engines.solver.process.script import read
 from modelcheck.engines.solver.roles import with_roles
 from modelcheck.support.callbacks import never
 from modelcheck.support.recursion import deep_recursion
@@ -50,6 +48,9 @@ _STATUSES: dict[int, SatStatus] = {z3.Z3_L_FALSE: "unsat", z3.Z3_L_TRUE: "sat"}
 @deep_recursion()
 def serve() -> NoReturn:
     """Answer requests until the parent closes the pipe."""
+    # The thread of the heartbeats must not free a term while this one is inside Z3.
+    gc.disable()
+    gc.freeze()
     parent = _Parent()
     solvers: dict[int, _Solver] = {}
     while True:
@@ -67,6 +68,7 @@ def serve() -> NoReturn:
             if isinstance(error, MemoryError) or "out of memory" in str(error):
                 os._exit(1)
             parent.send(traceback.format_exc())
+        gc.collect(0)
 
 
 class _Parent:
@@ -190,19 +192,10 @@ def _check(solver: _Solver, check: IncrementalCheck) -> Reply:
     return solver.check(check.assumptions, check.work)
 
 
-@lru_cache(maxsize=1)
-def _parsed(script: Script) -> list[Any]:
-    """Read the script of a query once for all its attempts."""
-    return read(script, z3.main_ctx())
-
-
 def _attempt(attempt: Attempt) -> Reply:
     options = {**attempt.options, **({"unsat_core": True} if attempt.with_core else {})}
     solver = _Solver(attempt.preprocessing, options)
-    chosen = z3.AstVector()
-    for index in attempt.chosen:
-        chosen.push(_parsed(attempt.script)[index])
-    formulas = list(chosen.translate(solver.context))
+    formulas = read(attempt.script, solver.context, attempt.chosen)
     if attempt.with_core:
         *hypotheses, last = formulas
         solver.assumptions = [z3.Bool(f"use {i}", solver.context) for i in range(len(hypotheses))]
@@ -226,10 +219,14 @@ def _rewritten(formulas: list[Any], rewriting: Rewriting | None) -> tuple[list[A
         case None:
             return None, 0
         case "order":
+            from modelcheck.engines.solver.order import ordered  # most proofs start without attrs
+
             return ordered(formulas), 0
         case "roles":
             return with_roles(formulas), 0
         case "positions":
+            from modelcheck.engines.solver.positions import at_positions
+
             rewritten = None
             limit = WorkLimit(never, _MOST_TERMS)
             with suppress(OutOfTime), limit.applied():
