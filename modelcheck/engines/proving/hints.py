@@ -8,6 +8,7 @@ are kept by the names of the action and the lemma, and survive edits. A wrong on
 from __future__ import annotations
 
 import json
+from collections import Counter
 
 from modelcheck.core.model.proof import Proof
 from modelcheck.engines.solver.options import SolverEffort
@@ -26,6 +27,14 @@ class StrategyHints:
         entry = read_entry(self._key) if is_code_current() else None
         self._read: dict[str, int] = json.loads(entry or "{}")
         self._recorded = dict(self._read)
+        self._wins = Counter[int]()
+
+    def favourites(self) -> list[Strategy]:
+        """List the strategies that have proved a query in this run, the most successful first.
+
+        The hard queries of one design are alike, and those of two designs differ a lot.
+        """
+        return [self._strategies[index] for index, _ in self._wins.most_common()]
 
     def strategy_for(self, query: Query) -> Strategy | None:
         """Return the strategy to try first, if there is one. Any thread may call this."""
@@ -35,7 +44,8 @@ class StrategyHints:
     def record(self, query: Query, answer: Answer) -> None:
         """Note the strategy that has proved the query, or forget a hint that has not."""
         if answer.strategy is not None and answer.strategy in self._strategies:
-            self._recorded[_label(query)] = self._strategies.index(answer.strategy)
+            index = self._recorded[_label(query)] = self._strategies.index(answer.strategy)
+            self._wins[index] += 1
         elif answer.status != "unsat":
             self._recorded.pop(_label(query), None)
 

@@ -17,7 +17,7 @@ from attrs import evolve
 
 from modelcheck.core.analysis.fingerprint import digest
 from modelcheck.core.model.model import Model, is_lemma
-from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, CheckModels, Instances, Proof
+from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, CheckModels, Proof
 from modelcheck.core.model.visit import dependencies
 from modelcheck.core.results.outcome import Outcome, PropertyResult
 from modelcheck.engines.proving.proof_search import (
@@ -28,7 +28,7 @@ from modelcheck.engines.proving.proof_search import (
 )
 from modelcheck.engines.proving.solver_trace import Disagreement
 from modelcheck.engines.solver import engine
-from modelcheck.engines.solver.counterexample import LARGEST, SMALL, scopes
+from modelcheck.engines.solver.counterexample import LARGEST, SMALL, extreme_scopes
 from modelcheck.engines.solver.instances import searchable
 from modelcheck.engines.solver.memory import Memory
 from modelcheck.engines.solver.options import ProofOptions
@@ -61,7 +61,7 @@ def self_check(
     memory = options.memory or Memory()
     # Only a memory that `is_kept` across edits, as by `--watch`, can meet this proof again.
     subject = _subject(proof) if memory.is_kept else None
-    smallest = list(_smallest(proof, task.instances))
+    smallest = list(extreme_scopes(proof, task.instances))
     is_repeated = subject in memory.done
     larger = () if is_repeated else _with_three_members(task, smallest)
     for sizes, instance in smallest[-1:] if is_repeated else chain(smallest, larger):
@@ -126,18 +126,6 @@ def _stands_in_for(checked: Model, instance: Proof) -> bool:
     """
     has_proof_variables = any(variable.for_proofs for variable in instance.model.variables)
     return not (has_proof_variables or instance.fixed or checked.history is not None)
-
-
-def _smallest(proof: Proof, instances: Instances) -> Iterator[tuple[dict[str, int], Proof]]:
-    """Yield the first and last small instance for each setting of the Boolean parameters."""
-    by_truths: dict[tuple[int, ...], list[tuple[dict[str, int], Proof]]] = {}
-    for sizes, instance in scopes(proof, instances, SMALL):
-        truths = tuple(sizes[name] for name in proof.truths)
-        by_truths.setdefault(truths, []).append((sizes, instance))
-    for alike in by_truths.values():
-        yield alike[0]
-        if len(alike) > 1:
-            yield alike[-1]
 
 
 def _with_three_members(

@@ -346,7 +346,9 @@ class Table:
         return not list(self._unproved([query], evolve(self._options_for(effort), threads=1)))
 
     def _options_for(self, effort: SolverEffort) -> ProofOptions:
-        return evolve(self.task.options, effort=effort, hint=self.hints.strategy_for)
+        # The favourites stay fixed while threads work on a batch, so `-j` changes no attempt.
+        options = evolve(self.task.options, effort=effort, favourites=self.hints.favourites())
+        return evolve(options, hint=self.hints.strategy_for)
 
     def _derive(self, name: str, effort: SolverEffort) -> None:
         """Try to derive the undecided conjuncts of an invariant from other invariants."""

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
-from itertools import chain, product
+from itertools import chain, islice, product
 from math import inf
 from typing import Any
 
@@ -118,7 +118,30 @@ def scopes(
     largest  the maximum of any size before that replacement; None for all that are worth trying
     also     more sizes to try
     """
-    for sizes, instance in _sized(proof, instances, _wanted(proof, largest, also)):
+    return _searchable(proof, instances, _wanted(proof, largest, also))
+
+
+def extreme_scopes(proof: Proof, instances: Instances) -> Iterator[tuple[dict[str, int], Proof]]:
+    """Yield the first and the last of the `SMALL` scopes for each setting of the Booleans.
+
+    The instances between them are not built, which takes a second each for a large model.
+    """
+    by_truths: dict[tuple[int, ...], list[dict[str, int]]] = {}
+    for sizes in _wanted(proof, SMALL):
+        by_truths.setdefault(tuple(sizes[name] for name in proof.truths), []).append(sizes)
+    seen = []
+    for alike in by_truths.values():
+        for wanted in (alike, reversed(alike)):
+            for sizes, instance in islice(_searchable(proof, instances, wanted), 1):
+                if sizes not in seen:
+                    seen.append(sizes)
+                    yield sizes, instance
+
+
+def _searchable(
+    proof: Proof, instances: Instances, wanted: Iterable[Mapping[str, int]]
+) -> Iterator[tuple[dict[str, int], Proof]]:
+    for sizes, instance in _sized(proof, instances, wanted):
         if (ready := searchable(instance)) is not None:
             yield sizes, ready
 

@@ -132,6 +132,7 @@ _QUICK = (
     # Z3 eliminates `x` from `forall x: f(x) and x == t implies ...`. If `t` has an if-then-else, as
     # a local of a process does, `f(t)` is no pattern. This option moves the condition out of it.
     Strategy(600_000, _shallow(5.0, 20.0) | {"q.lift_ite": 1}, preprocessing="simple"),  # raft
+    Strategy(1_000_000, _shallow(3.0, 8.0), preprocessing="light"),  # consensus/raft
     _by_roles(300_000, 6.0, (), "basic"),  # kafka_replication
     _by_roles(700_000, 3.0, {_BASIC}, "before"),  # kafka_replication
     _COUNTING,  # test_counting.py
@@ -142,7 +143,6 @@ _QUICK = (
 _SHORT = (
     # test_count_of_a_prefix.py
     Strategy(2_000_000, {}, _WITHOUT_SIZES | {PREFIX}, only_for=PREFIX, rewriting="order"),
-    Strategy(1_000_000, _shallow(3.0, 8.0), preprocessing="light"),  # consensus/raft
     Strategy(1_000_000, {}, rewriting="order"),  # consensus/log_recovery
     _by_roles(2_000_000, 3.0, _WITH_CHANGES, "before"),  # kafka_replication
     # delta_txn_version
