@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from typing import NamedTuple
 
 import z3
@@ -41,8 +42,8 @@ _CHECK_WORK = 6_000_000
 class _Key(NamedTuple):
     """A hypothesis in any instance. Each has expressions of its own, but in the same order."""
 
-    is_before: bool
     number: int
+    is_after: bool
 
 
 class _Refuted(Exception):
@@ -98,15 +99,17 @@ class NeededConjuncts:
         self, query: Query, wanted: Iterable[Mapping[str, int]] | None, options: ProofOptions
     ) -> Iterator[set[_Key]]:
         """Yield after each instance what is needed so far: three nodes may need more than two."""
-        own = _keys(query, self.examples.induction.assumed_conjuncts)
-        needed = self._of_query.get(query) or {
-            own[h.at] for h in query.hypotheses if h.conjunct is query.goal and not h.is_after
-        }
-        work_left = _WORK
+        keys = _keys(query, self.examples.induction.assumed_conjuncts)
+        basic = [hypothesis for hypothesis in query.hypotheses if query.is_basic(hypothesis)]
+        own = {keys[hypothesis.at] for hypothesis in basic if hypothesis.conjunct is query.goal}
+        needed = self._of_query.get(query) or own
+        # Every guess keeps the basic hypotheses. Only a report needs to know which of them matter.
+        kept = set() if wanted is None else {keys[hypothesis.at] for hypothesis in basic}
+        work: list[int] = []
+        counting = evolve(options, work=_CHECK_WORK, on_work=work.append)
         for sizes, conjuncts, finite in self.examples.finite_queries(query, wanted, options, _WORK):
-            solver = Incremental(evolve(options, work=_CHECK_WORK))
             try:
-                more = _further_hypotheses(finite, _keys(finite, conjuncts), needed, solver)
+                more = _further_hypotheses(finite, conjuncts, needed | kept, counting)
             except _Refuted:
                 self.refuted.add(query)
                 return
@@ -116,7 +119,7 @@ class NeededConjuncts:
             needed = self._of_query[query] = needed | more
             self._of_line[query.name, query.conjunct] |= needed
             yield needed
-            if (work_left := work_left - solver.work_done // Z3_UNITS) <= 0:
+            if sum(work) >= _WORK * Z3_UNITS:
                 return
 
 
@@ -131,20 +134,24 @@ def _typical_sizes(proof: Proof) -> Iterator[dict[str, int]]:
 def _keys(query: Query, conjuncts: Sequence[Term]) -> dict[int, _Key]:
     """Map the index of each hypothesis among the assertions to its key."""
     numbers = {id(conjunct): number for number, conjunct in enumerate(conjuncts)}
-    return {h.at: _Key(not h.is_after, numbers[id(h.conjunct)]) for h in query.hypotheses}
+    return {h.at: _Key(numbers[id(h.conjunct)], h.is_after) for h in query.hypotheses}
 
 
 def _further_hypotheses(
-    query: Query, keys: Mapping[int, _Key], given: set[_Key], solver: Incremental
+    query: Query, conjuncts: Sequence[Term], given: set[_Key], options: ProofOptions
 ) -> set[_Key] | None:
     """Find few hypotheses that prove a query with the given ones; None if the solver gives up.
 
     Raises _Refuted.
-
-    solver  a new one
     """
-    optional = sorted(set(keys.values()) - given)  # those about the next state are dropped first
-    switches = {key: z3.Bool(f"hypothesis {number}") for number, key in enumerate(optional)}
+    # The hypotheses about the next state are seldom needed, and take most of the time.
+    if after := {hypothesis.at for hypothesis in query.hypotheses if hypothesis.is_after}:
+        with suppress(_Refuted):
+            return _further_hypotheses(query.without(after), conjuncts, given, options)
+    solver = Incremental(options, simple=True)
+    keys = _keys(query, conjuncts)
+    optional = sorted(set(keys.values()) - given)
+    switches = {key: z3.Bool(f"conjunct {key.number} {key.is_after}") for key in optional}
     for at, assertion in enumerate(query.assertions):
         switch = switches.get(keys[at]) if at in keys else None
         solver.add(assertion if switch is None else z3.Implies(switch, assertion))
