@@ -16,6 +16,7 @@ from typing import Any
 import z3
 from attrs import evolve, field
 
+from modelcheck.core.model.integers import needs_window
 from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Goal, Instances, Proof
 from modelcheck.core.model.terms import Term
 from modelcheck.core.model.types import Type
@@ -275,7 +276,10 @@ class Examples:
 
     def note_inductive(self, query: Query, sizes: Mapping[str, int]) -> None:
         """Record that the solver has proved a query in the instance that has these sizes."""
-        self.inductive_at.setdefault(query, []).append(sizes)
+        model = self.induction.proof.model
+        # A query about a window says nothing of the states and steps that leave it.
+        if not needs_window((model.actions, model.properties)):
+            self.inductive_at.setdefault(query, []).append(sizes)
 
     def _first(
         self,

@@ -9,6 +9,7 @@ import pytest
 from modelcheck.core.model.values import show
 from modelcheck.core.results.proof import Counterexample, ProofResult, ProofVerdict
 from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.report.proofs.json_output import record
 from modelcheck.support.diagnostics import SpecError
 from tests.loading import load
 from tests.markers import nightly_after
@@ -219,3 +220,36 @@ def test_what_no_finite_instance_can_follow_is_rejected(
     with pytest.raises(SpecError) as rejected:
         proved(edited(*changes))
     assert rejected.value.diagnostics[0].id == error
+
+
+LEAVES_THE_WINDOW = """
+protocol W
+param N: int
+state
+  s
+    x: 0..N = 0
+    y: 0..N = 0
+    proof m: map int to int = 0
+action inc
+  limit s.x < N
+  s.m[s.x] := 1
+  s.y := s.x
+  s.x := s.x + 1
+invariant G
+  s.y <= s.x
+lemma L
+  forall e in int: s.m[2 * e] >= 0
+lemma Weak
+  s.x != 2 or s.m[0] == 1
+proof P
+  for any N
+  G by induction using L, Weak
+"""
+
+
+@pytest.mark.slow
+def test_a_line_that_leaves_the_window_makes_no_other_line_inductive() -> None:
+    result = proved(LEAVES_THE_WINDOW)
+    queries = [query for argument in record(result)["arguments"] for query in argument["queries"]]
+    assert result.verdict is not ProofVerdict.PROVED
+    assert not any(query["inductive_at"] for query in queries)
