@@ -19,14 +19,14 @@ class MemoryWatch:
     Python objects share their parts, so their size cannot be added up as the native engine does.
 
     limit  in bytes; None is no limit
-    children  gives the bytes by which other processes have grown for the work
+    children  gives the bytes of the other processes that take part in the work
     reached  the cause to report if the last measurement exceeded the limit; otherwise None
     """
 
     def __init__(self, limit: int | None, children: Callable[[], int] = lambda: 0) -> None:
         self._children = children
         self._next_measurement = 0.0
-        self._most = None if limit is None else _resident() + limit
+        self._most = None if limit is None else _resident() + children() + limit
         self._calls = 0
         self._limit = limit
         self.reached: Stop | None = None

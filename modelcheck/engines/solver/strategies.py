@@ -135,7 +135,7 @@ _QUICK = (
     Strategy(1_000_000, _shallow(3.0, 8.0), preprocessing="light"),  # consensus/raft
     _by_roles(300_000, 6.0, (), "basic"),  # kafka_replication
     _by_roles(700_000, 3.0, {_BASIC}, "before"),  # kafka_replication
-    _COUNTING,  # test_counting.py
+    _COUNTING,
     # With any facts, Z3 finds no candidate model, and so misses a witness that no pattern matches.
     Strategy(300_000, {}, frozenset(), only_for=_BASIC),  # consensus/raft
     Strategy(100_000, _MATCHING, _WITH_COSTLY),  # test_any_size.py

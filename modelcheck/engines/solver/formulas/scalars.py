@@ -56,7 +56,7 @@ def value_of(term: Term) -> Any:
 def parameter(name: str, sort: Any) -> Any:
     """Return the constant for an open parameter.
 
-    Like a sort, it gets a prefix. In SMT-LIB text, a name such as `div`, `Set` or `x0` would be
+    Like a sort, it gets a prefix. In SMT-LIB text, a name such as `Set`, `RNE` or `x0` would be
     taken for a built-in one or for a bound variable.
     """
     return applied(f"param {name}", sort, ())

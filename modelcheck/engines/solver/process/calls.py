@@ -7,6 +7,9 @@ from typing import Any, Literal, NamedTuple, TypeAlias
 
 from modelcheck.engines.solver.process.script import Script
 
+GREETING = b"modelcheck solver\n"
+"""A process writes this before its first reply. A `sitecustomize` may have printed other text."""
+
 SatStatus: TypeAlias = Literal["unsat", "sat", "unknown"]
 
 Preprocessing: TypeAlias = Literal["full", "light", "simple", "none"]

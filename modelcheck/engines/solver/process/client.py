@@ -22,7 +22,7 @@ from enum import Enum, auto
 from math import inf
 from typing import Any
 
-from modelcheck.engines.solver.process.calls import Heartbeat, Reply, Request
+from modelcheck.engines.solver.process.calls import GREETING, Heartbeat, Reply, Request
 from modelcheck.support.deadline import count_processor_time
 from modelcheck.support.memory_watch import resident_bytes
 
@@ -92,6 +92,9 @@ class SolverProcess:
                 stderr=subprocess.DEVNULL,
                 start_new_session=True,  # Ctrl-C is for this process, which then ends the call
             )
+            for line in self._child.stdout:
+                if line.endswith(GREETING):
+                    break
         unused = [self.unused.pop() for _ in range(len(self.unused))]  # any thread may add one
         pickle.dump((request, unused), self._child.stdin)
         self._child.stdin.flush()

@@ -19,6 +19,7 @@ from typing import Any, NoReturn, assert_never
 import z3
 
 from modelcheck.engines.solver.process.calls import (
+    GREETING,
     Attempt,
     Heartbeat,
     IncrementalCheck,
@@ -79,6 +80,8 @@ class _Parent:
         self._lock = Lock()
         self._pipe = os.fdopen(os.dup(sys.stdout.fileno()), "wb")
         os.dup2(sys.stderr.fileno(), sys.stdout.fileno())  # Z3 must not print into the pipe
+        self._pipe.write(GREETING)
+        self._pipe.flush()
         Thread(target=self._beat, daemon=True).start()
 
     def send(self, result: Reply | str | None) -> None:

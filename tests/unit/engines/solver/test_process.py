@@ -216,3 +216,10 @@ def test_a_name_of_the_model_may_be_one_of_smt_lib(sort, number):
     for slack, verdict in ((0, ProofVerdict.PROVED), (-1, ProofVerdict.VIOLATED)):
         (result,) = modelcheck.prove(opened(NAMES.format(sort=sort, number=number, slack=slack)))
         assert result.verdict is verdict
+
+
+def test_text_that_the_child_prints_at_its_start_is_no_reply(tmp_path, monkeypatch):
+    (tmp_path / "sitecustomize.py").write_text("print('hello', end='', flush=True)")
+    monkeypatch.setenv("PYTHONPATH", str(tmp_path))
+    client.current_process().kill()
+    assert Incremental(ProofOptions()).check() == z3.sat
