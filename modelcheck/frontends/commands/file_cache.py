@@ -91,6 +91,8 @@ class FileCache:
         file = result.file
         if file.path not in self._missed or not _is_repeatable(result, events):
             return
+        if file.is_proof_file:  # only the loaded file tells that a directory's run must skip it
+            return
         sources, key = self._missed[file.path]
         # The key must describe what was checked, although a file may have been saved meanwhile.
         texts = {source.real_path: source.text for source in sources}

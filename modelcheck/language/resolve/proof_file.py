@@ -7,7 +7,8 @@ A theorem of the merged file is one of the design as it is written, for these re
 - The proof file declares nothing that makes or restricts a step or an initial state (`_ALLOWED`).
 - Its updates write only its own `proof` variables, and cannot wait (`validate_added_block`).
   A runtime error in one would disable a step, but every proof shows that there is none.
-- Its axioms are listed in the result, like those of the design.
+- Its axioms are listed in the result, like those of the design. So is a condition on the sizes
+  without which one of its types would be empty.
 """
 
 from __future__ import annotations
@@ -80,7 +81,7 @@ def _design_of(file: tree.File, read: Read) -> Parsed | None:
         return None
     # A pipeline is a protocol too, and may have a proof file for stages of its own.
     unfit = [d for d in file.for_proofs if not isinstance(d, IN_STAGES_PROOF_FILE)]
-    if not unfit and any(isinstance(d, _FOR_STAGES) for d in file.for_proofs):
+    if not unfit and any(isinstance(d, tree.Replacement | tree.Extension) for d in file.for_proofs):
         return None
     source, host = read_named(header, read)
     if host.extends is not None:

@@ -58,6 +58,11 @@ def test_a_directory_runs_the_checks_once() -> None:
     assert ran.out.count("PASS") == 1 and "\n1 passed in" in ran.out
 
 
+def test_a_directory_skips_a_proof_file_that_has_passed_before() -> None:
+    assert run("check", PROOF, "-j", "1", "--cache", "cache").code == 0
+    assert "\n1 passed in" in run("check", ".", "-j", "1", "--cache", "cache").out
+
+
 def test_a_check_of_the_proof_file_tests_its_lemmas_on_the_same_states() -> None:
     alone, with_lemmas = (modelcheck.check(name)["small"] for name in (DESIGN, PROOF))
     assert with_lemmas and with_lemmas.stats.distinct == alone.stats.distinct
@@ -108,6 +113,7 @@ def test_watching_either_file_notices_a_save_of_both(watched: str, saved: str) -
     ("arguments", "expected"),
     [
         (["."], [f"{DESIGN}::small", f"{PROOF}::AnySize"]),
+        ([".", "--ignore", PROOF], [f"{DESIGN}::small", f"{DESIGN}::AnySize"]),
         ([DESIGN], [f"{DESIGN}::small", f"{DESIGN}::AnySize"]),
         ([PROOF], [f"{PROOF}::small", f"{PROOF}::AnySize"]),
     ],
@@ -117,7 +123,9 @@ def test_pytest_collects_each_check_and_proof_once(
 ) -> None:
     for name, text in TEXTS.items():
         (pytester.path / name).write_text(text, "utf-8")
-    items, _ = pytester.inline_genitems(*(pytester.path / each for each in arguments))
+    placed = (each if each.startswith("--") else pytester.path / each for each in arguments)
+    _, calls = pytester.inline_genitems(*placed)
+    items = calls.getcall("pytest_collection_finish").session.items
     assert [item.nodeid for item in items] == expected
 
 

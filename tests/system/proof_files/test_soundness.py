@@ -172,6 +172,11 @@ def test_a_new_group_that_changes_nothing_is_accepted() -> None:
     assert modelcheck.load(PROOF).is_proof_file
 
 
+def test_a_parameter_does_not_make_it_the_proof_file_of_a_stage() -> None:
+    Path(PROOF).write_text(f'extends "./{DESIGN}"\nparam MORE: int\n', "utf-8")
+    rejection(NOT_ALLOWED)
+
+
 def test_the_design_cannot_use_a_name_of_its_proof_file() -> None:
     append(DESIGN, "invariant Known\n  is_issued(0)")
     rejection("`is_issued`", inside=DESIGN)
