@@ -7,6 +7,7 @@ import os
 import signal
 import subprocess
 import sys
+from itertools import chain, repeat
 from pathlib import Path
 
 import psutil
@@ -21,6 +22,7 @@ from modelcheck.engines.solver.process import client
 from modelcheck.engines.solver.process.script import read, written
 from modelcheck.engines.solver.queries import ask
 from modelcheck.support.deadline import Deadline, processor_time
+from modelcheck.support.memory_watch import MemoryWatch
 from tests.command import run
 
 from .test_repeatable import pigeons
@@ -146,7 +148,11 @@ def test_a_signal_to_the_host_ends_the_call(name, interruptible):
 @pytest.fixture
 def little_memory(monkeypatch, here):
     """The solver's process seems to have grown by 2 MB, whatever earlier tests have left."""
-    monkeypatch.setattr("modelcheck.engines.solver.options.solvers_bytes", lambda: 2 << 20)
+
+    def watch(limit, children):
+        return MemoryWatch(limit, chain([0], repeat(2 << 20)).__next__)
+
+    monkeypatch.setattr("modelcheck.engines.solver.options.MemoryWatch", watch)
     monkeypatch.setattr("modelcheck.support.memory_watch._resident", lambda: 0)
     Path("tokens.model").write_text(PROVABLE, "utf-8")
 
