@@ -127,7 +127,7 @@ class _Roles:
         elif place is not None and not parts:
             self._ground.setdefault(term.value, (term, place))
         inside = (at for part in read for at in part.ground)
-        own = (each.value for each in (*parts, term) if each.value in self._ground)
+        own = (part.value for part in (*parts, term) if part.value in self._ground)
         ground = tuple(dict.fromkeys([*inside, *own]))
         return _Term(place, any(part.has_quantifier for part in read), parts, ground)
 

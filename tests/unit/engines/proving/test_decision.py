@@ -63,7 +63,7 @@ def success(step: ProofStep) -> StepResult:
 
 def test_a_table_that_asks_nothing_proves_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     assert result_of("A, B by induction")
-    monkeypatch.setattr(table.Table, "fill", lambda _: None)
+    monkeypatch.setattr(table.Table, "fill", lambda *_: None)
     assert not result_of("A, B by induction")
 
 
