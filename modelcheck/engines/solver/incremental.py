@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from itertools import count
-from typing import Any
+from typing import Any, cast
 from weakref import finalize
 
 import z3
@@ -114,7 +114,9 @@ class Incremental:
             self._unsent = [change for scope in self._scopes for change in ("push", *scope)][1:]
         self._life = None
         # Each formula has a script of its own, which the process may have parsed before.
-        changes: list[Change] = [c if isinstance(c, str) else written([c]) for c in self._unsent]
+        changes: list[Change] = [
+            cast(Change, c) if isinstance(c, str) else written([c]) for c in self._unsent
+        ]
         self._unsent = []
         new = []
         for assumption in assumptions:
