@@ -1,30 +1,32 @@
-"""Decides the hangs that a `limit` has hidden or left in doubt, by a proof that needs no limit.
+"""Decides the goals that a `limit` has left in doubt, by proofs that need no limit.
 
-After a complete search, the first row that applies gives the verdict of a missed goal:
+After a complete search that has reached a limit, the first row that applies gives the verdict:
 
-    the search found                  and then                              verdict
-    a hang that relies on no limit                                          violated
-    a hang at a limit                 that limit cannot affect the goal     violated
-                                      a trap is proved (`traps/`)           violated
-                                      a loop is proved (`loops/`)           violated
-                                      a loop replays, but is not proved     undecided, with its run
-                                      nothing                               undecided
-    no hang, but a limit may have     a loop is proved                      violated
-    ended one (`may_loop`)            a loop replays, but is not proved     undecided, with its run
-                                      the deadline ends the attempt         undecided
-                                      nothing                               holds
+    the search found               and then                                  verdict
+    a hang that relies on no limit                                           violated
+    anything else                  the exact graph has no cycle (`loops/`)   holds, without limits
+    a hang at a limit              that limit cannot affect the goal         violated
+                                   a trap is proved (`traps/`)               violated
+    anything else                  a loop is proved (`loops/`)               violated
+                                   a loop replays, but is not proved         undecided, with its run
+    a hang at a limit                                                        undecided
+    no hang                        the exact graph has a cycle               undecided
+                                   a runtime error may hide a loop           undecided
+                                   the deadline ends the attempts            undecided
+                                   nothing                                   holds within the limits
 
-A proof can only turn a pass or an undecided result into a violation, and makes nothing hold.
+An `always possible` property has only the rows for a hang.
 """
 
 from __future__ import annotations
 
 from attrs import evolve
 
-from modelcheck.checking.loops.find import FoundLoop, find_loop, may_loop
+from modelcheck.checking.loops.find import BeyondLimits, FoundLoop, is_open, may_loop
+from modelcheck.core.results.endless_retries import why_unproved
 from modelcheck.core.results.expectations import matters, with_results
 from modelcheck.core.results.outcome import AtLimit, Outcome, PropertyResult, Verdict
-from modelcheck.core.results.reasons import Stopped
+from modelcheck.core.results.reasons import MayFailBeyond, Reason, Stopped
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference.blocked import is_stuck
 from modelcheck.engines.reference.semantics import Semantics
@@ -37,20 +39,20 @@ def with_hang_proofs(outcome: Outcome, options: SearchOptions, deadline: Deadlin
         return outcome
 
     def of_result(result: PropertyResult) -> PropertyResult:
-        if not _is_wanted(outcome, result, options):
-            return result
-        if result.at_limit is not None:
-            result = _with_trap(outcome, result, options, deadline)
         if seeks_loop(outcome, result, options):
-            result = _with_loop(outcome, result, options, deadline)
+            return _beyond_limits(outcome, result, options, deadline)
+        if result.at_limit is not None and _is_wanted(outcome, result, options):
+            return _with_trap(outcome, result, options, deadline)
         return result
 
     return with_results(outcome, tuple(map(of_result, outcome.results)))
 
 
 def seeks_loop(outcome: Outcome, result: PropertyResult, options: SearchOptions) -> bool:
-    """Return true if the verdict of a result depends on the search for a loop."""
-    is_chosen = options.loops_of is None or result.name in options.loops_of
+    """Return true if a property is examined in the design without limits."""
+    if options.loops_of is None:
+        return _is_wanted(outcome, result, options) and is_open(outcome, result)
+    is_chosen = result.name in options.loops_of
     return is_chosen and _is_wanted(outcome, result, options) and may_loop(outcome, result)
 
 
@@ -59,18 +61,29 @@ def _is_wanted(outcome: Outcome, result: PropertyResult, options: SearchOptions)
     return is_asked_for and result.kind in ("liveness", "always possible")
 
 
-def _with_loop(
+def _beyond_limits(
     outcome: Outcome, result: PropertyResult, options: SearchOptions, deadline: Deadline
 ) -> PropertyResult:
-    """Return the loop that a limit has hidden, if there is one."""
-    found = None if deadline.is_over() else find_loop(outcome, result.name, options, deadline)
-    if found is not None:
+    """Prove a liveness property, or else look for a trap or a loop that violates it."""
+    beyond = BeyondLimits(outcome, result, options.cache, deadline)
+    if (unproved := beyond.prove()).is_proved:
+        holding = PropertyResult(result.name, result.kind, Verdict.HOLDS, coverage=result.coverage)
+        return evolve(holding, without_limits=unproved)
+    if result.at_limit is not None:
+        result = _with_trap(outcome, result, options, deadline)
+        if result.is_refuted:
+            return result
+    found = beyond.find_loop(unproved)
+    if isinstance(found, FoundLoop):
         return _as_violation(result, found, outcome.reached_limits)
-    if result.verdict is Verdict.HOLDS and deadline.is_over():
-        # With more time the check might fail, and a pass must not depend on the machine.
-        stopped = Stopped((deadline.reason,))
-        return evolve(result, verdict=Verdict.UNDECIDED, reason=stopped, is_pending_at_limit=False)
-    return result
+    result = evolve(result, without_limits=found)
+    if result.verdict is not Verdict.HOLDS or not (found.may_fail or deadline.is_over()):
+        return result
+    # With more time the check might fail, and a pass must not depend on the machine.
+    reason: Reason = Stopped((deadline.reason,))
+    if not deadline.is_over():
+        reason = MayFailBeyond(tuple(outcome.reached_limits), why_unproved(outcome.check, found))
+    return evolve(result, verdict=Verdict.UNDECIDED, reason=reason, is_pending_at_limit=False)
 
 
 def _as_violation(result: PropertyResult, found: FoundLoop, limits: list[str]) -> PropertyResult:

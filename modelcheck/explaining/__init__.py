@@ -9,6 +9,5 @@ lint/      warns about a specification that checks less than it seems to: vacuit
 faults/    searches a check with fewer faults, to find the causes of a failure
 
 Most other files search the check again with a change: other sizes (`grow.py`,
-`smaller_instances.py`), higher limits (`higher_limits.py`), or the claims that it had before a
-branch changed them (`old_claims.py`).
+`smaller_instances.py`), or the claims that it had before a branch changed them (`old_claims.py`).
 """

@@ -25,7 +25,6 @@ from modelcheck.explaining import fewer_members, other_sizes
 from modelcheck.explaining.consultation import AdviceMonitor, Adviser, Occasion, Work, consult
 from modelcheck.explaining.explanations import OF_SHOWN_RUNS, for_readers
 from modelcheck.explaining.faults.causes import CauseSearch
-from modelcheck.explaining.higher_limits import higher_limits, undecided_at_limits
 from modelcheck.explaining.runs.outcomes import explain_runs, keeping_explanations
 from modelcheck.language.loading.file import LoadedCheck
 from modelcheck.support.deadline import Deadline
@@ -36,7 +35,6 @@ class Topic(Flag):
     """What a front end can ask to have explained. Further searches need a check from a file."""
 
     RUNS = auto()
-    LIMITS = auto()
     LEADING_RUN = auto()
     SYMPTOMS = auto()
     REPORT = auto()
@@ -176,11 +174,6 @@ def _neighbour_runs(case: Case, deadline: Deadline) -> Advice | None:
     return Advice(neighbour_runs=runs) if runs else None
 
 
-def _higher_limits(case: Case, deadline: Deadline) -> Advice | None:
-    found = higher_limits(case.result, case.explainer.options, deadline)
-    return Advice(higher_limits=found) if found else None
-
-
 def _runs_without_faults(case: Case, deadline: Deadline) -> Advice | None:
     found = case.causes.without_faults(deadline)
     return None if found is None else Advice(causes=found)
@@ -258,15 +251,6 @@ OF_A_CHECK: tuple[tuple[Topic, Adviser[Case, Advice]], ...] = (
     (
         Topic.RUNS,
         Adviser("runs of the neighbours", _neighbour_runs, lambda case: case.result.neighbours),
-    ),
-    (
-        Topic.LIMITS,
-        Adviser(
-            "higher limits",
-            _higher_limits,
-            lambda case: undecided_at_limits(case.result),
-            Work.SEARCHING,
-        ),
     ),
     (
         Topic.LEADING_RUN,

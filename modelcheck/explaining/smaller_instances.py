@@ -24,7 +24,6 @@ from modelcheck.core.results.check_result import Proposal, SmallerInstances
 from modelcheck.core.results.expectations import is_listed, matters
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.explaining.grow import lack_of_capacity
-from modelcheck.explaining.higher_limits import undecided_at_limits
 from modelcheck.language.loading.file import LoadedCheck
 from modelcheck.support.deadline import Clock, Deadline
 from modelcheck.support.diagnostics import SpecError
@@ -79,7 +78,7 @@ def largest_that_fits(
                 untried = list(candidates(without_ranges)) or untried
         elif INTERRUPTION in tried.outcome.limits:
             break
-        elif tried.outcome.as_expected is None and not undecided_at_limits(tried.outcome):
+        elif tried.outcome.as_expected is None and not tried.outcome.complete:
             # Undecided, so it is still too large.
             untried = smaller
         elif tried.outcome.as_expected and not _lacks_something(tried.outcome, first):

@@ -14,12 +14,7 @@ from modelcheck.core.model.pipeline import PipelineStage
 from modelcheck.core.model.statements import Guard
 from modelcheck.core.model.terms import Call
 from modelcheck.core.results.caveats import Caveats, Gap
-from modelcheck.core.results.endless_retries import (
-    endless_faults,
-    endless_retries,
-    faults_at_limit,
-    held_at_limit,
-)
+from modelcheck.core.results.endless_retries import notes_beyond_limits
 from modelcheck.core.results.expectations import is_listed
 from modelcheck.core.results.outcome import Outcome, Verdict
 from modelcheck.core.results.proof_assumptions import named_numbers
@@ -165,10 +160,7 @@ def file_notes(outcomes: Sequence[Outcome], *, in_full: bool = False) -> tuple[s
     named = [visible(text) for text, is_own in limits.items() if is_own or in_full]
     noun = "limit" if len(named) == 1 else "limits"
     notes = [f"checked only within the {noun} {', '.join(named)}"] if named else []
-    if held := dict.fromkeys(name for outcome in claiming for name in held_at_limit(outcome)):
-        notes.append(endless_retries(list(held)))
-    elif faults := dict.fromkeys(name for outcome in claiming for name in faults_at_limit(outcome)):
-        notes.append(endless_faults(list(faults)))
+    notes += _beyond_limits(claiming)
     notes += _untested_lemmas(claiming)
     uncrashed = (
         clause for outcome in claiming for clause in uncrashed_in_modules(outcome.check.model)
@@ -257,6 +249,15 @@ def library_note(
     can_name = not limits and len(modules) <= _MOST_MODULES_NAMED
     owners = " and ".join(modules) if can_name else "the modules"
     return f"rests on {counted} of {owners}, which `{command}` lists"
+
+
+def _beyond_limits(outcomes: Sequence[Outcome]) -> Iterator[str]:
+    """Yield the notes on liveness without limits. They name their checks if these differ."""
+    by_check = {outcome.check.name: list(notes_beyond_limits(outcome)) for outcome in outcomes}
+    for note in dict.fromkeys(chain.from_iterable(by_check.values())):
+        names = [name for name, notes in by_check.items() if note in notes]
+        is_general = len(names) == sum(map(bool, by_check.values()))
+        yield visible(note if is_general else f"in {', '.join(names)}, {note}")
 
 
 def _reached_limits(outcome: Outcome) -> Iterator[tuple[str, bool]]:

@@ -7,6 +7,7 @@ from typing import assert_never
 
 from modelcheck.core.results import reasons
 from modelcheck.core.results.reasons import Evaluated, Reason, UndecidedReason
+from modelcheck.support.diagnostics import listing
 from modelcheck.support.limits import Stop, StopReason
 from modelcheck.support.text import plural, size_text
 
@@ -58,6 +59,8 @@ def reason_text(reason: Reason | None) -> str:
             return _UNDECIDED[reason]
         case reasons.Stopped(stops):
             return f"a limit stopped the search ({', '.join(stop_texts(stops))})"
+        case reasons.MayFailBeyond(limits, why):
+            return f"it may be missed forever beyond the limit {listing(limits, 'or')}: {why}"
         case reasons.NeedsOneMachine(memory):
             return f"it needs all states on one machine (memory: {size_text(memory)})"
         case reasons.NeedsAllInMemory(memory):

@@ -1,4 +1,4 @@
-"""Compares the loops of random designs with the verdicts of their exact finite twins.
+"""Compares the loops and proofs of random designs with the verdicts of their exact finite twins.
 
 A design asks of its epoch only whether a worker has the current one, whether it is odd, and whether
 it has reached a threshold. The twin keeps just those facts and needs no limit, so its verdict is
@@ -17,7 +17,7 @@ import pytest
 from modelcheck.core.results.outcome import VIOLATED
 from tests.loading import load
 from tests.markers import nightly_after
-from tests.unit.checking.loops.looping import hidden_loop, searched
+from tests.unit.checking.loops.looping import hidden_loop, proof_of, searched
 
 GOALS = (
     "eventually g.done",
@@ -67,6 +67,15 @@ RECORDS = {
             "not (exists e in g.sent: e > w.mine)",
         ),
     ),
+    "map": Record(
+        "ended: map Epoch to bool = false",
+        "g.ended[g.epoch] := true",
+        (
+            "not g.ended[w.mine]",
+            "not (exists e in Epoch: g.ended[e] and e >= w.mine)",
+            "(forall e in Epoch where e < g.epoch: e != w.mine)",
+        ),
+    ),
 }
 
 
@@ -85,10 +94,10 @@ def random_pair(seed):
     bound = random.choice(("MAX", "3"))
     kind = random.choice(("number", *RECORDS))
     record = RECORDS[kind]
-    head = "protocol P\nparam MAX: int = 3\nsort W\nstate\n  g\n"
+    head = f"protocol P\nparam MAX: int = 3\nsort W\ntype Epoch = 0..{bound}\nstate\n  g\n"
     head += "    done: bool = false\n    flag: bool = false\n"
     workers = "  each W\n    pc: 0..2 = 0\n"
-    epoch = random.choice(("int", f"0..{bound}"))
+    epoch = "Epoch" if kind == "map" else random.choice(("int", "Epoch"))
     design = f"{head}    epoch: {epoch} = 0\n    {record.variable}\n{workers}    mine: int = 0\n"
     twin = f"{head}    epoch: 0..{edge} = 0\n    odd: bool = false\n"
     twin += f"{workers}    current: bool = true\n"
@@ -159,11 +168,14 @@ def compared(seed):
     outcome, result = searched(load(pair.design)["c"])
     if result.verdict in VIOLATED and result.at_limit is None:
         finding = "fails in the search"
+    elif proof_of(outcome.check).is_proved:
+        finding = "proved to hold"
     elif (found := hidden_loop(outcome, result)) is None:
         finding = "no loop"
     else:
         finding = "proved loop" if found.loop.is_proved else "unproved loop"
-    assert hangs or finding in ("no loop", "unproved loop"), f"seed {seed}:\n{pair.design}"
+    wrong = ("proved to hold",) if hangs else ("fails in the search", "proved loop")
+    assert finding not in wrong, f"seed {seed}:\n{pair.design}"
     return "hangs" if hangs else "live", finding
 
 
@@ -171,7 +183,7 @@ def compared(seed):
 def test_a_proved_loop_is_a_hang_of_the_twin_and_few_are_missed(seeds):
     tally = Counter(map(compared, seeds))
     assert tally["hangs", "proved loop"] > 4 * tally["hangs", "no loop"]
-    assert tally["live", "no loop"] > 0
+    assert tally["live", "proved to hold"] > tally["live", "no loop"]
     assert tally["live", "unproved loop"] == 0
 
 

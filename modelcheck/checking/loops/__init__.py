@@ -1,14 +1,19 @@
-"""Finds a loop that a design repeats for ever, with higher numbers in each round.
+"""Decides a liveness property in the design without limits, where counters grow for ever.
 
-A `limit` ends a series of retries, so the search of a check cannot see that the series is endless.
+A `limit` can stop a run before its goal, and can end a series of retries that is endless. So the
+search of a check can neither confirm nor refute such a property.
 
     find.py        the entry points; `search.py` has the budgets, and joins the rest
-    flow.py, shapes.py, exploration.py, habits.py, proposals.py
-                   search the design, taking states of one *shape* as equal, and propose a loop
+    design.py      the design without limits. `flow.py` groups its numbers, `bounds.py` finds where
+                   a bound reaches it, `opening.py` builds it, and `tables.py` interprets it
+    graph/         the graph of its *shapes*, in which only the order of high numbers matters
+    proposals.py   finds the fair cycles of that graph that miss a goal, and follows them
+    absence.py     if the exact graph has none, the property holds
     rounds.py      repeats a proposed round, and `guesses.py` guesses the state after k rounds
-    open_bounds.py finds where the design itself mentions the bound of a limit
-    proof/         proves by induction on k that the round repeats for ever
+    proof/         proves by induction on k that the round repeats for ever, and `open_bounds.py`
+                   that it does so with any higher bound. Then the property is violated
+    shown.py       converts the loop to a run that reports can show
 
-All of it takes place in the design without limits, which `core/analysis/unlimited.py` builds. Only
-that, `goals.py` and `proof/` are trusted. A mistake elsewhere can only lose a loop.
+Both verdicts trust the design and `goals.py`. `holds` also trusts the exact graph and the search
+for its cycles, and a loop trusts `proof/`. A mistake elsewhere can only lose a verdict.
 """

@@ -1,55 +1,150 @@
-"""The entry points of the search for a loop that a limit hides.
+"""The entry points of the work on a liveness property beyond the limits.
 
-Every check that reaches a limit asks `may_loop`, so the rest is imported only when it is needed.
+Every check that reaches a limit asks `is_open`, so the rest is imported only when it is needed.
 """
 
 from __future__ import annotations
 
+import json
+from functools import cached_property
+from pathlib import Path
+from typing import TYPE_CHECKING
+
 from modelcheck.checking.loops.found import FoundLoop
-from modelcheck.core.model.model import ERROR_KINDS, Liveness, Model
+from modelcheck.core.analysis.fingerprint import Content
+from modelcheck.core.analysis.unlimited import without_limits
+from modelcheck.core.model.model import ERROR_KINDS, Check, Liveness, Model
+from modelcheck.core.results.endless_loop import EndlessLoop
+from modelcheck.core.results.endless_retries import faults_at_limit
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.core.results.trace import Trace
-from modelcheck.engines.native.options import SearchOptions
+from modelcheck.core.results.without_limits import WithoutLimits
+from modelcheck.language.loading.file import LoadedCheck
+from modelcheck.support.cache import code_digest, load, store
 from modelcheck.support.deadline import Deadline
+from modelcheck.support.source import Source, Span
 
-__all__ = ["FoundLoop", "confirm_loop", "find_loop", "may_loop"]
+if TYPE_CHECKING:
+    from modelcheck.checking.loops.search import Examination
+
+__all__ = ["BeyondLimits", "FoundLoop", "confirm_loop", "is_open", "may_loop", "model_of_loop"]
 
 
-def may_loop(outcome: Outcome, result: PropertyResult) -> bool:
-    """Return true if a limit may hide a loop that violates a liveness property."""
+def is_open(outcome: Outcome, result: PropertyResult) -> bool:
+    """Return true if a liveness property may have another verdict without the limits."""
     if result.kind != "liveness" or not (outcome.complete and outcome.reached_limits):
         return False
     if any(other.kind in ERROR_KINDS and other.verdict in VIOLATED for other in outcome.results):
         return False  # without its bounds, the design would take a step that has an error
-    if result.verdict is not Verdict.HOLDS:
-        return result.at_limit is not None
+    return result.verdict is Verdict.HOLDS or result.at_limit is not None
+
+
+def may_loop(outcome: Outcome, result: PropertyResult) -> bool:
+    """Return true if the search has seen a sign that a limit hides a loop from such a property."""
+    if not is_open(outcome, result):
+        return False
     liveness = outcome.check.model.property(result.name)
     assert isinstance(liveness, Liveness)
     # The goal of `eventually always` may be true just where the limit ends the loop.
     must_stay = any(line.kind == "eventually always" for line in liveness.obligations)
-    return result.is_pending_at_limit or must_stay
+    is_pending = result.at_limit is not None or result.is_pending_at_limit
+    return is_pending or must_stay or bool(faults_at_limit(outcome))
 
 
-def find_loop(
-    outcome: Outcome, name: str, options: SearchOptions, deadline: Deadline
-) -> FoundLoop | None:
-    """Search the design without limits for a loop that violates the liveness property `name`.
+class BeyondLimits:
+    """The work on one open property: first `prove`, and if that fails, `find_loop`.
 
-    Cost: a fixed budget of work in the interpreter, which is larger if the property does not hold.
-    The result is None also if the deadline ends the search. Of the options, only the cache matters.
+    Each costs a fixed budget of work in the interpreter, which is larger if the property does not
+    hold within the limits. The deadline ends either as the budget would.
+
+    folder  that of the verdict cache, which remembers the work unless it has found a loop
     """
-    from modelcheck.checking.loops.search import searched_for
 
-    holds = outcome[name].verdict is Verdict.HOLDS
-    return searched_for(outcome.check, name, holds, options.cache, deadline)
+    def __init__(
+        self, outcome: Outcome, result: PropertyResult, folder: Path | None, deadline: Deadline
+    ) -> None:
+        self._check = outcome.check
+        self._name = result.name
+        self._holds = result.verdict is Verdict.HOLDS
+        self._may_loop = may_loop(outcome, result)
+        self._folder = folder if isinstance(outcome.check, LoadedCheck) else None
+        self._deadline = deadline
+        self._known = self._loaded()
+
+    @cached_property
+    def _examination(self) -> Examination:
+        from modelcheck.checking.loops.search import Examination
+
+        return Examination(self._check, self._name, self._holds, self._deadline)
+
+    def prove(self) -> WithoutLimits:
+        """Try to prove that the property holds without the limits."""
+        if self._known is not None:
+            return self._known
+        result = self._examination.prove()
+        if result.is_proved:
+            self._store(result)
+        return result
+
+    def find_loop(self, unproved: WithoutLimits) -> FoundLoop | WithoutLimits:
+        """Return a loop that violates the property, or else what is known after the search too."""
+        if self._known is not None:
+            return self._known
+        examination = self._examination
+        if self._may_loop or examination.has_met_cycle:
+            if (found := examination.find_loop()) is not None:
+                return found
+            if (failure := examination.failure) is not None and self._may_loop:
+                # The search for a loop cannot get past that step.
+                reason = f"a step there has a runtime error: {failure.reason}"
+                unproved = WithoutLimits(reason, failure.span, may_fail=True)
+        self._store(unproved)
+        return unproved
+
+    # --- the cache ---
+
+    @property
+    def _sources(self) -> tuple[Source, ...]:
+        assert isinstance(self._check, LoadedCheck)
+        return self._check.file.resolved.sources
+
+    @cached_property
+    def _key(self) -> list[str]:
+        # A model does not tell `MAX` from the value of `MAX`, and a reason has a place.
+        texts = (source.text for source in self._sources)
+        return [code_digest(), f"{self._name} beyond limits", Content(self._check).text, *texts]
+
+    def _loaded(self) -> WithoutLimits | None:
+        if self._folder is None or (content := load(self._folder, self._key)) is None:
+            return None
+        reason, place, may_fail = json.loads(content)
+        return WithoutLimits(reason, place and Span(self._sources[place[0]], *place[1:]), may_fail)
+
+    def _store(self, result: WithoutLimits) -> None:
+        if self._folder is None or self._deadline.is_over():
+            return
+        span, place = result.span, None
+        if span is not None and span.source in self._sources:
+            place = [self._sources.index(span.source), span.start, span.end]
+        store(self._folder, self._key, json.dumps([result.reason, place, result.may_fail]).encode())
 
 
-def confirm_loop(model: Model, name: str, trace: Trace) -> FoundLoop | None:
+def confirm_loop(check: Check, name: str, loop: EndlessLoop, trace: Trace) -> FoundLoop | None:
     """Prove again, without a search, that the round at the end of a trace repeats for ever.
 
-    model  with its limits
-    trace  a run of `without_limits(model)`, whose round begins at `trace.loop`
+    trace  a run of `loop.model`, whose round begins at `trace.loop`
     """
-    from modelcheck.checking.loops.search import confirmed
+    from modelcheck.checking.loops.search import Examination
 
-    return confirmed(model, name, trace)
+    if trace.loop is None or not isinstance(check.model.find_property(name), Liveness):
+        return None
+    return Examination(check, name, holds=True, deadline=Deadline()).confirm(loop, trace)
+
+
+def model_of_loop(check: Check, name: str, highest: int | None) -> Model:
+    """Return the `EndlessLoop.model` of a property's loop, given its `highest`."""
+    if highest is None or not isinstance(check.model.find_property(name), Liveness):
+        return without_limits(check.model)
+    from modelcheck.checking.loops.design import Design
+
+    return Design(check, name).dense(highest)

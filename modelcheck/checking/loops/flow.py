@@ -1,34 +1,55 @@
 """Groups the numbers of a model into classes: those that are copied to or compared with each other.
 
 A *slot* names where numbers are stored: a variable's position, or (record, field). Collections and
-options are transparent. `("len", slot)` is the length of the sequences in a slot.
+options are transparent. `("len", slot)` is the length of the sequences in a slot, and `key_slot`
+has the keys of the maps and groups with one range of keys.
 """
 
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Sequence
 from math import lcm
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from modelcheck.core.model import statements as st
 from modelcheck.core.model import terms as t
 from modelcheck.core.model.model import Liveness, Model
 from modelcheck.core.model.types import Map, Range, Seq, Type, Union
-from modelcheck.core.model.visit import children
+from modelcheck.core.model.values import cardinality
+from modelcheck.core.model.visit import children, dependence, names_read
 
 Slot: TypeAlias = Hashable
 _Names: TypeAlias = dict[str, Slot]
+
+
+class Constant(NamedTuple):
+    """A number that the design compares with a class or stores in it.
+
+    source  the expression that gives it; the keys of a map; None for an initial value that is
+            never assigned again
+    """
+
+    slot: Slot
+    value: int
+    source: t.Term | Range | None
+
+
+def key_slot(keys: Range) -> Slot:
+    """Return the slot of the keys of a map or an `each` group."""
+    return "key", keys, keys.declared and keys.declared.name
 
 
 class Flow:
     """The classes of numbers in a model's actions and in one liveness property (union-find).
 
     domains  each `t in Term`, and each `t in 0..2` by its upper end, with the slot of its numbers
+    sizes    each `size(Node)` outside of limits, with its slot
+    keys     the ranges that are the keys of a map or a group, with their slots
     """
 
     def __init__(self, model: Model, liveness: Liveness) -> None:
         self._parent: dict[Slot, Slot] = {}
-        self._constants: list[tuple[Slot, int]] = []
+        self._constants: list[Constant] = []
         self._moduli: list[tuple[Slot, int]] = []
         self._lengths: list[Slot] = []
         self._limited: list[Slot] = []
@@ -36,8 +57,13 @@ class Flow:
         self._called: set[int] = set()
         self._is_in_limit = False
         self.domains: list[tuple[t.Term, Slot]] = []
+        self.sizes: list[tuple[t.Size, Slot]] = []
+        self.keys: dict[Slot, Range] = {}
         for variable, first in zip(model.variables, model.initial, strict=True):
+            known = len(self._constants)
             self._join(variable.position, self._of(first.value or first.choice, {}))
+            if not variable.volatile:
+                self._constants[known:] = [c._replace(source=None) for c in self._constants[known:]]
         for action in model.actions:
             self._block(action.body, self._bind(action.binders, {}))
         for line in liveness.obligations:
@@ -57,9 +83,9 @@ class Flow:
         """Return the class of the lengths of the sequences in a slot."""
         return self.find(("len", self.find(slot)))
 
-    def floor(self, root: Slot) -> int:
-        """Return the highest constant that the design compares with a class or stores in it."""
-        return max([0, *(value for slot, value in self._constants if self.find(slot) == root)])
+    def constants(self, root: Slot) -> list[Constant]:
+        """List the constants of a class."""
+        return [constant for constant in self._constants if self.find(constant.slot) == root]
 
     def stride(self, root: Slot) -> int:
         """Return the least shift of a class that changes no `mod`."""
@@ -83,11 +109,18 @@ class Flow:
                 self._parent[self.find(other)] = self.find(first)
         return first
 
-    def _constant(self, value: int) -> Slot:
+    def _constant(self, value: int, source: t.Term) -> Slot:
         slot = object()
         if not self._is_in_limit:
-            self._constants.append((slot, value))
+            self._constants.append(Constant(slot, value, source))
         return slot
+
+    def _key(self, keys: Type | None, used: Slot) -> None:
+        if isinstance(keys, Range):
+            if (slot := key_slot(keys)) not in self.keys:
+                self.keys[slot] = keys
+                self._constants.append(Constant(slot, keys.high, keys))
+            self._join(slot, used)
 
     def _length(self, slot: Slot) -> Slot:
         if slot is None:
@@ -144,13 +177,14 @@ class Flow:
     def _place(self, place: st.Place, names: _Names) -> Slot:
         slot: Slot = place.variable.position
         type_: Type = place.variable.type
+        self._key(place.variable.owner.key, self._of(place.index, names))
         for step in place.path:
             if isinstance(step, st.AtField):
                 assert isinstance(type_, Union)
                 slot, type_ = (type_.name, step.name), step.type
             else:
                 assert isinstance(type_, Map | Seq)
-                self._of(step.key, names)
+                self._key(type_.key if isinstance(type_, Map) else None, self._of(step.key, names))
                 type_ = type_.value if isinstance(type_, Map) else type_.element
         return slot
 
@@ -162,21 +196,25 @@ class Flow:
 
         match term:
             case t.Number(value) if isinstance(term.type, Range):
-                return self._constant(value)
+                return self._constant(value, term)
+            case t.Size(t.Universe(of)):
+                slot = self._constant(cardinality(of), term)
+                self.sizes += [] if self._is_in_limit else [(term, slot)]
+                return slot
             case t.Universe(of):
-                slot = self._constant(of.high) if isinstance(of, Range) else None
+                slot = self._constant(of.high, term) if isinstance(of, Range) else None
                 variants = of.variants if isinstance(of, Union) else ()
                 fields = [(getattr(of, "name", ""), f.name) for v in variants for f in v.fields]
                 self.domains += [(term, inner) for inner in (slot, *fields) if inner is not None]
                 return slot
             case t.Interval(low, high):
                 slot = joined(low, high)
-                self.domains += [(high, slot)] if isinstance(high, t.Number) else []
+                self.domains += [(high, slot)] if _is_constant(high) else []
                 return slot
             case t.Name(name):
                 return names.get(name)
             case t.Read(variable, index):
-                joined(index)
+                self._key(variable.owner.key, joined(index))
                 return variable.position
             case t.Get(t.Typed(type=Union(record)) as subject, field):
                 joined(subject)
@@ -228,8 +266,8 @@ class Flow:
                 slot = joined(whole)
                 self._join(self._length(slot), joined(*children(term)[1:]))
                 return slot
-            case t.Lookup(whole, key):
-                joined(key)
+            case t.Lookup(t.Typed(type=Map(keys)) as whole, key):
+                self._key(keys, joined(key))
                 return joined(whole)
             case (
                 t.Present(part) | t.Item(part) | t.AsBag(part) | t.Values(part) | t.Subsets(part)
@@ -240,3 +278,7 @@ class Flow:
                 for child in children(term):
                     joined(child)
         return None
+
+
+def _is_constant(term: t.Term) -> bool:
+    return dependence(term) is None and not names_read(term)

@@ -5,11 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from modelcheck.core.interpreter.choices import choices
+from modelcheck.checking.loops.design import Design
+from modelcheck.checking.loops.flow import Slot
+from modelcheck.core.interpreter.choices import choices, domain_values
 from modelcheck.core.interpreter.frame import Frame
-from modelcheck.core.model.model import Liveness, Obligation
+from modelcheck.core.model.model import Obligation
+from modelcheck.core.model.terms import Number
 from modelcheck.core.model.values import Binding, State, Value
+from modelcheck.core.model.visit import names_read, walk
 from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.support.source import Span
 
 
 class LoopGoal(NamedTuple):
@@ -64,13 +69,52 @@ class LoopGoal(NamedTuple):
         return not (all(met) if self.must_stay else any(met))
 
 
-def goals_of(semantics: Semantics, name: str) -> list[LoopGoal]:
-    """List the goals of the liveness property `name`."""
-    liveness = semantics.model.property(name)
-    assert isinstance(liveness, Liveness)
-    goals = []
-    for line in liveness.obligations:
-        frame = Frame((), {})
-        for _ in choices(line.binders, semantics.evaluators.of)(frame):
-            goals.append(LoopGoal(line, dict(frame.names)))
-    return goals
+class Frozen(NamedTuple):
+    """A `forall` variable of a goal with an open domain. A graph keeps it in its states."""
+
+    name: str
+    low: int
+    high: int
+    slot: Slot
+
+    def values(self, highest: int) -> range:
+        """Return its values in the check, and further ones up to `highest`."""
+        return range(self.low, max(self.high, highest) + 1)
+
+
+class Goals(NamedTuple):
+    """The goals that share a graph.
+
+    goals    one for each choice of the `forall` variables that are not frozen
+    mention  a place at which the domain of such a variable depends on the bound of a limit
+    """
+
+    goals: list[LoopGoal]
+    frozen: list[Frozen]
+    mention: Span | None
+
+
+def goals_of(design: Design) -> list[Goals]:
+    """Group the goals of a design. Each line with a frozen variable is a group of its own."""
+    groups = [_of_line(design, line) for line in design.liveness.obligations]
+    plain = [group for group in groups if not group.frozen]
+    mention = next((group.mention for group in plain if group.mention), None)
+    joined = Goals([goal for group in plain for goal in group.goals], [], mention)
+    return [group for group in (joined, *(g for g in groups if g.frozen)) if group.goals]
+
+
+def _of_line(design: Design, line: Obligation) -> Goals:
+    frozen, others = [], []
+    of = design.semantics.evaluators.of
+    for binder in line.binders:
+        found = design.bounds.open_domain(binder.domain)
+        is_free = binder.where is None and binder.name not in names_read(line.binders)
+        if found is not None and is_free and isinstance(low := found[0], Number):
+            high = max(domain_values(binder.domain, of)(Frame((), {})), default=low.value)
+            frozen.append(Frozen(binder.name, low.value, high, found[1]))
+        else:
+            others.append(binder)
+    frame = Frame((), {})
+    goals = [LoopGoal(line, dict(frame.names)) for _ in choices(others, of)(frame)]
+    mentions = (node.span for node in walk(tuple(others)) if design.bounds.is_mention(node))
+    return Goals(goals, frozen, next(mentions, None))

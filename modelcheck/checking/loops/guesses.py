@@ -8,6 +8,7 @@ from typing import Any
 
 from modelcheck.checking.loops.proof.collections import Log, Many, Stream
 from modelcheck.checking.loops.proof.numbers import CannotTell, NotProved, moving, spanning
+from modelcheck.checking.loops.tables import is_table
 from modelcheck.core.model.model import Model
 from modelcheck.core.model.types import INT, Bag, Int, Map, Option, Range, Seq, Set, Type, Union
 from modelcheck.core.model.values import State, show, values_of
@@ -31,6 +32,11 @@ def guessed_state(model: Model, samples: Sequence[State]) -> State:
 
 def _guessed(type_: Type, samples: Sequence[Any]) -> Any:
     now, later = samples[-AHEAD - 1], samples[-AHEAD]
+    if is_table(type_):
+        entries = [table[1] for table in samples]
+        return now[0], _many(entries) if len(now[1]) < len(later[1]) else extrapolated(
+            now[1], later[1]
+        )
     if isinstance(type_, Map):
         return tuple(_guessed(type_.value, column) for column in zip(*samples, strict=True))
     if isinstance(type_, Seq) and len(now) < len(later):
@@ -144,7 +150,12 @@ def _growth(type_: Type, place: str, old: Any, new: Any) -> Iterator[Growth]:
         case Union(_, variants) if old[0] == new[0]:
             for field, *values in zip(variants[old[0]].fields, old[1:], new[1:], strict=True):
                 yield from _growth(field.type, f"{place}.{field.name}", *values)
-        case Map(key, item):
+        case Map(Int(), _) if len(old[1]) < len(new[1]):
+            yield Growth(place, len(new[1]) - len(old[1]), "collection")
+        case Map(Int(), item) if len(old[1]) == len(new[1]):
+            for (_, before), (_, after) in zip(old[1], new[1], strict=True):
+                yield from _growth(item, f"{place}[_]", before, after)
+        case Map(key, item) if not is_table(type_):
             for at, *values in zip(values_of(key), old, new, strict=True):
                 yield from _growth(item, f"{place}[{show(key, at)}]", *values)
         case Option(item) if old and new:

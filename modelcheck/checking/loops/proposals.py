@@ -1,28 +1,22 @@
-"""Proposes loops: the fair cycles of shapes that miss a goal, as runs of the design."""
+"""Finds the fair cycles of shapes that miss a goal, and proposes them as runs of the design."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import islice
 from typing import NamedTuple
 
-from modelcheck.checking.loops.exploration import Explorer, ShapeGraph
-from modelcheck.checking.loops.flow import Flow
 from modelcheck.checking.loops.goals import LoopGoal
-from modelcheck.checking.loops.shapes import Shapes
-from modelcheck.core.model.model import Model
-from modelcheck.core.results.graph import Edge, StateGraph
-from modelcheck.core.results.lasso import fair_loop
+from modelcheck.checking.loops.graph.cycles import Part, fair_parts, takes
+from modelcheck.checking.loops.graph.exploration import Explorer
+from modelcheck.checking.loops.graph.graph import Instance, ShapeGraph
+from modelcheck.checking.loops.rounds import outline
+from modelcheck.core.results.graph import Edge
+from modelcheck.core.results.lasso import FairInstance, Taken, fair_loop
 from modelcheck.core.results.trace import Trace
-from modelcheck.engines.reference.fairness import FairGraph, fair_components
-from modelcheck.engines.reference.semantics import Semantics
 
 _FIRST_WORK = 1_000
-_MOST_INITIAL = 500
-_MOST_CYCLES = 40
-"""The number of cycles that are tried in one graph. Some are no runs of the design."""
 _TEST_ROUNDS = 3
-_WIDER_SPARE = 2
+_NO_INSTANCE: Sequence[int | None] = (None,)
 
 
 class Proposal(NamedTuple):
@@ -32,87 +26,83 @@ class Proposal(NamedTuple):
     trace: Trace
 
 
-class _Cycle(NamedTuple):
+class Cycle(NamedTuple):
+    """A path from the initial shape `first`, and a cycle that misses the goal with this index."""
+
     goal: int
     first: int
     stem: list[Edge]
     loop: list[Edge]
 
 
-def proposals(
-    searched: Model, semantics: Semantics, flow: Flow, goals: Sequence[LoopGoal], work: int
-) -> Iterator[Proposal]:
-    """Yield proposals until about so much work is done. Asking for the next one rejects the last.
+class CycleSearch:
+    """Expands a graph in rounds of doubling work, and looks for cycles after each.
 
-    semantics  that of the design without limits
+    deep  the share of the work that goes into random runs, until `deep_until` is done
     """
-    candidates = islice(Semantics(searched).initial_states(), _MOST_INITIAL)
-    initial = [state[: searched.history_position] for state, error in candidates if error is None]
-    for spare in (0, _WIDER_SPARE):
-        graph = ShapeGraph(semantics, Shapes(searched, flow, spare), goals, initial)
-        # Closing a gap may hide a loop or invent one. If the first graph has proved too coarse, or
-        # is small, the rest of the budget goes to a finer one.
-        yield from _in_graph(graph, work)
-        work -= graph.work
-        if work <= 0:
-            return
+
+    def __init__(self, graph: ShapeGraph, deep: float, deep_until: int) -> None:
+        self.graph = graph
+        self.explorer = Explorer(graph)
+        self._deep = deep
+        self._deep_until = deep_until
+        self._useless: set[int] = set()
+
+    def cycles(self, work: int) -> Iterator[Cycle]:
+        """Yield cycles until about so much work is done. Call `proposals` on each, or else stop."""
+        graph, explorer = self.graph, self.explorer
+        while graph.work < work and not explorer.is_complete:
+            more = min(max(_FIRST_WORK, graph.work), work - graph.work)
+            is_deep = 2 * _FIRST_WORK <= graph.work < self._deep_until
+            deep = int(more * self._deep) if is_deep else 0
+            explorer.breadth_first(more - deep)
+            explorer.at_random(deep)
+            for cycle in self.known_cycles():
+                yield cycle
+                if graph.work >= 2 * work:
+                    return
+
+    def known_cycles(self) -> Iterator[Cycle]:
+        """Yield cycles as `cycles` does, but expand no further shape."""
+        while (cycle := self._nearest()) is not None:
+            self.graph.work += len(self.graph.arrows)  # the next one takes another pass
+            yield cycle
+
+    def proposals(self, cycle: Cycle) -> Iterator[Proposal]:
+        """Yield the run that follows a cycle, if there is one. The cycle is then ruled out."""
+        if (proposal := _followed(self.graph, cycle)) is not None:
+            yield proposal
+            entry = cycle.stem[-1].target if cycle.stem else cycle.first
+            if cycle.loop:
+                self.graph.drop(entry, cycle.loop[0])
+            else:
+                self._useless.add(entry)
+
+    def _nearest(self) -> Cycle | None:
+        cycles = (_cycle_of(self.graph, n, self._useless) for n in range(len(self.graph.goals)))
+        return min(filter(None, cycles), key=lambda c: len(c.stem) + len(c.loop), default=None)
 
 
-def _in_graph(graph: ShapeGraph, work: int) -> Iterator[Proposal]:
-    explorer = Explorer(graph)
-    tries = _MOST_CYCLES
-    useless: set[int] = set()
-    while tries and graph.work < work and not explorer.is_complete:
-        more = min(max(_FIRST_WORK, graph.work), work - graph.work)
-        explorer.breadth_first(more if graph.work < 2 * _FIRST_WORK else more // 4)
-        if graph.work >= 2 * _FIRST_WORK:
-            explorer.at_random(more - more // 4)
-        while tries and (cycle := _nearest_cycle(graph, useless)) is not None:
-            tries -= 1
-            if (trace := _followed(graph, cycle)) is not None:
-                yield Proposal(graph.goals[cycle.goal], trace)
-                entry = cycle.stem[-1].target if cycle.stem else cycle.first
-                if cycle.loop:
-                    graph.drop(entry, cycle.loop[0])
-                else:
-                    useless.add(entry)
-            graph.work += len(graph.edges)  # the next cycle takes another pass over the graph
-            if graph.work >= 2 * work:
-                return
-
-
-def _nearest_cycle(graph: ShapeGraph, useless: set[int]) -> _Cycle | None:
+def _cycle_of(graph: ShapeGraph, goal: int, useless: set[int]) -> Cycle | None:
     """Return a fair cycle of expanded shapes that misses a goal, with the shortest stem."""
-    nodes = range(len(graph.states))
-    edges = [graph.edges.get(node, ()) for node in nodes]
-    enabled = [graph.enabled_in(node) if node in graph.edges else frozenset() for node in nodes]
-    fair = FairGraph(StateGraph(), tuple(graph.instances), edges, enabled)
-    cycles = (_cycle_of(graph, fair, goal, useless) for goal in range(len(graph.goals)))
-    return min(filter(None, cycles), key=lambda c: len(c.stem) + len(c.loop), default=None)
-
-
-def _cycle_of(graph: ShapeGraph, fair: FairGraph, goal: int, useless: set[int]) -> _Cycle | None:
     starts_pending = graph.goals[goal].starts_pending
-    firsts = [node for node in graph.initial if node in graph.edges]
+    firsts = [node for node in graph.initial if node in graph.arrows]
     queue = [(node, graph.is_pending(node, goal, starts_pending)) for node in firsts]
     arrived: dict[tuple[int, bool], tuple[tuple[int, bool], Edge] | None] = dict.fromkeys(queue)
     for node, pending in queue:  # breadth first: the list grows during the loop
-        for edge, _ in graph.edges[node]:
-            if edge.target in graph.edges:
-                after = (edge.target, graph.is_pending(edge.target, goal, pending))
+        for arrow in graph.arrows[node]:
+            if arrow.target in graph.arrows:
+                after = (arrow.target, graph.is_pending(arrow.target, goal, pending))
                 if after not in arrived:
-                    arrived[after] = ((node, pending), edge)
+                    arrived[after] = ((node, pending), arrow.edge)
                     queue.append(after)
 
     def misses(node: int) -> bool:
         return not graph.marks(node, goal).is_met
 
     candidates = [node for node, pending in queue if pending and node not in useless]
-    components = [
-        set(found) for found in fair_components(fair, candidates) if any(map(misses, found))
-    ]
-    component_of = {node: component for component in components for node in component}
-    entry = next((node for node in candidates if node in component_of), None)
+    part_of = {node: part for part in fair_parts(graph, candidates, misses) for node in part}
+    entry = next((node for node in candidates if node in part_of), None)
     if entry is None:
         return None
     stem = []
@@ -120,29 +110,63 @@ def _cycle_of(graph: ShapeGraph, fair: FairGraph, goal: int, useless: set[int]) 
     while (before := arrived[here]) is not None:
         here, edge = before
         stem.append(edge)
-    loop = fair_loop(fair, component_of[entry].__contains__, entry, misses)
-    return _Cycle(goal, here[0], stem[::-1], loop)
+    part = part_of[entry]
+    return Cycle(
+        goal, here[0], stem[::-1], fair_loop(_Fair(graph, part), part.__contains__, entry, misses)
+    )
 
 
-def _followed(graph: ShapeGraph, cycle: _Cycle) -> Trace | None:
+class _Fair:
+    """A fair part, in which an instance is known by its form. It implements `lasso.Fair`."""
+
+    def __init__(self, graph: ShapeGraph, part: Part) -> None:
+        enabled = [graph.enabled[node] for node in part]
+        always = frozenset.intersection(*enabled)
+        # Only its form stays the same if an instance seems to be starved, so it needs no step.
+        taken = {
+            i for node in part for i in graph.enabled[node] if any(takes(a, i) for a in part[node])
+        }
+        sometimes = dict.fromkeys(i for now in enabled for i in sorted(now, key=repr))
+        served = [i for i in sometimes if i in taken or not (graph.is_strong(i) or i in always)]
+        self._numbers: dict[Instance, int] = {instance: n for n, instance in enumerate(served)}
+        self._graph = graph
+        self._part = part
+        self.instances = [
+            FairInstance(i.action, (n,), graph.is_strong(i)) for n, i in enumerate(served)
+        ]
+
+    def steps(self, state: int) -> Sequence[Taken]:
+        known = [i for i in self._graph.enabled[state] if i in self._numbers]
+        return [
+            (arrow.edge, number)
+            for arrow in self._part[state]
+            for number in sorted(self._numbers[i] for i in known if takes(arrow, i)) or _NO_INSTANCE
+        ]
+
+    def enabled_in(self, state: int) -> frozenset[int]:
+        return frozenset(self._numbers[i] for i in self._graph.enabled[state] if i in self._numbers)
+
+
+def _followed(graph: ShapeGraph, cycle: Cycle) -> Proposal | None:
     """Follow a cycle in the design for a few rounds. If that fails, drop the edge where it does."""
-    actions = graph.semantics.model.actions
-    node = cycle.first
-    states, steps = [graph.states[node]], []
+    node, first = cycle.first, graph.initial[cycle.first]
+    states, steps, frozen = [first[: graph.size]], [], first[graph.size :]
     for edge in cycle.stem + cycle.loop * _TEST_ROUNDS:
-        instances = graph.semantics.steps_of(actions[edge.action].name, states[-1])
-        fitting = [i for i in instances if i.after and graph.number(i.after) == edge.target]
+        action, wanted = graph.actions[edge.action], graph.shapes[edge.target]
+        instances = graph.design.semantics.steps_of(action.name, states[-1])
+        fitting = [i for i in instances if i.after and graph.shape_of(i.after + frozen) == wanted]
         if not fitting:
             graph.drop(node, edge)
             return None
         # Several steps may lead to one shape, but serve different fairness instances.
-        shaped = graph.shapes.of_arguments(states[-1])
-        taken = fitting[-1]
-        if (action := taken.action).fairness is not None:
-            wanted = graph.shapes.of_arguments(graph.states[node])(action, edge.arguments)
-            taken = next((i for i in fitting if shaped(action, i.arguments) == wanted), taken)
+        alike = [
+            i for i in fitting if outline(action, i.arguments) == outline(action, edge.arguments)
+        ]
+        taken = next((i for i in alike if i.arguments == edge.arguments), (alike or fitting)[-1])
         assert taken.after is not None
         states.append(taken.after)
         steps.append(taken.step)
         node = edge.target
-    return Trace(tuple(states), tuple(steps), len(steps) - len(cycle.loop))
+    goal = graph.goals[cycle.goal]
+    trace = Trace(tuple(states), tuple(steps), len(steps) - len(cycle.loop))
+    return Proposal(goal._replace(names=graph.names(goal, first)), trace)

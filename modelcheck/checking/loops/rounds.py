@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 from attrs import evolve
 
+from modelcheck.checking.loops.design import Design
 from modelcheck.checking.loops.goals import LoopGoal
 from modelcheck.checking.loops.guesses import AHEAD, extrapolated, growth, guessed_state
 from modelcheck.checking.loops.proof.induction import (
@@ -21,11 +22,10 @@ from modelcheck.checking.loops.proof.induction import (
 )
 from modelcheck.checking.loops.proof.numbers import Alternates, CannotTell, ChangesLater, NotProved
 from modelcheck.checking.loops.proof.symbolic import SymbolicSemantics
-from modelcheck.core.analysis.unlimited import without_limits
 from modelcheck.core.interpreter.frame import Failed
-from modelcheck.core.model.model import Model
+from modelcheck.core.model.model import Action
 from modelcheck.core.model.stuttering import counts_for_fairness
-from modelcheck.core.model.types import Bag, Int, Option, Seq, Set, Type, Union
+from modelcheck.core.model.types import Bag, Int, Map, Option, Seq, Set, Type, Union
 from modelcheck.core.model.values import State
 from modelcheck.core.results.trace import LoopFairness, Step, Trace
 from modelcheck.engines.reference.semantics import ActionInstance, Semantics
@@ -64,13 +64,13 @@ class _Move(NamedTuple):
     rank: int
 
 
-class Design:
-    """A model without its limits, in which rounds are repeated and proved."""
+class Rounds:
+    """Repeats and proves the rounds of a design."""
 
-    def __init__(self, searched: Model) -> None:
-        self.searched = searched
-        self.model = without_limits(searched)
-        self.semantics = Semantics(self.model)
+    def __init__(self, design: Design) -> None:
+        self.searched = design.searched
+        self.model = design.model
+        self.semantics = design.semantics
 
     @cached_property
     def symbolic(self) -> SymbolicSemantics:
@@ -136,29 +136,11 @@ class Design:
     def _is_fair_and_grows(self, run: Trace) -> bool:
         assert run.loop is not None
         found = growth(self.model, run.states[run.loop], run.states[-1]) or ()
-        is_fair = all(entry.taken or entry.disabled is not None for entry in self.fairness(run))
+        is_fair = all(
+            entry.taken or entry.disabled is not None
+            for entry in loop_fairness(self.semantics, run)
+        )
         return is_fair and any(place.kind == "collection" for place in found)
-
-    def fairness(self, run: Trace) -> list[LoopFairness]:
-        """Say how the last round of a run serves each fairness instance that it enables.
-
-        One that is neither taken nor excused has None for both.
-        """
-        assert run.loop is not None
-        numbers = range(run.loop, max(run.loop + 1, len(run.steps)))
-        enabled = {n: set(enabled_in(self.semantics, run.states[n])) for n in numbers}
-        taken: dict[Instance, int] = {}
-        for n, step in enumerate(run.steps[run.loop :], run.loop):
-            if counts_for_fairness(self.model, step.action, run.states[n], run.states[n + 1]):
-                taken.setdefault(fairness_instance(step.action, step.arguments), n + 1)
-        instances = sorted(set().union(*enabled.values()))
-        found = []
-        for action in self.model.actions:
-            for instance in (instance for instance in instances if instance.action == action.name):
-                disabled = (n for n in numbers if instance not in enabled[n])
-                excuse = None if instance in taken or instance.is_strong else next(disabled, None)
-                found.append(LoopFairness(action, instance.arguments, taken.get(instance), excuse))
-        return found
 
     def earlier_rounds(self, goal: LoopGoal, run: Trace) -> Iterator[Trace]:
         """Yield the run with shorter stems, shortest first, where the same round can be taken."""
@@ -180,7 +162,10 @@ class Design:
         found = growth(self.model, run.states[run.loop], run.states[-1])
         if expected is not None and found != expected:
             return found, None
-        served = ((f.action.name, bool(f.taken), f.disabled is None) for f in self.fairness(run))
+        served = (
+            (f.action.name, bool(f.taken), f.disabled is None)
+            for f in loop_fairness(self.semantics, run)
+        )
         return found, set(served)
 
     def _moves(self, trace: Trace) -> list[_Move]:
@@ -188,7 +173,12 @@ class Design:
         moves = []
         for n, step in enumerate(trace.steps[trace.loop :], trace.loop):
             state = trace.states[n]
-            move = _Move(step.action.name, _outline(step), state != trace.states[n + 1], 0)
+            move = _Move(
+                step.action.name,
+                outline(step.action, step.arguments),
+                state != trace.states[n + 1],
+                0,
+            )
             arguments = [instance.arguments for instance in self._candidates(move, state)]
             if step.arguments not in arguments:
                 raise NotProved("a step cannot be taken")
@@ -200,7 +190,8 @@ class Design:
             instance
             for instance in self.semantics.steps_of(move.action, state)
             if instance.after is not None
-            and (instance.after != state, _outline(instance)) == (move.changes, move.outline)
+            and (instance.after != state, outline(instance.action, instance.arguments))
+            == (move.changes, move.outline)
         ]
 
     def _take(self, moves: Sequence[_Move], states: list[State], steps: list[Step]) -> None:
@@ -214,13 +205,36 @@ class Design:
             steps.append(instance.step)
 
 
-def _outline(step: Step | ActionInstance) -> tuple[Any, ...]:
-    return tuple(map(_without_numbers, (b.type for b in step.action.binders), step.arguments))
+def loop_fairness(semantics: Semantics, run: Trace) -> list[LoopFairness]:
+    """Say how the last round of a run serves each fairness instance that it enables.
+
+    One that is neither taken nor excused has None for both.
+    """
+    assert run.loop is not None
+    numbers = range(run.loop, max(run.loop + 1, len(run.steps)))
+    enabled = {n: set(enabled_in(semantics, run.states[n])) for n in numbers}
+    taken: dict[Instance, int] = {}
+    for n, step in enumerate(run.steps[run.loop :], run.loop):
+        if counts_for_fairness(semantics.model, step.action, run.states[n], run.states[n + 1]):
+            taken.setdefault(fairness_instance(step.action, step.arguments), n + 1)
+    instances = sorted(set().union(*enabled.values()))
+    found = []
+    for action in semantics.model.actions:
+        for instance in (instance for instance in instances if instance.action == action.name):
+            disabled = (n for n in numbers if instance not in enabled[n])
+            excuse = None if instance in taken or instance.is_strong else next(disabled, None)
+            found.append(LoopFairness(action, instance.arguments, taken.get(instance), excuse))
+    return found
+
+
+def outline(action: Action, arguments: Sequence[Any]) -> tuple[Any, ...]:
+    """Return the arguments of a step without their numbers and collections."""
+    return tuple(map(_without_numbers, (binder.type for binder in action.binders), arguments))
 
 
 def _without_numbers(type_: Type, value: Any) -> Any:
     match type_:
-        case Int() | Set() | Bag() | Seq():
+        case Int() | Set() | Bag() | Seq() | Map():
             return None
         case Option(item):
             return tuple(_without_numbers(item, part) for part in value)

@@ -1,145 +1,164 @@
-"""Has loops proposed and proved, until one is found or the budget is used up."""
+"""Examines one liveness property beyond the limits, within budgets of work."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import suppress
-from itertools import chain, islice
-from pathlib import Path
+from collections.abc import Generator, Iterator
+from contextlib import contextmanager, suppress
+from functools import cached_property
+from itertools import islice, product
 from typing import NamedTuple
 
-from modelcheck.checking.loops.flow import Flow
+from modelcheck.checking.loops.absence import OUT_OF_WORK, Absence, widest
+from modelcheck.checking.loops.design import Design
 from modelcheck.checking.loops.found import FoundLoop
-from modelcheck.checking.loops.goals import LoopGoal, goals_of
-from modelcheck.checking.loops.guesses import growth
-from modelcheck.checking.loops.open_bounds import (
-    domains_of_counters,
-    mentions_of_parameters,
-    require_for_higher_bounds,
-)
+from modelcheck.checking.loops.goals import Goals, LoopGoal, goals_of
+from modelcheck.checking.loops.graph.classes import Classes, Lessons
+from modelcheck.checking.loops.graph.sampled import SampledGraph
+from modelcheck.checking.loops.open_bounds import require_for_higher_bounds
 from modelcheck.checking.loops.proof.numbers import NotProved
-from modelcheck.checking.loops.proposals import proposals
-from modelcheck.checking.loops.rounds import Design, Repeated
-from modelcheck.core.model.model import Check, Liveness, Model
-from modelcheck.core.model.open_model import limits_of
+from modelcheck.checking.loops.proposals import CycleSearch, Proposal
+from modelcheck.checking.loops.rounds import Repeated, Rounds
+from modelcheck.checking.loops.shown import shown_loop, sparse_run
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.model import Check
 from modelcheck.core.results.endless_loop import EndlessLoop
 from modelcheck.core.results.trace import Trace
-from modelcheck.engines.search.fruitless import unless_fruitless
+from modelcheck.core.results.without_limits import WithoutLimits
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.stopping import OutOfTime, WorkLimit
 
-WORK_IF_HOLDING = 25_000
-WORK_IF_UNDECIDED = 75_000
-"""The budgets of the exploration, in the units of `exploration.py`."""
+PROOF_WORK = 180_000
+LOOP_WORK = 25_000
+"""The budgets of the exact and the sampled graphs, in the units of `ShapeGraph.work`."""
+
+_IF_UNDECIDED = 3
+"""They are so many times larger if the search has left the property undecided."""
 
 _POLLS_PER_WORK = 25
 """The allowance of the interpreter's own count. It ends a search in which single steps are huge."""
 
+_DEEP_SHARE = 0.75
+_MOST_CYCLES = 40
+"""The number of cycles that are tried in one sampled graph. Some are no runs of the design."""
 _MOST_PROPOSALS = 8
 _MOST_EARLY_ROUNDS = 3
 
 
 class _Candidate(NamedTuple):
-    design: Design
-    flow: Flow
     goal: LoopGoal
     repeated: Repeated
 
 
-def searched_for(
-    check: Check, name: str, holds: bool, folder: Path | None, deadline: Deadline
-) -> FoundLoop | None:
-    """Search for a loop, unless the verdict cache in `folder` knows that no round repeats."""
-    work = WORK_IF_HOLDING if holds else WORK_IF_UNDECIDED
-    candidates = _candidates(check.model, name, work)
-    with WorkLimit(deadline.is_over, _POLLS_PER_WORK * work).applied():
-        # The cache cannot hold what follows: its key does not tell `MAX` from the value of `MAX`.
-        purpose = f"loop of {name} within {work}"
-        first = unless_fruitless(check, purpose, folder, lambda: next(candidates, None), deadline)
-        best = None if first is None else _best(check, first, candidates)
-    if best is None:
-        return None
-    found = None
-    with suppress(OutOfTime), WorkLimit(deadline.is_over, _POLLS_PER_WORK * work).applied():
-        found = _found(best.design, name, best.goal, best.repeated.run, best.repeated)
-        found = _with_short_stem(name, best) or found
-    return found
+class Examination:
+    """The proof that a property holds without limits, and the search for a loop that violates it.
 
+    holds    whether it holds within the limits
+    failure  a runtime error of a real run that the search for a loop has met
+    """
 
-def _candidates(model: Model, name: str, work: int) -> Iterator[_Candidate]:
-    """Yield the proposed loops that repeat, until the work is used up."""
-    with suppress(OutOfTime):
-        design = Design(model)
-        flow = Flow(model, _liveness(model, name))
-        goals = goals_of(design.semantics, name)
-        proposed = proposals(model, design.semantics, flow, goals, work) if goals else ()
-        for goal, trace in islice(proposed, _MOST_PROPOSALS):
-            with suppress(NotProved):
-                yield _Candidate(design, flow, goal, design.repeated(goal, trace))
+    def __init__(self, check: Check, name: str, holds: bool, deadline: Deadline) -> None:
+        self._check = check
+        self._name = name
+        self._factor = 1 if holds else _IF_UNDECIDED
+        self._deadline = deadline
+        self._best: _Candidate | None = None
+        self.has_met_cycle = False
+        self.failure: Failure | None = None
 
+    @cached_property
+    def design(self) -> Design:
+        """The design without limits."""
+        return Design(self._check, self._name)
 
-def _best(check: Check, first: _Candidate, others: Iterator[_Candidate]) -> _Candidate | None:
-    """Of the loops that higher bounds have too, return the first proved one, or else the first."""
-    unproved = None
-    with suppress(OutOfTime):
-        bounds = domains_of_counters(first.flow) | mentions_of_parameters(check)
-        for candidate in chain([first], others):
-            design, _, goal, repeated = candidate
-            with suppress(NotProved):
-                require_for_higher_bounds(design, goal, repeated, bounds)
-                if repeated.claim is not None:
-                    return candidate
-                unproved = unproved or candidate
-    return unproved
+    @cached_property
+    def _rounds(self) -> Rounds:
+        return Rounds(self.design)
 
+    @contextmanager
+    def _limited(self, polls: int) -> Iterator[None]:
+        with suppress(OutOfTime), WorkLimit(self._deadline.is_over, self._factor * polls).applied():
+            yield
 
-def _with_short_stem(name: str, candidate: _Candidate) -> FoundLoop | None:
-    """Show the loop from an earlier round on, if that can be proved just as well."""
-    design, _, goal, repeated = candidate
-    for early in islice(design.earlier_rounds(goal, repeated.run), _MOST_EARLY_ROUNDS):
+    def prove(self) -> WithoutLimits:
+        """Try to prove the property. This ends early if it meets a loop."""
+        result = OUT_OF_WORK
+        with self._limited(_POLLS_PER_WORK * LOOP_WORK):
+            absence = Absence(self.design, self._factor * PROOF_WORK, self._is_loop)
+            try:
+                results = map(absence.prove, goals_of(self.design))
+                result = next((found for found in results if not found.is_proved), WithoutLimits())
+            finally:
+                self.has_met_cycle = absence.has_met_cycle
+        return result
+
+    def find_loop(self) -> FoundLoop | None:
+        """Return the first loop that is proved, or else the first that repeats for many rounds."""
+        if not self._has_proved_loop():
+            with self._limited(_POLLS_PER_WORK * LOOP_WORK):
+                any(map(self._is_loop, islice(self._proposals(), _MOST_PROPOSALS)))
+        found = None
+        if self._best is not None:
+            goal, repeated = self._best
+            with self._limited(_POLLS_PER_WORK * LOOP_WORK), suppress(NotProved):
+                found = shown_loop(self.design, goal, repeated.run, repeated)
+                found = self._with_short_stem(self._best) or found
+        return found
+
+    def confirm(self, loop: EndlessLoop, trace: Trace) -> FoundLoop | None:
+        """Prove that the round of a trace, a run of `loop.model`, repeats and misses some goal."""
         with suppress(NotProved):
-            again = design.repeated(goal, early)
-            if (again.claim is None) == (repeated.claim is None):
-                return _found(design, name, goal, early, again)
-    return None
-
-
-def confirmed(model: Model, name: str, trace: Trace) -> FoundLoop | None:
-    """Prove that the round of a trace repeats for ever and misses some goal of a property."""
-    if trace.loop is None or not isinstance(model.find_property(name), Liveness):
+            run = sparse_run(self.design, loop.model, trace)
+            highest = loop.highest or 0
+            for goals in goals_of(self.design):
+                names = [variable.name for variable in goals.frozen]
+                choices = product(*(variable.values(highest) for variable in goals.frozen))
+                for values, goal in product(choices, goals.goals):
+                    own = goal._replace(names=goal.names | dict(zip(names, values, strict=True)))
+                    if self._is_loop(Proposal(own, run)) or self._best is not None:
+                        assert self._best is not None
+                        return shown_loop(self.design, own, run, self._best.repeated)
         return None
-    design = Design(model)
-    bounds = domains_of_counters(Flow(model, _liveness(model, name)))
-    for goal in goals_of(design.semantics, name):
+
+    def _has_proved_loop(self) -> bool:
+        return self._best is not None and self._best.repeated.claim is not None
+
+    def _is_loop(self, proposal: Proposal) -> bool:
+        """Keep a proposal if it repeats, also with higher bounds. Return true if that is proved."""
         with suppress(NotProved):
-            repeated = design.repeated(goal, trace)
-            require_for_higher_bounds(design, goal, repeated, bounds)
-            return _found(design, name, goal, trace, repeated)
-    return None
+            repeated = self._rounds.repeated(*proposal)
+            require_for_higher_bounds(self.design, proposal.goal, repeated)
+            if self._best is None or repeated.claim is not None:
+                self._best = _Candidate(proposal.goal, repeated)
+        return self._has_proved_loop()
 
+    def _proposals(self) -> Iterator[Proposal]:
+        groups = goals_of(self.design)
+        for goals in groups:
+            work = self._factor * LOOP_WORK // len(groups)
+            # Closing a gap may hide a loop or invent one. If the first graph has proved too coarse,
+            # or is small, the rest of the budget goes to a finer one.
+            wide = widest(self.design)
+            kept = work // 3 if wide > 3 else 0
+            for width in (1, 3):
+                if work > 0:
+                    work -= yield from self._in_graph(goals, width, work)
+            if kept:
+                yield from self._in_graph(goals, wide, max(work, kept))
 
-def _found(
-    design: Design, name: str, goal: LoopGoal, shown: Trace, repeated: Repeated
-) -> FoundLoop:
-    run = repeated.run
-    assert run.loop is not None
-    limited = {action.name for action in design.searched.actions if limits_of(action)}
-    on_loop = dict.fromkeys(step.action.name for step in shown.steps[shown.loop :])
-    loop = EndlessLoop(
-        design.model,
-        growth(design.model, run.states[run.loop], run.states[-1]) or (),
-        tuple(action for action in on_loop if action in limited),
-        # The others have a moving argument, and so are enabled in only a few rounds.
-        tuple(
-            entry for entry in design.fairness(shown) if entry.taken or entry.disabled is not None
-        ),
-        is_proved=repeated.claim is not None,
-    )
-    has_one_line = len(_liveness(design.model, name).obligations) == 1
-    return FoundLoop(loop, shown, None if has_one_line else goal.line, goal.binding)
+    def _in_graph(self, goals: Goals, width: int, work: int) -> Generator[Proposal, None, int]:
+        graph = SampledGraph(Classes(self.design, width, Lessons(), is_exact=False), goals)
+        search = CycleSearch(graph, _DEEP_SHARE, work)
+        for cycle in islice(search.cycles(work), _MOST_CYCLES):
+            yield from search.proposals(cycle)
+        self.failure = self.failure or graph.failure
+        return graph.work
 
-
-def _liveness(model: Model, name: str) -> Liveness:
-    liveness = model.property(name)
-    assert isinstance(liveness, Liveness)
-    return liveness
+    def _with_short_stem(self, candidate: _Candidate) -> FoundLoop | None:
+        """Show the loop from an earlier round on, if that can be proved just as well."""
+        goal, repeated = candidate
+        for early in islice(self._rounds.earlier_rounds(goal, repeated.run), _MOST_EARLY_ROUNDS):
+            with suppress(NotProved):
+                again = self._rounds.repeated(goal, early)
+                if (again.claim is None) == (repeated.claim is None):
+                    return shown_loop(self.design, goal, early, again)
+        return None

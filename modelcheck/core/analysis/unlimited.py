@@ -3,8 +3,8 @@
 A bound on a type never changes what a step does; it only turns the step into a runtime error. So a
 run of the widened model is a run of the design, or the design has a runtime error on the way.
 
-A type that lists *values* is another matter, and stays as it is: the keys of a map, the members of
-a group, and the domain in `t in Term`. See `checking/loops/open_bounds.py`.
+A type that lists *values* is another matter, and stays as it is here: the keys of a map, the
+members of a group, and the domain in `t in Term`. See `checking/loops/bounds.py`.
 """
 
 from __future__ import annotations
@@ -32,20 +32,24 @@ from modelcheck.core.model.terms import (
     Universe,
     literal,
 )
-from modelcheck.core.model.types import INT, Bag, Int, Map, Range, Seq, Set
+from modelcheck.core.model.types import INT, Bag, Int, Map, Range, Seq, Set, Type
 from modelcheck.core.model.variables import Owner
 from modelcheck.core.model.visit import rebuilt
+from modelcheck.support.source import Span
 
 
-def without_limits(model: Model) -> Model:
+def without_limits(model: Model, widener: Widener | None = None) -> Model:
     """Return the design without limits. Its states are those of `model`, without the history.
 
     A ghost that no liveness property and no limit depends on keeps its initial value.
     """
-    widened = _Widener()
-    actions = limits.without_limits(evolve(model, actions=_without_idle_ghosts(model))).actions
+    widened = widener or Widener()
+    ghosts = {variable.position for variable in model.variables if variable.ghost}
+    actions, _ = without_idle_updates(model, ghosts)
+    actions = limits.without_limits(evolve(model, actions=actions)).actions
     return evolve(
         model,
+        owners=widened(model.owners),
         variables=widened(model.variables),
         initial=widened(model.initial),
         actions=widened(actions),
@@ -63,14 +67,15 @@ def without_limits(model: Model) -> Model:
     )
 
 
-class _Widener:
+class Widener:
     """Copies a part of a model with unbounded types. What is shared stays shared."""
 
     def __init__(self) -> None:
         self._done: dict[int, tuple[object, Any]] = {}  # the key's object is kept alive
 
     def __call__(self, part: Any) -> Any:
-        if part is None or isinstance(part, str | int | Owner):
+        """Return the copy of a node, a type or a tuple of them."""
+        if part is None or isinstance(part, str | int):
             return part
         if id(part) not in self._done:
             self._done[id(part)] = (part, self._copy(part))
@@ -78,6 +83,8 @@ class _Widener:
 
     def _copy(self, part: Any) -> Any:
         match part:
+            case Owner():
+                return part
             case Range() | Int():
                 return INT
             case Set() | Bag() | Seq():
@@ -100,8 +107,11 @@ class _Widener:
                     return self._position(part, at.value, low, high)
             case SeqOf((), type=Seq(bound=1)) if part.span and "|" in part.span.text:
                 # An unrolled comprehension for which the old types allow no position at all.
-                return Item(Absent(), type=self(part.type), span=part.span)
+                return self._undefined(self(part.type), part.span)
         return rebuilt(part, self)
+
+    def _undefined(self, type_: Type, span: Span | None) -> Term:
+        return Item(Absent(), type=type_, span=span)
 
     def _position(self, piece: If, position: int, low: Term, high: Term) -> Term:
         """Copy one position of a sequence comprehension that the resolver has unrolled.
@@ -116,23 +126,24 @@ class _Widener:
         if position == high.type.high:
             is_complete.append(Compare("<=", (self(high),), (literal(position),)))
         copy: If = rebuilt(piece, self)
-        undefined = Item(Absent(), type=copy.type, span=high.span)
+        undefined = self._undefined(copy.type, high.span)
         return If(And(tuple(is_complete)), copy, undefined, type=copy.type) if is_complete else copy
 
 
-def _without_idle_ghosts(model: Model) -> tuple[Action, ...]:
-    """Return the actions without the updates of the ghosts that have no part in a hang.
+def without_idle_updates(model: Model, among: set[int]) -> tuple[tuple[Action, ...], set[int]]:
+    """Return the actions without the updates of the idle variables, and the positions of those.
 
-    Such a ghost is often a map from terms, which has no key for a term beyond the limit.
+    A variable is *idle* if neither a liveness property nor the rest of the actions reads it.
+
+    among  the positions of the variables that may be left out
     """
-    idle = {variable.position for variable in model.variables if variable.ghost}
-    idle -= positions_read(tuple(p for p in model.properties if isinstance(p, Liveness)))
+    idle = among - positions_read(tuple(p for p in model.properties if isinstance(p, Liveness)))
     while idle:
         actions: tuple[Action, ...] = _without_updates(model.actions, idle, {})
         if not (needed := positions_read(actions) & idle):
-            return actions
+            return actions, idle
         idle -= needed
-    return model.actions
+    return model.actions, idle
 
 
 def _without_updates(part: Any, positions: set[int], done: dict[int, Any]) -> Any:

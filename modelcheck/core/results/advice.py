@@ -14,7 +14,7 @@ from modelcheck.core.results.check_result import (
     SmallerInstances,
 )
 from modelcheck.core.results.neighbour import Neighbour
-from modelcheck.core.results.outcome import AtLimit, HigherLimit, Outcome, PropertyResult
+from modelcheck.core.results.outcome import AtLimit, Outcome, PropertyResult
 from modelcheck.core.results.symptom_causes import SymptomCause
 from modelcheck.core.results.trace import LoopFairness, Trace
 from modelcheck.core.results.trap import Trap
@@ -49,7 +49,6 @@ class Advice:
     continued_traces  the trace of a blocked goal, continued to its end
     stopped_actions   what a `limit` stops at that end
     frozen_guards     the guards that stay false from there on
-    higher_limits     what a higher limit gives
     shown_runs        what a report shows of the run
 
     notes             they qualify the verdict
@@ -65,7 +64,6 @@ class Advice:
     continued_traces: Mapping[str, Trace] = field(factory=dict)
     stopped_actions: Mapping[str, AtLimit] = field(factory=dict)
     frozen_guards: Mapping[str, Trap] = field(factory=dict)
-    higher_limits: Mapping[str, HigherLimit] = field(factory=dict)
     shown_runs: Mapping[str, ShownRun] = field(factory=dict)
     edits: Edits | None = None
     notes: tuple[Diagnostic, ...] = ()
@@ -111,8 +109,7 @@ def _advised_property(result: PropertyResult, advice: Advice) -> PropertyResult:
     # Whether a violation relies on a limit is a part of its verdict. Advice only fills the mark in.
     if (mark := result.at_limit) is not None:
         stopped = advice.stopped_actions.get(name, mark)
-        higher = advice.higher_limits.get(name, mark.higher)
-        mark = evolve(mark, limits=stopped.limits, action=stopped.action, higher=higher)
+        mark = evolve(mark, limits=stopped.limits, action=stopped.action)
     shown = advice.shown_runs.get(name, ShownRun.of(result))
     return evolve(
         result,

@@ -20,6 +20,7 @@ class EndlessLoop:
     fairness   why the round is fair
     is_proved  false if many rounds replay, but a growing collection is read in a way that the proof
                cannot follow
+    highest    where the domains and the keys of counters end in `model`; None if as in the check
     """
 
     model: Model = field(eq=False, repr=False)
@@ -27,3 +28,4 @@ class EndlessLoop:
     limited: tuple[str, ...]
     fairness: tuple[LoopFairness, ...] = field(repr=False)
     is_proved: bool = True
+    highest: int | None = None

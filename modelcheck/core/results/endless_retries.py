@@ -1,41 +1,55 @@
-"""Finds the liveness properties that may hold only because a `limit` ends a series of retries."""
+"""Says which liveness properties hold without the limits, and which may depend on one."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator
+from pathlib import PurePath
 
+from modelcheck.core.model.model import Check
 from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.results.expectations import matters
 from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.core.results.without_limits import WithoutLimits
 from modelcheck.support.diagnostics import listing
 
 
-def held_at_limit(outcome: Outcome) -> list[str]:
-    """Return the liveness properties that may hold only because a `limit` ends some retries."""
-    pending = (result.name for result in outcome.results if result.is_pending_at_limit)
-    return [name for name in pending if matters(outcome.check, name)]
-
-
-def endless_retries(names: Sequence[str]) -> str:
-    """Qualify the verdict `holds` of the properties that are `held_at_limit`."""
-    verb = "was" if len(names) == 1 else "were"
-    return f"{listing(names)} {verb} still pending at a limit, so endless retries are not excluded"
-
-
 def faults_at_limit(outcome: Outcome) -> list[str]:
-    """Return the faults without a budget that a `limit` has stopped, if a liveness property holds.
+    """Return the faults without a budget that a `limit` has stopped.
 
     Nothing forces a fault to happen, so no goal counts as pending at such a limit.
     """
-    held = (r for r in outcome.results if r.kind == "liveness" and r.verdict is Verdict.HOLDS)
-    if not any(matters(outcome.check, result.name) for result in held):
-        return []
     faults = (a for a in outcome.check.model.actions if a.fault and a.at_most is None)
     reached = outcome.reached_limits
     return [fault.name for fault in faults if any(g.limit in reached for g in limits_of(fault))]
 
 
-def endless_faults(names: Sequence[str]) -> str:
-    """Qualify the verdict `holds` of a check that has `faults_at_limit`."""
-    unchecked = f"liveness is not checked with {listing(names)} beyond the limit"
-    return f"{unchecked}, so endless retries are not excluded"
+def why_unproved(check: Check, result: WithoutLimits) -> str:
+    """Give the reason why a property is not proved without the limits, with its line."""
+    if (span := result.span) is None:
+        return result.reason or ""
+    is_own = check.span is None or span.source is check.span.source
+    file = "" if is_own else f" of {PurePath(span.source.path).name}"
+    return f"{result.reason} (line {span.line}{file})"
+
+
+def notes_beyond_limits(outcome: Outcome) -> Iterator[str]:
+    """Yield what is known beyond the limits about the liveness properties that hold within them."""
+    limits = "the limit" if len(outcome.reached_limits) == 1 else "the limits"
+    proved: list[str] = []
+    unproved: dict[tuple[str, bool], list[str]] = {}
+    for result in outcome.results:
+        if result.verdict is not Verdict.HOLDS or not matters(outcome.check, result.name):
+            continue
+        if (known := result.without_limits) is not None and known.is_proved:
+            proved.append(result.name)
+        elif known is not None or result.is_pending_at_limit:
+            why = "" if known is None else f", since {why_unproved(outcome.check, known)}"
+            may_retry = result.is_pending_at_limit or bool(faults_at_limit(outcome))
+            unproved.setdefault((why, may_retry), []).append(result.name)
+    if proved:
+        verb = "holds" if len(proved) == 1 else "hold"
+        yield f"{listing(proved)} also {verb} without {limits}, for the same members and faults"
+    for (why, may_retry), names in unproved.items():
+        retries = "; endless retries are not excluded" if may_retry else ""
+        verb = "is" if len(names) == 1 else "are"
+        yield f"{listing(names)} {verb} not proved beyond {limits}{why}{retries}"

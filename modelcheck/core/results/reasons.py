@@ -57,6 +57,14 @@ class Stopped:
 
 
 @frozen
+class MayFailBeyond:
+    """Reason for an undecided verdict: there is a sign of a hang beyond these limits, `why`."""
+
+    limits: tuple[str, ...]
+    why: str
+
+
+@frozen
 class NeedsOneMachine:
     """Reason for an undecided verdict: a cluster's states do not fit into `memory` bytes here."""
 
@@ -200,6 +208,7 @@ class AbstractLiveness:
 Reason: TypeAlias = (
     UndecidedReason
     | Stopped
+    | MayFailBeyond
     | NeedsOneMachine
     | NeedsAllInMemory
     | NotWithinSteps

@@ -37,6 +37,7 @@ class RecordedLoop:
     growth: tuple[Growth, ...]
     limited: tuple[str, ...]
     is_proved: bool
+    highest: int | None = None
 
 
 @frozen
@@ -45,7 +46,7 @@ class RecordedRun:
 
     trace  empty if it has no trace
     loop   the position in `trace` to which the run returns; None if it is no lasso
-    at_limit  set if the violation relies on a `limit`; it has no result of a higher one
+    at_limit  set if the violation relies on a `limit`
     trap, is_beyond_limits  as in `PropertyResult`
     endless_loop  set if the trace is a run of the design without limits
     is_free_of_limits  true if the record says that the missed goal relies on no `limit`. A record

@@ -90,7 +90,10 @@ def _loop(data: Any, start: int | None) -> RecordedLoop:
     if start is None:
         raise TypeError("`endless_loop` belongs to a trace without a loop")
     growth = tuple(map(_growth, data["shift"]))
-    return RecordedLoop(growth, tuple(map(_text, data["limited"])), data["proved"] is True)
+    if not ((highest := data.get("highest")) is None or type(highest) is int):
+        raise TypeError(f"{highest!r} is no number")
+    limited = tuple(map(_text, data["limited"]))
+    return RecordedLoop(growth, limited, data["proved"] is True, highest)
 
 
 def _growth(data: Any) -> Growth:

@@ -68,8 +68,8 @@ class SearchOptions:
                      Inferred bounds cannot be raised without these
     is_reported      false if the user does not see the verdicts, as for a mutant. The interpreter
                      then does not check the search: see `engines/search/spot_check.py`
-    loops_of         the properties for which `checking/search.py` seeks a loop beyond the limits;
-                     None for all that matter. The verdict `holds` of another may hide such a loop
+    loops_of         the properties that are examined beyond the limits, and only if the search has
+                     a sign of a loop; None for all that matter, also without one
     caches_unfinished  also cache an outcome that the limit on states has stopped
     samples_states   measure which variables make a large search large, if a limit stops it
     start            for `checking/search.py`: begin at the end of this run

@@ -16,9 +16,9 @@ from typing import Any, NamedTuple, TypeAlias
 
 from attrs import evolve
 
+from modelcheck.checking.loops.find import model_of_loop
 from modelcheck.core.analysis.dependencies import variables_read
 from modelcheck.core.analysis.exceeded import too_small
-from modelcheck.core.analysis.unlimited import without_limits
 from modelcheck.core.interpreter.frame import Failed, Frame
 from modelcheck.core.interpreter.memo import MemoizingEvaluators
 from modelcheck.core.model.capacities import AMPLE
@@ -178,7 +178,8 @@ def replayed_in_baseline(
     ours  the model of the trace
     """
     # The trace of a loop is a run without limits, so the baseline's own must not stop it.
-    model = baseline.model if result.endless_loop is None else without_limits(baseline.model)
+    loop = result.endless_loop
+    model = baseline.model if loop is None else model_of_loop(baseline, result.name, loop.highest)
     sizes = {bound: AMPLE[bound.kind] for bound in model.inferred}
     while have_same_variables(check.model, model):
         evaluators = _evaluators_of(model)

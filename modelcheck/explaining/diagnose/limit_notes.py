@@ -7,12 +7,7 @@ liveness property hold. For a goal that is missed at a limit, see `engines/searc
 
 from __future__ import annotations
 
-from modelcheck.core.results.endless_retries import (
-    endless_faults,
-    endless_retries,
-    faults_at_limit,
-    held_at_limit,
-)
+from modelcheck.core.results.endless_retries import notes_beyond_limits
 from modelcheck.core.results.notes import note
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.support.diagnostics import Diagnostic
@@ -35,11 +30,7 @@ def limit_notes(outcome: Outcome) -> list[Diagnostic]:
         states = plural(counts[0], "state")
         headline = f"checked only within the limit {', '.join(parts)}; {states} reached it"
         notes.append(note("at-limit", headline))
-    if names := held_at_limit(outcome):
-        notes.append(note("at-limit", endless_retries(names)))
-    elif faults := faults_at_limit(outcome):
-        notes.append(note("at-limit", endless_faults(faults)))
-    return notes
+    return [*notes, *(note("at-limit", text) for text in notes_beyond_limits(outcome))]
 
 
 def unseen_limit_notes(outcome: Outcome) -> list[Diagnostic]:

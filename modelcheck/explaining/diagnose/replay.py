@@ -13,8 +13,8 @@ from typing import Any
 
 from attrs import evolve
 
+from modelcheck.checking.loops.find import model_of_loop
 from modelcheck.core.analysis.exceeded import too_small
-from modelcheck.core.analysis.unlimited import without_limits
 from modelcheck.core.interpreter.frame import Failed
 from modelcheck.core.model.capacities import AMPLE, Inferred
 from modelcheck.core.model.failure import Failure
@@ -132,6 +132,9 @@ def follow(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -
     # name.
     may_be_at_limit = run.verdict in ("blocks", "livelocks") and not run.is_free_of_limits
     is_beyond_limits = result.is_beyond_limits or result.endless_loop is not None
+    is_proved = result.without_limits is not None and result.without_limits.is_proved
+    if may_be_at_limit and is_proved and replayed is not None:
+        return True  # the run still ends at its limit, although the design is now known to go on
     if result.verdict.value != run.verdict and not (may_be_at_limit and is_beyond_limits):
         raise Departure(
             0, f"`{run.name}` now {result.verdict.value}; the record says `{run.verdict}`"
@@ -161,7 +164,7 @@ def open_run(check: Check, run: RecordedRun) -> Opened:
     while True:
         result: PropertyResult | Departure
         try:
-            result = _retraced(check.model, run)
+            result = _retraced(check, run)
         except Departure as departure:
             result = departure
         if run.endless_loop is not None:  # the design without limits has no bounds either
@@ -223,12 +226,13 @@ def _larger_bounds(
     }
 
 
-def _retraced(model: Model, run: RecordedRun) -> PropertyResult:
+def _retraced(check: Check, run: RecordedRun) -> PropertyResult:
     """Replay a run, and fill in what a search would say about it. Raises Departure."""
     if not run.trace:
         raise Departure(0, f"the record has no trace of `{run.name}`")
     if run.endless_loop is not None:
-        return _beyond_limits(model, run, run.endless_loop)
+        return _beyond_limits(check, run, run.endless_loop)
+    model = check.model
     semantics = Semantics(model)
     result = _replayed(semantics, run)
     if result.kind == "refines":
@@ -247,9 +251,9 @@ def _retraced(model: Model, run: RecordedRun) -> PropertyResult:
     return result
 
 
-def _beyond_limits(model: Model, run: RecordedRun, recorded: RecordedLoop) -> PropertyResult:
+def _beyond_limits(check: Check, run: RecordedRun, recorded: RecordedLoop) -> PropertyResult:
     """Replay a run in the design without limits, up to its first round. Raises Departure."""
-    semantics = Semantics(without_limits(model))
+    semantics = Semantics(model_of_loop(check, run.name, recorded.highest))
     result = _replayed(semantics, run)
     if result.kind == "liveness":
         result = _with_violated_line(semantics, result, is_shifted=bool(recorded.growth))
@@ -257,7 +261,12 @@ def _beyond_limits(model: Model, run: RecordedRun, recorded: RecordedLoop) -> Pr
         raise Departure(0, f"this run no longer violates `{run.name}`", trace=result.trace)
     assert result.trace is not None
     loop = EndlessLoop(
-        semantics.model, recorded.growth, recorded.limited, result.loop_fairness, recorded.is_proved
+        semantics.model,
+        recorded.growth,
+        recorded.limited,
+        result.loop_fairness,
+        recorded.is_proved,
+        recorded.highest,
     )
     trace = evolve(result.trace, shift=loop.growth)
     return evolve(result, trace=trace, shortest=False, endless_loop=loop)

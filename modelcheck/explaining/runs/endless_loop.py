@@ -9,8 +9,8 @@ from modelcheck.support.diagnostics import listing
 
 
 def loop_notes(loop: EndlessLoop, trace: Trace) -> tuple[str, str]:
-    """Return the note that says what the run shows, and the one on a limit that the design has."""
-    return _claim(loop, trace), _if_limit_is_meant(loop)
+    """Return the note that says what the run shows, and the one on how to go on."""
+    return _claim(loop, trace), _repair(loop)
 
 
 def _claim(loop: EndlessLoop, trace: Trace) -> str:
@@ -28,8 +28,10 @@ def _claim(loop: EndlessLoop, trace: Trace) -> str:
     )
 
 
-def _if_limit_is_meant(loop: EndlessLoop) -> str:
-    repair = "write `when` instead of `limit`; see `modelcheck explain at-limit`"
-    if not loop.limited:
-        return f"if the real system stops at a limit too, {repair}"
-    return f"if {listing(loop.limited, 'or')} happens only finitely often, {repair}"
+def _repair(loop: EndlessLoop) -> str:
+    # A bound on the retries makes any such check pass, so it must not look like the repair.
+    stops = f"{listing(loop.limited, 'or')} stops" if loop.limited else "it stops at the limit"
+    return (
+        f"repair the design, since a bound would only hide this run. If the real system ensures "
+        f"that {stops}, declare that as an `assumption`; see `modelcheck explain at-limit`"
+    )

@@ -70,6 +70,8 @@ def _causes(
 
     def has_part(fairness: LoopFairness) -> bool:
         cause = causes[fairness]
+        if cause is None and result.endless_loop is not None and result.endless_loop.growth:
+            return False  # it appears during this round, and is still enabled when the next begins
         is_redundant = cause is not None and cause.attempt.answer is Changes.NOTHING
         return not is_redundant or (would_reach_goal(fairness) and not is_ever_met)
 

@@ -154,7 +154,7 @@ class Browsing:
         options = evolve(self.options, settings=check.settings)  # the page may have others
         runner = Runner(options, TerminalReporter(options, self.out))
         outcome = evolve(self, options=options)._search(check, stop_at_failure=True)
-        return runner.explain(outcome, Topic.LIMITS | Topic.LEADING_RUN)
+        return runner.explain(outcome, Topic.LEADING_RUN)
 
     def _search(self, check: Check, *, stop_at_failure: bool = False) -> Outcome:
         interruption.leave()

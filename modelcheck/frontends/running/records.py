@@ -119,8 +119,8 @@ def confirm_run(check: Check, run: RecordedRun, search: Callable[[Check], Outcom
     result = open_run(check, run).result
     if isinstance(result, Departure):
         raise result
-    assert result.trace is not None
-    found = confirm_loop(check.model, run.name, result.trace)
+    assert result.trace is not None and result.endless_loop is not None
+    found = confirm_loop(check, run.name, result.endless_loop, result.trace)
     if found is None or (run.endless_loop.is_proved and not found.loop.is_proved):
         raise Departure(0, f"its loop is no longer proved to miss the goal of `{run.name}` forever")
     return not found.loop.is_proved

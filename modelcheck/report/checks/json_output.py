@@ -38,6 +38,7 @@ from modelcheck.core.results.runs.timeline import Timeline
 from modelcheck.core.results.selection import unexpected_violations
 from modelcheck.core.results.start import Began
 from modelcheck.core.results.trace import LoopFairness
+from modelcheck.core.results.without_limits import WithoutLimits
 from modelcheck.report.checks import modules, summary
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.neighbours import neighbour_records
@@ -216,6 +217,7 @@ def _property_result(check: Check, result: PropertyResult) -> dict[str, Any]:
         "steps": result.steps,
         "at_limit": at_limit_record(result.at_limit),
         "beyond_limits": result.is_beyond_limits,
+        "without_limits": _without_limits(result.without_limits),
         "trap": result.trap and trap_record(result.trap),
         "endless_loop": result.endless_loop and loop_record(result.endless_loop),
         "message": result.message,
@@ -231,26 +233,22 @@ def _property_result(check: Check, result: PropertyResult) -> dict[str, Any]:
     }
 
 
+def _without_limits(known: WithoutLimits | None) -> dict[str, Any] | None:
+    if known is None:
+        return None
+    where = None if known.span is None else place(known.span)
+    return {"proved": known.is_proved, "reason": known.reason, "place": where}
+
+
 def at_limit_record(at_limit: AtLimit | None) -> dict[str, Any] | None:
     """Convert the mark of a counterexample that relies on a `limit` to JSON data."""
     if at_limit is None:
         return None
-    higher = None
-    if at_limit.higher is not None:
-        parameter, value, result = at_limit.higher
-        higher = {
-            "parameter": parameter,
-            "value": value,
-            "name": result.name,
-            "verdict": result.verdict.value,
-            "used_up": result.at_limit is not None,
-            "pending": result.is_pending_at_limit,
-        }
     return {
         "limits": list(at_limit.limits),
         "action": at_limit.action,
         "all_rely_on_limit": at_limit.all_rely_on_limit,
-        "higher": higher,
+        "higher": None,
         "no_trap": at_limit.no_trap,
     }
 

@@ -133,6 +133,7 @@ def loop_record(loop: EndlessLoop) -> dict[str, Any]:
         "proved": loop.is_proved,
         "shift": [growth._asdict() for growth in loop.growth],
         "limited": list(loop.limited),
+        **({} if loop.highest is None else {"highest": loop.highest}),
     }
 
 

@@ -120,13 +120,13 @@ def test_a_run_that_ends_beyond_the_limit_blocks():
 
 def test_no_property_holds_if_the_search_for_its_loop_is_interrupted(monkeypatch):
     deadline = Deadline()
-    find_loop = hang_proofs.find_loop
+    find_loop = hang_proofs.BeyondLimits.find_loop
 
     def interrupted(*arguments):
         deadline.cancel()
         return find_loop(*arguments)
 
-    monkeypatch.setattr(hang_proofs, "find_loop", interrupted)
+    monkeypatch.setattr(hang_proofs.BeyondLimits, "find_loop", interrupted)
     outcome = search(load(text_of("endless_retry"))["bug"], REFERENCE, deadline=deadline)
     assert outcome.as_expected is None and outcome["Commits"].verdict is Verdict.UNDECIDED
     assert outcome.stop_reasons == {StopReason.INTERRUPTED}

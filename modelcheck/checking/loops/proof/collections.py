@@ -6,22 +6,29 @@ Neither is a tuple, so the interpreter cannot count or list their elements by ac
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from functools import lru_cache
+from itertools import filterfalse, pairwise
+from math import inf
 from typing import Any, NamedTuple
 
 from modelcheck.checking.loops.proof.numbers import (
     CannotTell,
+    Line,
     Moving,
     NotProved,
     Opaque,
     at_least,
+    between,
     ends,
     is_exact,
+    is_plain,
     spanning,
 )
+from modelcheck.checking.loops.tables import leaves, replaced
 
 
 class Many(Opaque):
-    """A set or bag that consists of the `listed` elements and of a *rest*.
+    """A set, a bag or the entries of a table: the `listed` elements, and a *rest*.
 
     patterns  values with inexact numbers. Each element of the rest matches one of them, and each of
               them matches an element of the rest. Two collections with this very tuple have the
@@ -77,6 +84,29 @@ class Many(Opaque):
             if is_bag or element not in listed:
                 listed.append(element)
         return Many(tuple(sorted(listed)), self.patterns)
+
+    def value_at(self, key: Any, default: Any) -> Any:
+        """Return the value of a table with these entries at a key."""
+        first, *others = self.values_at(key, default)
+        return self._reject() if others else first
+
+    def values_at(self, key: Any, default: Any) -> list[Any]:
+        """List the values that a table with these entries may have at a key."""
+        found: list[Any] = []
+        for at, value in (*self.listed, *self.examples()):
+            try:
+                if at == key:
+                    return [value]
+            except CannotTell:
+                found.append(value)
+        values = [*found, default]
+        return [*dict.fromkeys(filter(is_plain, values)), *filterfalse(is_plain, values)]
+
+    def with_entries(self, key: Any, entries: tuple[Any, ...]) -> Many:
+        """Return the entries of a table with these in place of that for a key outside the rest."""
+        if any(at == key for at, _ in self.examples()):
+            self._reject()
+        return Many(replaced(self.listed, key, entries), self.patterns)
 
     def _require_outside_rest(self, element: Any) -> None:
         if element in self.examples():
@@ -228,3 +258,34 @@ def interval(low: Any, high: Any) -> Many:
 def size_of(collection: Any) -> Any:
     """Return the number of elements of a plain or growing collection."""
     return collection.size() if isinstance(collection, Many | Log) else len(collection)
+
+
+def lines_in(value: Any) -> frozenset[Line]:
+    """Return the finite ends of all numbers in a value."""
+    return frozenset(line for n in _numbers_in(value) for line in ends(n) if line.start != inf)
+
+
+@lru_cache(maxsize=256)
+def numbers_from(least: Line, lines: frozenset[Line]) -> tuple[Any, Many]:
+    """Divide the numbers from `least` upwards into those near some lines, and the rest.
+
+    Each pattern lies between two neighbours, so that it compares with all of them.
+    """
+    low = between(least, least)
+    near_lines = sorted({least, *lines, *(line.plus(Line(1)) for line in lines)})
+    points = sorted(n for line in near_lines if (n := between(line, line)) >= low)
+    listed, patterns = [*points, points[-1] + 1], list[Any]()
+    for below, above in pairwise(points):
+        if above - below > 1:
+            inner = spanning(below + 1, above - 1)
+            (listed if is_exact(inner) else patterns).append(inner)
+    near = Many(tuple(sorted(listed)), tuple(patterns)) if patterns else tuple(sorted(listed))
+    return near, Many((), (at_least(points[-1] + 2),))
+
+
+def _numbers_in(value: Any) -> Iterator[Any]:
+    for leaf in leaves(value):
+        if isinstance(leaf, Many):
+            yield from _numbers_in((leaf.listed, leaf.patterns))
+        else:
+            yield leaf.size() if isinstance(leaf, Log) else leaf

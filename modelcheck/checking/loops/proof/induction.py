@@ -30,6 +30,7 @@ from modelcheck.checking.loops.proof.numbers import (
     is_exact,
     is_plain,
 )
+from modelcheck.checking.loops.tables import converted_state
 from modelcheck.core.interpreter.frame import Failed
 from modelcheck.core.model.model import Action, Model
 from modelcheck.core.model.stuttering import counts_for_fairness, may_change_history
@@ -74,8 +75,9 @@ def require_run(semantics: Semantics, searched: Model, run: Trace) -> None:
     """Raise NotProved unless a trace is a run of the design without limits."""
     # With wider types, `init` might allow more states. So the searched model is asked.
     bounded = Semantics(searched)
-    first = bounded.initial_state(bounded.choices_in(run.states[0]))
-    if first is None or first[: searched.history_position] != run.states[0]:
+    chosen = bounded.choices_in(converted_state(run.states[0], semantics.model, searched))
+    first = bounded.initial_state(chosen)
+    if first is None or converted_state(first, searched, semantics.model) != run.states[0]:
         raise NotProved("the run does not start in an initial state")
     if _taken(semantics, run.states[0], run.steps) != list(run.states):
         raise NotProved("the run has other states")

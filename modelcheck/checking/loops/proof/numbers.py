@@ -40,6 +40,10 @@ class Line(NamedTuple):
         """Return the sum of two lines."""
         return Line(self.start + other.start, self.slope + other.slope)
 
+    def minus(self, other: Line) -> Line:
+        """Return the difference of two lines."""
+        return Line(self.start - other.start, self.slope - other.slope)
+
     def times(self, factor: int) -> Line:
         """Return a multiple of the line."""
         return Line(self.start * factor, self.slope * factor) if factor else Line(0)
@@ -93,7 +97,8 @@ class Moving(Opaque):
     __rmul__ = __mul__
 
     def __sub__(self, other: Any) -> Any:
-        return self + other * -1
+        low, high = ends(other)
+        return between(self.low.minus(high), self.high.minus(low))
 
     def __rsub__(self, other: Any) -> Any:
         return self * -1 + other

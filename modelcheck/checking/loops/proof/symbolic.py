@@ -7,38 +7,42 @@ here can only make a proof fail.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable, Iterator
 from typing import Any, Literal, cast
 
 from attrs import evolve
 
-from modelcheck.checking.loops.proof.collections import Log, Many, interval, size_of
+from modelcheck.checking.loops.opening import Numbers
+from modelcheck.checking.loops.proof.collections import (
+    Log,
+    Many,
+    interval,
+    lines_in,
+    numbers_from,
+    size_of,
+)
 from modelcheck.checking.loops.proof.numbers import (
     CannotTell,
+    Line,
     NotProved,
     at_least,
+    ends,
     is_exact,
-    is_plain,
 )
+from modelcheck.checking.loops.tables import TableSemantics
+from modelcheck.checking.loops.unhashed import UnhashedEvaluators, distinct, set_of
 from modelcheck.core.interpreter.choices import acceptance, choices
 from modelcheck.core.interpreter.frame import Evaluator, Frame
-from modelcheck.core.interpreter.memo import MemoizingEvaluators
-from modelcheck.core.interpreter.next_state import (
-    Execution,
-    Write,
-    Written,
-    write_all,
-    written_place,
-)
+from modelcheck.core.interpreter.next_state import Execution
 from modelcheck.core.interpreter.statements import Statements
 from modelcheck.core.interpreter.terms import Evaluators
 from modelcheck.core.model import terms as t
-from modelcheck.core.model.model import Model
-from modelcheck.core.model.statements import Repeat
-from modelcheck.core.model.types import Bag, Seq, Set
+from modelcheck.core.model.model import Action, Model
+from modelcheck.core.model.statements import Bind, Guard, Repeat
+from modelcheck.core.model.types import Bag, Seq
 from modelcheck.core.model.values import State
-from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.stopping import poll
 
 _Rest = Literal["by examples", "skipped", "filtered out"]
 
@@ -57,6 +61,31 @@ class _Listing(t.Typed):
     repeats: bool
 
 
+@frozen
+class _Agreed(t.Typed):
+    """A condition that has one value, whichever old entries of tables it may read."""
+
+    condition: t.Term
+
+
+class _Ambiguous(Exception):
+    """A table may have any of so many values at a key."""
+
+    def __init__(self, count: int) -> None:
+        self.count = count
+
+
+def _agreeing(term: t.Forall | t.Exists) -> t.Forall | t.Exists:
+    *others, last = term.binders
+    body = term.body
+    if last.where is not None and not last.lets:
+        body = (
+            t.Implies(last.where, body) if isinstance(term, t.Forall) else t.And((last.where, body))
+        )
+        last = evolve(last, where=None)
+    return evolve(term, binders=(*others, last), body=cast(t.Term, _Agreed(body)))
+
+
 def _listed(binders: Iterable[t.Binder], rest: _Rest, *, repeats: bool = False) -> Any:
     return tuple(
         binder
@@ -66,8 +95,16 @@ def _listed(binders: Iterable[t.Binder], rest: _Rest, *, repeats: bool = False) 
     )
 
 
-class SymbolicEvaluators(Evaluators):
-    """Evaluators for a model without bounds on its types."""
+class SymbolicEvaluators(UnhashedEvaluators):
+    """Evaluators for the sparse design."""
+
+    _last: tuple[State, frozenset[Line]] = ((), frozenset())
+    _answers: Iterator[int] | None = None
+    """Inside of `_Agreed`, which value each ambiguous lookup returns."""
+
+    def members(self, whole: Any) -> tuple[Any, ...]:
+        """Return the listed elements of a collection, and an example for each pattern."""
+        return _members(whole)
 
     def interval(self, low: Any, high: Any) -> Any:
         """Return the numbers `low..high`."""
@@ -77,14 +114,16 @@ class SymbolicEvaluators(Evaluators):
             return tuple(low + n for n in range(width + 1))
         return () if high < low else interval(low, high)
 
-    def _build_shared(self, body: Evaluator) -> Evaluator:
-        return body  # sharing would hash the arguments
-
-    def _build(self, term: t.Term | _Listing) -> Evaluator:
+    def _build(self, term: Any) -> Evaluator:
         match term:
             case _Listing():
                 return self._listing(term)
-            case t.Forall() | t.Exists():
+            case _Agreed(condition):
+                return self._agreed(self.of(condition))
+            case Numbers():
+                return self._numbers(term)
+            case t.Forall() | t.Exists() if term.binders:
+                term = _agreeing(term)
                 term = evolve(term, binders=_listed(term.binders, "by examples"))
             case t.The():  # if an example fits, its value is all that is known of the result
                 term = evolve(term, binder=_listed([term.binder], "by examples")[0])
@@ -100,25 +139,63 @@ class SymbolicEvaluators(Evaluators):
                     self.of(term.head),
                 )
                 return lambda frame: _collected([head(frame) for _ in walk(frame)])
-            case t.SetOf(items):
-                return self._applied(lambda *values: _set_of(values), *items)
-            case t.AsBag(members):
-                return self._applied(tuple, members)
             case t.Size(collection):
                 return self._applied(size_of, collection)
             case t.At(sequence, index):
                 return self._applied(_at, sequence, index)
             case t.Extreme(which, collection):
                 return self._applied(lambda whole: _extreme(which, whole), collection)
-            case t.Subset(left, right):
-                return self._applied(lambda a, b: all(x in b for x in _members(a)), left, right)
-            case t.Combine(operator, left, right):
-                return self._applied(lambda a, b: _combined(operator, a, b), left, right)
         return super()._build(term)
 
-    def _applied(self, function: Callable[..., Any], *operands: t.Term) -> Evaluator:
-        evaluators = [self.of(operand) for operand in operands]
-        return lambda frame: function(*[evaluate(frame) for evaluate in evaluators])
+    def _numbers(self, term: Numbers) -> Evaluator:
+        low = self.of(term.low)
+
+        def numbers(frame: Frame) -> Any:
+            if not is_exact(least := low(frame)):
+                raise CannotTell("a range begins at a number that is not known")
+            if frame.state is not self._last[0]:
+                self._last = frame.state, lines_in(frame.state)
+            lines = self._last[1] | lines_in(tuple(frame.names.values()))
+            near, beyond = numbers_from(ends(least)[0], lines)
+            if term.part != "all":
+                return near if term.part == "near" else beyond
+            near = near if isinstance(near, Many) else Many(near, ())
+            return Many(near.listed, near.patterns + beyond.patterns)
+
+        return numbers
+
+    def _value_at(self, table: tuple[Any, Any], key: Any) -> Any:
+        default, entries = table
+        values = (entries if isinstance(entries, Many) else Many(entries, ())).values_at(
+            key, default
+        )
+        if len(values) == 1:
+            return values[0]
+        if self._answers is None:
+            raise CannotTell("a map is read at a key that may have several values")
+        if (answer := next(self._answers, None)) is None:
+            raise _Ambiguous(len(values))
+        return values[answer]
+
+    def _agreed(self, condition: Evaluator) -> Evaluator:
+        def agreed(frame: Frame) -> Any:
+            outer, results = self._answers, set[bool]()
+            waiting: list[tuple[int, ...]] = [()]
+            try:
+                while waiting and len(results) < 2:
+                    poll()
+                    self._answers = iter(answers := waiting.pop())
+                    try:
+                        results.add(condition(frame))
+                    except _Ambiguous as ambiguous:
+                        waiting += [(*answers, n) for n in range(ambiguous.count)]
+            finally:
+                self._answers = outer
+            if len(results) > 1:
+                raise CannotTell("a condition differs among the older entries of a map")
+            return results.pop()
+
+        return agreed
 
     def _count(self, term: t.Count) -> Evaluator:
         def counting(rest: _Rest) -> Evaluator:
@@ -148,7 +225,7 @@ class SymbolicEvaluators(Evaluators):
             whole = domain(frame)
             whole = whole.elements() if isinstance(whole, Log) else whole
             listed = whole.listed if isinstance(whole, Many) else whole
-            listed = _distinct(listed) if merges else listed
+            listed = distinct(listed) if merges else listed
             if not isinstance(whole, Many) or listing.rest == "skipped":
                 return listed
             if listing.rest == "by examples":
@@ -161,21 +238,9 @@ class SymbolicEvaluators(Evaluators):
         return values
 
 
-def _distinct(values: Iterable[Any]) -> tuple[Any, ...]:
-    found: list[Any] = []
-    for value in values:
-        if value not in found:
-            found.append(value)
-    return tuple(found)
-
-
-def _set_of(values: Iterable[Any]) -> tuple[Any, ...]:
-    return tuple(sorted(_distinct(values)))
-
-
 def _collected(values: list[Any]) -> Any:
     """Return the set of these values. An inexact one may come from an example, and be many."""
-    listed = _set_of(filter(is_exact, values))
+    listed = set_of(filter(is_exact, values))
     patterns = tuple(value for value in values if not is_exact(value))
     return Many(listed, patterns) if patterns else listed
 
@@ -197,61 +262,32 @@ def _extreme(which: str, whole: Any) -> Any:
     return (min if which == "min" else max)(_members(whole))
 
 
-def _combined(operator: str, left: Any, right: Any) -> Any:
-    if operator != "minus" and isinstance(left, Many) == (operator == "intersect"):
-        left, right = right, left  # a union starts from a `Many`, an intersection from a tuple
-    if operator == "intersect":
-        return tuple(element for element in left if element in right)
-    if isinstance(left, Many):
-        removed, added = (right, ()) if operator == "minus" else ((), right)
-        return left.changed(removed, added, is_bag=False)
-    if operator == "minus":
-        return tuple(element for element in left if element not in right)
-    return _set_of((*left, *right))
-
-
 class _Statements(Statements):
     def _repeat(self, statement: Repeat) -> Execution:
         binders = _listed(statement.binders, "filtered out")
         return super()._repeat(evolve(statement, binders=binders))
 
 
-class SymbolicSemantics(Semantics):
-    """The steps of a model without bounds on its types, from a state that depends on the round.
+class SymbolicSemantics(TableSemantics):
+    """The steps of the sparse design, from a state that depends on the round.
 
     An instance whose argument is inexact stands for all that have such an argument.
     """
 
     def __init__(self, model: Model, evaluators: SymbolicEvaluators | None = None) -> None:
         evaluators = evaluators or SymbolicEvaluators()
-        actions = (evolve(a, binders=_listed(a.binders, "by examples")) for a in model.actions)
-        model = evolve(model, actions=tuple(actions))
-        super().__init__(model, cast(MemoizingEvaluators, evaluators))  # a memo would hash states
+        super().__init__(evolve(model, actions=tuple(map(_by_examples, model.actions))), evaluators)
         self.statements = _Statements(evaluators)
 
-    def after(self, state: State, written: Written) -> State:
-        """Apply a step's writes. The changes of a growing collection become one assignment."""
-        base = super().after(state, Written(lost=written.lost))
-        writes = []
-        changes: dict[tuple[int, ...], tuple[Many | Log, list[Write]]] = {}
-        for write in written.writes:
-            if not is_plain(write.path):
-                raise CannotTell("a step writes to a position that changes with the round")
-            target, old = written_place(base, write)
-            if isinstance(old, Many | Log) and write.operator != ":=":
-                changes.setdefault(target, (old, []))[1].append(write)
-            else:
-                writes.append(write)
-        for old, group in changes.values():
-            writes.append(group[0]._replace(operator=":=", value=_changed(old, group)))
-        return write_all(base, writes)
 
-
-def _changed(old: Many | Log, writes: list[Write]) -> Many | Log:
-    if isinstance(old, Log):
-        if len(writes) > 1:
-            raise NotProved("a runtime error")
-        return old + (writes[0].value,)  # noqa: RUF005
-    removed = [element for write in writes if write.operator == "-=" for element in write.value]
-    added = [element for write in writes if write.operator == "+=" for element in write.value]
-    return old.changed(removed, added, is_bag=not isinstance(writes[0].place.type, Set))
+def _by_examples(action: Action) -> Action:
+    # An instance is disabled if some guard is false, even if it is not known which.
+    enabled: t.Term = t.Truth(True)
+    for line in reversed(action.guards):
+        assert isinstance(line, Guard | Bind)
+        if isinstance(line, Guard):
+            enabled = t.And((line.condition, enabled))
+        else:
+            enabled = t.Let(line.name, line.value, enabled)
+    body = (Guard(cast(t.Term, _Agreed(enabled))), *action.body)
+    return evolve(action, binders=_listed(action.binders, "by examples"), body=body)

@@ -43,7 +43,7 @@ from modelcheck.engines.solver.queries import ask
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.lazy_attrs import frozen
 
-_IF_FINITE = "if the design really stops there, write `when` instead of `limit`"
+_IF_FINITE = "if the real system stops there, write `when` and declare an `assumption`"
 
 
 class ReliesOnLimit(Exception):

@@ -1,6 +1,7 @@
 """Helpers that search for the loop of a check."""
 
-from modelcheck.checking.loops.find import find_loop, may_loop
+from modelcheck.checking.loops.find import BeyondLimits, FoundLoop, may_loop
+from modelcheck.checking.loops.search import Examination
 from modelcheck.checking.search import search
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.support.deadline import Deadline
@@ -18,11 +19,18 @@ def loop_of(check, engine="reference"):
     return hidden_loop(*searched(check, engine))
 
 
-def hidden_loop(outcome, result):
+def hidden_loop(outcome, result, folder=None):
     """Return the loop that a limit hides from a result of a search, or None."""
     if not may_loop(outcome, result):
         return None
-    return find_loop(outcome, result.name, SearchOptions(), Deadline(None))
+    beyond = BeyondLimits(outcome, result, folder, Deadline())
+    found = None if (unproved := beyond.prove()).is_proved else beyond.find_loop(unproved)
+    return found if isinstance(found, FoundLoop) else None
+
+
+def proof_of(check, name="L"):
+    """Try to prove a liveness property without the limits, whatever a search would find."""
+    return Examination(check, name, holds=True, deadline=Deadline()).prove()
 
 
 def growth_of(found):

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.checking.loops.search import searched_for
+from modelcheck.checking.loops.search import Examination
 from modelcheck.support.deadline import Deadline
 from tests.loading import load_once
 
@@ -17,5 +17,5 @@ from .looping import growth_of
 )
 def test_a_deep_loop_is_found_within_the_smaller_budget(design, goal, counter):
     check = load_once(Path(__file__).parent / "deep" / f"{design}.model")["c"]
-    found = searched_for(check, goal, holds=True, folder=None, deadline=Deadline(None))
+    found = Examination(check, goal, holds=True, deadline=Deadline()).find_loop()
     assert growth_of(found)[counter] > 0

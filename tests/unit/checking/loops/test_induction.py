@@ -8,12 +8,13 @@ from textwrap import dedent
 import pytest
 from attrs import evolve
 
+from modelcheck.checking.loops.design import Design
 from modelcheck.checking.loops.goals import goals_of
 from modelcheck.checking.loops.guesses import extrapolated
 from modelcheck.checking.loops.proof.collections import Log, Many, Stream
 from modelcheck.checking.loops.proof.induction import Claim, prove
 from modelcheck.checking.loops.proof.numbers import NotProved, moving, spanning
-from modelcheck.checking.loops.rounds import Design
+from modelcheck.checking.loops.proof.symbolic import SymbolicSemantics
 from modelcheck.core.results.trace import Trace
 from tests.loading import load
 
@@ -44,7 +45,7 @@ check c
 
 def design_of(more="", goal="eventually g.done", state="", guard="", update=""):
     text = DESIGN.format(more=dedent(more), goal=goal, state=state, guard=guard, update=update)
-    return Design(load(text)["c"].model)
+    return Design(load(text)["c"], "L")
 
 
 def claim_of(design, stem="", round_="bump"):
@@ -62,13 +63,13 @@ def claim_of(design, stem="", round_="bump"):
         for step, later in zip(steps[start:end], steps[end:], strict=True)
     )
     run = Trace(tuple(states[: start + 1]), tuple(steps[:start]))
-    (goal,) = goals_of(design.semantics, "L")
+    (goal,) = goals_of(design)[0].goals
     return Claim(design.searched, goal, run, extrapolated(states[start], states[end]), moved)
 
 
 def objection_to(design, claim):
     try:
-        prove(design.symbolic, claim)
+        prove(SymbolicSemantics(design.model), claim)
     except NotProved as reason:
         return str(reason)
     return None
@@ -273,7 +274,7 @@ def objection_to_set(listed=(K + 3,), patterns=(OLD,), **parts):
         (instance,) = design.semantics.steps_of("bump", states[-1])
         states.append(instance.after)
         steps.append(instance.step)
-    (goal,) = goals_of(design.semantics, "L")
+    (goal,) = goals_of(design)[0].goals
     state = (K + 4, False, False, Many(listed, patterns))
     run = Trace(tuple(states), tuple(steps))
     return objection_to(design, Claim(design.searched, goal, run, state, (steps[0],)))
@@ -330,7 +331,7 @@ def objection_to_log(stream, start=0, **parts):
 
     first, _ = next(design.semantics.initial_states())
     (instance,) = design.semantics.steps_of("bump", first)
-    (goal,) = goals_of(design.semantics, "L")
+    (goal,) = goals_of(design)[0].goals
     run = Trace((first, instance.after), (instance.step,))
     state = (K + 1, False, False, Log((), stream, start, start + K + 1, ()))
     return objection_to(design, Claim(design.searched, goal, run, state, run.steps))

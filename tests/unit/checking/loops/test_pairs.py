@@ -9,7 +9,7 @@ from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.outcome import VIOLATED, Verdict
 from tests.loading import load_once
 
-from .looping import growth_of, loop_of, searched
+from .looping import growth_of, loop_of, proof_of, searched
 
 PAIRS = Path(__file__).parent / "pairs"
 
@@ -52,8 +52,9 @@ def test_a_counter_that_nothing_reads_needs_no_loop(pair):
 
 
 @pytest.mark.parametrize("pair", sorted(path.stem for path in PAIRS.glob("*.model")))
-def test_a_repair_has_no_loop(pair):
-    assert loop_of(check_of(pair, "repaired")) is None
+def test_a_repair_holds_without_its_limits(pair):
+    check = check_of(pair, "repaired")
+    assert proof_of(check, searched(check)[1].name).is_proved
 
 
 @pytest.mark.parametrize("pair", [*COUNTERS, "third_leader"])
@@ -61,7 +62,7 @@ def test_a_repair_has_no_loop(pair):
 def test_the_trace_of_a_loop_is_enough_to_prove_it_again(pair):
     check = check_of(pair, "bug")
     found = loop_of(check)
-    again = confirm_loop(check.model, searched(check)[1].name, found.trace)
+    again = confirm_loop(check, searched(check)[1].name, found.loop, found.trace)
     assert (again.loop, again.trace) == (found.loop, found.trace)
 
 

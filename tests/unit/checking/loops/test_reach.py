@@ -8,13 +8,11 @@ from textwrap import dedent
 import pytest
 
 from modelcheck.checking.loops import search
-from modelcheck.checking.loops.find import find_loop, may_loop
+from modelcheck.checking.loops.find import may_loop
 from modelcheck.core.model.settings import Settings
-from modelcheck.engines.native.options import SearchOptions
-from modelcheck.support.deadline import Deadline
 from tests.loading import load
 
-from .looping import growth_of, loop_of, searched
+from .looping import growth_of, hidden_loop, loop_of, searched
 
 
 def retry(
@@ -225,19 +223,19 @@ def test_a_runtime_error_ends_the_matter():
 
 
 def test_the_budget_of_work_ends_the_search(monkeypatch):
-    monkeypatch.setattr(search, "WORK_IF_HOLDING", 1)
+    monkeypatch.setattr(search, "LOOP_WORK", 1)
+    monkeypatch.setattr(search, "PROOF_WORK", 1)
     assert loop_in(retry()) is None
 
 
 def cached_loop(text, folder):
-    outcome, result = searched(load(text)["c"])
-    return find_loop(outcome, result.name, SearchOptions(cache=folder), Deadline(None))
+    return hidden_loop(*searched(load(text)["c"]), folder)
 
 
 def test_a_search_that_found_nothing_is_not_repeated(tmp_path, monkeypatch):
     text = retry(abort="g.done := g.epoch == 10")
     assert cached_loop(text, tmp_path) is None
-    monkeypatch.setattr(search, "proposals", lambda *_: pytest.fail("searched again"))
+    monkeypatch.setattr(search, "Examination", lambda *_: pytest.fail("searched again"))
     assert cached_loop(text, tmp_path) is None
 
 

@@ -1,0 +1,150 @@
+"""Tries to prove that a design misses no goal, with exact graphs whose gaps get wider."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from itertools import chain, islice
+from typing import NamedTuple
+
+from modelcheck.checking.loops.design import Design
+from modelcheck.checking.loops.goals import Goals
+from modelcheck.checking.loops.graph.classes import Classes, Lessons
+from modelcheck.checking.loops.graph.exact import ExactGraph
+from modelcheck.checking.loops.graph.numbers import Refusal, Unrelated
+from modelcheck.checking.loops.graph.shapes import Grows
+from modelcheck.checking.loops.proposals import Cycle, CycleSearch, Proposal
+from modelcheck.core.model import terms as t
+from modelcheck.core.model.statements import Change
+from modelcheck.core.model.types import Int
+from modelcheck.core.model.visit import walk
+from modelcheck.core.results.without_limits import WithoutLimits
+from modelcheck.support.diagnostics import listing
+
+_MOST_CYCLES = 4
+"""The number of cycles that are proposed from one graph."""
+
+_MOST_WIDTH = 64
+_DEEP_SHARE = 0.5
+_DEEP_WORK = 8_000
+"""Only the first work includes random runs, which soon show what grows."""
+
+OUT_OF_WORK = WithoutLimits("the proof has used up its budget of work")
+
+
+def widest(design: Design) -> int:
+    """Return a width above the constants that the design adds to a number, or to a difference."""
+    sums = [0]
+    for node in walk((design.active.actions, design.liveness)):
+        is_sum = isinstance(node, Change) and isinstance(node.place.type, Int)
+        if isinstance(node, t.Compare | t.Equal):
+            parts = walk(node, called=False)
+            is_sum = any(isinstance(part, t.Arithmetic) and part.operator == "-" for part in parts)
+        if is_sum or isinstance(node, t.Arithmetic):
+            numbers = (part for part in walk(node) if isinstance(part, t.Number))
+            sums.append(sum(abs(n.value) for n in numbers if not design.bounds.is_mention(n)))
+    return min(max(sums) + 1, _MOST_WIDTH)
+
+
+class _Attempt(NamedTuple):
+    """How one graph has ended. `is_final` says that wider gaps would not change that."""
+
+    result: WithoutLimits
+    is_final: bool
+
+
+class Absence:
+    """The attempts at one design, which share a budget and what they learn.
+
+    is_loop  is given proposals, and returns true to end the attempts
+    """
+
+    def __init__(self, design: Design, work: int, is_loop: Callable[[Proposal], bool]) -> None:
+        self._design = design
+        self._work = work
+        self._is_loop = is_loop
+        self._lessons = Lessons()
+        self.has_met_cycle = False
+
+    def prove(self, goals: Goals) -> WithoutLimits:
+        """Prove some goals, or say why that has failed."""
+        result = self._widening(goals)
+        lessons = self._lessons
+        if result.is_proved or lessons.is_patient or not lessons.summaries or self._work <= 0:
+            return result
+        # A collection may have been summarised although a fault budget keeps it small.
+        lessons.is_patient, lessons.summaries = True, set()
+        again = self._widening(goals)
+        return result if again is OUT_OF_WORK else again
+
+    def _widening(self, goals: Goals) -> WithoutLimits:
+        highest = max(2, widest(self._design))
+        widths = [*(width for width in (1, 2, 4, 8) if width < highest), highest]
+        widths += [2 * highest] * (highest <= 4)  # two steps may each add the highest constant
+        result = OUT_OF_WORK
+        for width in widths:
+            latest, is_final = self._learning(goals, width)
+            # A cycle is a doubt only if no gap is too narrow to rule it out.
+            if latest.may_fail and not is_final and width < highest:
+                latest = OUT_OF_WORK
+            result = result if result.may_fail and latest is OUT_OF_WORK else latest
+            if is_final:
+                break
+        return result
+
+    def _learning(self, goals: Goals, width: int) -> _Attempt:
+        """Make attempts at one width, until one of them teaches nothing new."""
+        lessons = self._lessons
+        while self._work > 0:
+            graph = None
+            try:
+                graph = ExactGraph(Classes(self._design, width, lessons, is_exact=True), goals)
+                return self._attempt(graph)
+            except Refusal as refusal:
+                if not _learns(lessons, refusal):
+                    # Narrow gaps may lead to states that the design never has.
+                    return _Attempt(WithoutLimits(refusal.reason, refusal.span), width > 1)
+            finally:
+                self._work -= 0 if graph is None else graph.work
+        return _Attempt(OUT_OF_WORK, is_final=True)
+
+    def _attempt(self, graph: ExactGraph) -> _Attempt:
+        search = CycleSearch(graph, _DEEP_SHARE, _DEEP_WORK)
+        if (first := next(search.cycles(self._work), None)) is None:
+            result = WithoutLimits() if search.explorer.is_complete else OUT_OF_WORK
+            return _Attempt(result, is_final=True)
+        self.has_met_cycle = True
+        is_exact = not graph.forgets and self._design.searched.constraint is None
+        result = _doubt(graph, first, is_exact)
+        if graph.forgets:  # a real run has finer shapes, so it cannot follow the cycle
+            return _Attempt(result, is_final=False)
+        for cycle in islice(chain([first], search.known_cycles()), _MOST_CYCLES):
+            if any(map(self._is_loop, search.proposals(cycle))):
+                self._work = 0
+                return _Attempt(result, is_final=True)
+        return _Attempt(result, is_final=not graph.cases.splits)
+
+
+def _doubt(graph: ExactGraph, cycle: Cycle, is_exact: bool) -> WithoutLimits:
+    names = list(dict.fromkeys(graph.actions[edge.action].name for edge in cycle.loop))
+    reason = f"the design may repeat {listing(names)} forever"
+    if not names:
+        path = [graph.actions[edge.action].name for edge in cycle.stem]
+        reason = f"the design may stop for good after {listing(path[-1:]) or 'no step'}"
+    return WithoutLimits(reason, graph.goals[cycle.goal].line.span, may_fail=is_exact)
+
+
+def _learns(lessons: Lessons, refusal: Refusal) -> bool:
+    """Note how another attempt may get past a refusal; return false if there is no new way."""
+    if isinstance(refusal, Unrelated) and len(refusal.kinds) > 1:
+        lessons.join(*refusal.kinds)
+        return True
+    if not isinstance(refusal, Grows):
+        return False
+    holder = refusal.holder
+    if holder.length is not None and holder.length[0] not in lessons.logs:
+        lessons.logs.add(holder.length[0])
+        return True
+    if holder.length is None and holder.name is not None and holder.name not in lessons.summaries:
+        lessons.summaries.add(holder.name)
+        return True
+    return False

@@ -1,0 +1,37 @@
+"""The graph of the *shapes* of a design without limits. It proves liveness, and proposes loops.
+
+A shape is the least state with the same order of numbers and the same narrow gaps between them.
+Terms 3 and 5 may have the shape of terms 7 and 9, so a retry with growing terms is a cycle.
+
+    graph.py, exploration.py   the graph, and the order in which it is expanded
+    cycles.py                  finds the parts in which a fair run may miss a goal for ever
+    classes.py                 says which numbers are ordered together. Any choice is sound
+    visits.py, shapes.py       find the numbers of a state, and close the gaps between them
+
+There are two ways to expand a shape:
+
+    sampled.py   takes the steps of one real state. It is quick and accepts any design, but a cycle
+                 or its absence proves nothing
+    exact.py     takes the steps of all its states at once, so every run of the design is a path.
+                 It runs the interpreter (`evaluators.py`) on numbers with unknown gaps
+                 (`numbers.py`), long sequences (`runs.py`) and sets without their old elements
+                 (`summaries.py`), and gives up at anything else
+
+If the exact graph has no fair cycle that misses a goal, the property holds. That rests on these
+conditions, and `tests/unit/checking/loops/test_conditions.py` has a hang for each:
+
+ 1. Each operation on a number is right for all gaps of the current case, or raises. The cases
+    cover all gaps, and all that was forgotten.
+ 2. Renaming keeps the order within a class, and a comparison across classes raises.
+ 3. Every action is tried in every case with every argument, and any runtime error ends the proof.
+ 4. A fairness instance is enabled only if in every case it has a step with a visible change.
+ 5. A step takes each instance whose arguments may be equal to its own. If its action has lost an
+    update of an idle variable, it does so even without a visible change.
+ 6. A part of the graph is unfair only for an instance whose arguments are followed, by value,
+    through the renaming of every edge.
+ 7. An edge is taken only finitely often if it lowers a sum of gaps that no edge of the part raises.
+ 8. A goal is pending if it may be triggered and may be false. `forall k in 1..MAX` gets a k that
+    never changes, with every value from 1 upwards.
+ 9. Whatever else depends on the bound of a limit ends the proof (`bounds.py`).
+10. A forgotten element may be any that fits what is known, and no fairness applies to it.
+"""

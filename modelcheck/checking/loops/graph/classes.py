@@ -1,0 +1,126 @@
+"""Chooses the classes of numbers, with their floors and strides. Any choice is sound.
+
+Only the numbers of one class are ordered in a shape. Those up to the *floor* stay as they are. A
+gap above it is *wide* from the *width* on, and then shrinks by multiples of the *stride*.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+from math import lcm
+from typing import NamedTuple
+
+from modelcheck.checking.loops.design import Design
+from modelcheck.checking.loops.flow import Constant, Slot
+from modelcheck.checking.loops.graph.numbers import Kind
+from modelcheck.core.model import terms as t
+from modelcheck.core.model.types import Range
+
+SHARED = -1
+"""In a `Kind`, which is a class of `Flow` and a member, it stands for all members."""
+
+
+class Scale(NamedTuple):
+    """The floor, the width and the stride of a class."""
+
+    floor: int
+    width: int
+    stride: int
+
+
+class Lessons:
+    """What earlier attempts at a proof have shown about a design.
+
+    logs       the classes of the lengths of sequences that grow
+    summaries  the names of the sets, bags and tables that grow
+    is_patient  false while a few old elements count as growth
+    """
+
+    def __init__(self) -> None:
+        self.logs: set[Slot] = set()
+        self.summaries: set[tuple[Hashable, ...]] = set()
+        self.is_patient = False
+        self._roots: dict[Slot, int] = {}
+        self._shared: set[int] = set()
+        self._parent: dict[int, int] = {}
+
+    def kind(self, root: Slot, member: int) -> Kind:
+        """Return the class of one member's numbers. They have their own until `join` says no."""
+        number = self._roots.setdefault(root, len(self._roots))
+        if number not in self._shared:
+            return number, member
+        while number in self._parent:
+            number = self._parent[number]
+        return number, SHARED
+
+    def roots(self, kind: Kind) -> list[Slot]:
+        """List the classes of `Flow` of which a class consists."""
+        return [root for root in self._roots if self.kind(root, kind[1]) == kind]
+
+    def join(self, *kinds: Kind) -> None:
+        """Make one class of these, and of those that other members have in their place."""
+        first, *others = sorted({number for number, _ in kinds})
+        self._shared |= {first, *others}
+        self._parent |= dict.fromkeys(others, first)
+
+
+class Classes:
+    """The classes for one graph.
+
+    is_exact  false for a sampled graph, in which members share their classes
+    """
+
+    def __init__(self, design: Design, width: int, lessons: Lessons, *, is_exact: bool) -> None:
+        self.design = design
+        self.width = width
+        self.lessons = lessons
+        self.is_exact = is_exact
+        self.kinds: dict[Kind, None] = {}
+        self._floors: dict[Slot, int] = {}
+        self._scales: dict[Kind, Scale] = {}
+        for slot in design.bounds.domains.values():  # their numbers meet those of all members
+            lessons.join(lessons.kind(design.flow.find(slot), SHARED))
+            self.kind(slot)
+
+    def kind(self, slot: Slot, member: int = SHARED, floor: int | None = None) -> Kind:
+        """Return the class of a slot. All calls come before the first of `scale`.
+
+        floor  a number up to which the class should be exact
+        """
+        root = self.design.flow.find(slot)
+        if floor is not None:
+            self._floors[root] = max(floor, self._floors.get(root, floor))
+        kind = self.lessons.kind(root, member if self.is_exact else SHARED)
+        self.kinds[kind] = None
+        return kind
+
+    def scale(self, kind: Kind) -> Scale:
+        """Return the floor, width and stride of a class."""
+        if kind not in self._scales:
+            flow, roots = self.design.flow, self.lessons.roots(kind)
+            found = (self._value(constant) for root in roots for constant in flow.constants(root))
+            constants = [value for value in found if value is not None]
+            constants += [self._floors[root] for root in roots if root in self._floors]
+            if not self.is_exact:
+                floor = max([0, *constants])
+            elif constants:
+                floor = max(constants) + max(0, self.width - 2)
+            else:  # even the initial value is far above the floor, which saves the first shapes
+                floor = -self.width
+            self._scales[kind] = Scale(floor, self.width, lcm(*map(flow.stride, roots)))
+        return self._scales[kind]
+
+    def _value(self, constant: Constant) -> int | None:
+        """Return what a constant adds to the floor of its class; None for nothing."""
+        bounds, source = self.design.bounds, constant.source
+        if source is None:
+            return None if self.is_exact else constant.value
+        if isinstance(source, Range):
+            groups = (owner for owner in self.design.searched.owners if owner.key == source)
+            is_open = source in bounds.keys and all(g.name in bounds.groups for g in groups)
+            return None if is_open else constant.value
+        if isinstance(source, t.Universe) and source.span in bounds.domains:
+            assert isinstance(source.of, Range)
+            return source.of.low
+        is_bound = bounds.is_mention(source) and (self.is_exact or source.span in bounds.domains)
+        return None if is_bound else constant.value

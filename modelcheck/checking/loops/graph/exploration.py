@@ -1,0 +1,75 @@
+"""Expands a graph of shapes within a budget of work.
+
+A small graph is expanded completely, breadth first. In a large one, a loop or a collection that
+grows is usually deep, and is found sooner by seeded runs that avoid the goal (`habits.py`).
+"""
+
+from __future__ import annotations
+
+from collections import Counter, deque
+from random import Random
+
+from modelcheck.checking.loops.graph.graph import ShapeGraph
+from modelcheck.checking.loops.graph.habits import Choose, habit
+
+_WORK_OF_A_RUN = 3_000
+_MOST_VISITS = 3
+"""A run ends after so much work, or when it has been in one shape so often."""
+
+
+class Explorer:
+    """Expands more and more of a graph."""
+
+    def __init__(self, graph: ShapeGraph) -> None:
+        self._graph = graph
+        self._waiting = deque(graph.initial)
+        self._seen = set(graph.initial)
+        self._random = Random(0)
+        self._runs = 0
+
+    @property
+    def is_complete(self) -> bool:
+        """True if every shape is expanded from which a goal may still be missed."""
+        if not self._waiting and self._graph.refresh():
+            self._waiting, self._seen = deque(self._graph.initial), set(self._graph.initial)
+        return not self._waiting
+
+    def breadth_first(self, work: int) -> None:
+        """Expand the nearest shapes, with about this much more work."""
+        graph = self._graph
+        end = graph.work + work
+        while not self.is_complete and graph.work < end:
+            node = self._waiting.popleft()
+            if all(graph.is_settled(node, goal) for goal in range(len(graph.goals))):
+                continue
+            for arrow in graph.steps(node):
+                if arrow.target not in self._seen:
+                    self._seen.add(arrow.target)
+                    self._waiting.append(arrow.target)
+
+    def at_random(self, work: int) -> None:
+        """Expand the shapes along random runs, with about this much more work."""
+        end = self._graph.work + work
+        while self._waiting and self._graph.work < end:
+            number, goal = divmod(self._runs, len(self._graph.goals))
+            choose = habit(number, self._graph.actions, self._random)
+            self._run(goal, choose, min(end, self._graph.work + _WORK_OF_A_RUN))
+            self._runs += 1
+
+    def _run(self, goal: int, choose: Choose, end: int) -> None:
+        graph = self._graph
+        node = self._random.choice(list(graph.initial))
+        pending = graph.is_pending(node, goal, graph.goals[goal].starts_pending)
+        visits: Counter[int] = Counter()
+        while graph.work < end and visits[node] < _MOST_VISITS:
+            graph.work += 1
+            visits[node] += 1
+            edges = [arrow.edge for arrow in graph.steps(node) if arrow.target != node]
+            missing = [edge for edge in edges if not graph.marks(edge.target, goal).is_met]
+            if pending and missing:
+                edges = missing
+            edges = [edge for edge in edges if not graph.is_settled(edge.target, goal)]
+            if not edges:
+                return
+            node = choose(edges).target
+            pending = graph.is_pending(node, goal, pending)
