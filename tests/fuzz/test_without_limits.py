@@ -7,7 +7,8 @@ Each design has an exact finite twin, which needs no limit. There are two famili
     messages  old messages and the entries of old terms stay for ever, but the design asks only
               whether a term is the current one. So the twin has two sets of flags
 
-`test_loops.py` has a third. `python -m tests.fuzz.test_without_limits FIRST LAST` prints the figures.
+`test_loops.py` has a third family.
+`python -m tests.fuzz.test_without_limits FIRST LAST` prints the figures.
 """
 
 import sys

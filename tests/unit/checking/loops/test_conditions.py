@@ -191,7 +191,8 @@ ROWS = {
         "[None]",
     ),
     "10: a number that becomes live again is not known": Row(
-        SEND + "action back\n  when g.a - g.b > 20 and not g.flag\n  g.b := g.a - 9\n  g.flag := true\n"
+        SEND
+        + "action back\n  when g.a - g.b > 20 and not g.flag\n  g.b := g.a - 9\n  g.flag := true\n"
         + END
         + spoil("", "g.flag and g.b in g.net"),
         Summary,
