@@ -23,7 +23,6 @@ from __future__ import annotations
 from attrs import evolve
 
 from modelcheck.checking.loops.find import BeyondLimits, FoundLoop, is_open, may_loop
-from modelcheck.core.results.endless_retries import why_unproved
 from modelcheck.core.results.expectations import matters, with_results
 from modelcheck.core.results.outcome import AtLimit, Outcome, PropertyResult, Verdict
 from modelcheck.core.results.reasons import MayFailBeyond, Reason, Stopped
@@ -82,7 +81,7 @@ def _beyond_limits(
     # With more time the check might fail, and a pass must not depend on the machine.
     reason: Reason = Stopped((deadline.reason,))
     if not deadline.is_over():
-        reason = MayFailBeyond(tuple(outcome.reached_limits), why_unproved(outcome.check, found))
+        reason = MayFailBeyond(tuple(outcome.reached_limits), found.why)
     return evolve(result, verdict=Verdict.UNDECIDED, reason=reason, is_pending_at_limit=False)
 
 

@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from pathlib import PurePath
 
-from modelcheck.core.model.model import Check
 from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.results.expectations import matters
 from modelcheck.core.results.outcome import Outcome, Verdict
-from modelcheck.core.results.without_limits import WithoutLimits
 from modelcheck.support.diagnostics import listing
 
 
@@ -23,15 +20,6 @@ def faults_at_limit(outcome: Outcome) -> list[str]:
     return [fault.name for fault in faults if any(g.limit in reached for g in limits_of(fault))]
 
 
-def why_unproved(check: Check, result: WithoutLimits) -> str:
-    """Give the reason why a property is not proved without the limits, with its line."""
-    if (span := result.span) is None:
-        return result.reason or ""
-    is_own = check.span is None or span.source is check.span.source
-    file = "" if is_own else f" of {PurePath(span.source.path).name}"
-    return f"{result.reason} (line {span.line}{file})"
-
-
 def notes_beyond_limits(outcome: Outcome) -> Iterator[str]:
     """Yield what is known beyond the limits about the liveness properties that hold within them."""
     limits = "the limit" if len(outcome.reached_limits) == 1 else "the limits"
@@ -43,7 +31,7 @@ def notes_beyond_limits(outcome: Outcome) -> Iterator[str]:
         if (known := result.without_limits) is not None and known.is_proved:
             proved.append(result.name)
         elif known is not None or result.is_pending_at_limit:
-            why = "" if known is None else f", since {why_unproved(outcome.check, known)}"
+            why = "" if known is None else f", since {known.why}"
             may_retry = result.is_pending_at_limit or bool(faults_at_limit(outcome))
             unproved.setdefault((why, may_retry), []).append(result.name)
     if proved:

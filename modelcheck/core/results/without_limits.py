@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pathlib import PurePath
+
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.source import Span
 
@@ -23,3 +25,10 @@ class WithoutLimits:
     def is_proved(self) -> bool:
         """True if the property holds without the limits, for the check's members and faults."""
         return self.reason is None
+
+    @property
+    def why(self) -> str:
+        """The reason with its place, which may lie in a module."""
+        if (span := self.span) is None:
+            return self.reason or ""
+        return f"{self.reason} (line {span.line} of {PurePath(span.source.path).name})"

@@ -47,8 +47,7 @@ def at_limit_notes(model: Model, result: PropertyResult) -> tuple[str, ...]:
     if at_limit.no_trap is not None:
         notes.append(f"it is not proved that the hang lasts with every limit: {at_limit.no_trap}")
     if (unproved := result.without_limits) is not None:
-        place = "" if unproved.span is None else f" (line {unproved.span.line})"
-        notes.append(f"it is not proved that it holds without limits: {unproved.reason}{place}")
+        notes.append(f"it is not proved that it holds without limits: {unproved.why}")
     return (*map(visible, notes), _TRY_HIGHER)
 
 
