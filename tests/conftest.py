@@ -170,6 +170,12 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 @pytest.fixture
+def no_proof_without_limits(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A small design is treated like one that is too large to be proved without its limits."""
+    monkeypatch.setattr("modelcheck.checking.loops.search.PROOF_WORK", 0)
+
+
+@pytest.fixture
 def project(pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> pytest.Pytester:
     """An empty project in which to run pytest, without the settings of the surrounding run."""
     for name in ("PYTEST_ADDOPTS", "PYTEST_XDIST_WORKER", "PYTEST_XDIST_WORKER_COUNT", "CI"):

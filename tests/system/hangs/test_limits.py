@@ -1,4 +1,7 @@
-"""A `limit` never decides a hang. The lengths and values are derived from the models."""
+"""A `limit` never decides a hang, also where no proof decides it without the limit.
+
+The lengths and values are derived from the models.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,7 @@ from tests.searching import plain_search
 
 from .commands import model, said
 
-pytestmark = pytest.mark.usefixtures("here")
+pytestmark = pytest.mark.usefixtures("here", "no_proof_without_limits")
 both_engines = pytest.mark.parametrize("engine", ["reference", "native"])
 
 THREE_CRASHES = ("crash at most 1", "crash at most 3")
@@ -36,8 +39,8 @@ def test_a_correct_design_that_uses_up_its_limit_is_undecided(engine: str) -> No
     assert code == 3 and output.startswith(f"UNDECIDED correct {AT_THE_LIMIT} step ")
     assert "`elect` is stopped only by the limit `group.epoch < MAX` (`group.epoch` is 3)" in output
     assert "every counterexample relies on a limit" in output
-    assert "with MAX = 4 it holds, so the limit is too low" in output
-    assert "`work`" not in output
+    assert "it holds without limits: the proof has used up its budget of work" in output
+    assert "disabled" not in output  # `work` is, but only as a result
 
 
 @both_engines
@@ -211,81 +214,6 @@ def test_a_verdict_away_from_every_limit_takes_one_search(verdict: str, engine: 
     assert effort_so_far().since(before).searches == 1
 
 
-# --- higher limits ---------------------------------------------------------------------
-
-LOWERED_BY_ITS_PARAMETER = model(
-    "failover",
-    THREE_CRASHES,
-    ("group.epoch < MAX", "group.epoch + MAX < 6"),
-    ("eventually group.done", "group.epoch == 3 ~> group.done"),
-)
-
-IN_A_MODULE = """\
-protocol Tickets
-param FAILURES: int = 2
-param TICKETS: int = 2
-template Counter(MOST: int)
-  state
-    store
-      value: int = 0
-  operation advance()
-    limit store.value < MOST
-    store.value += 1
-use Counter(MOST = TICKETS) as counter
-state
-  node
-    leads: bool = false
-fair action elect
-  when not node.leads
-  counter.advance()
-  node.leads := true
-fault crash at most FAILURES
-  when node.leads
-  node.leads := false
-stops when node.leads
-liveness Elects
-  always eventually node.leads
-check small
-  expect holds
-"""
-
-
-@pytest.mark.parametrize(
-    ("text", "note"),
-    [
-        (model("failover", ("at most 1", "at most 4")), "with MAX = 5 it holds, so"),
-        (model("failover", ("at most 1", "at most 7")), "MAX = 7 is used up too"),
-        (model("used_up_terms"), "try a higher limit"),
-        (model("failover", ("at most 1", "at most MAX")), "try a higher limit"),
-        (LOWERED_BY_ITS_PARAMETER, "try a higher limit"),
-        (IN_A_MODULE, "with TICKETS = 3 it holds"),
-        (
-            model(
-                "failover",
-                THREE_CRASHES,
-                ("not group.done\n", "group.epoch < 4\n"),
-                # For a liveness property, the search for a loop would find this hang itself.
-                ("liveness Finishes\n  eventually", "always possible Finishes\n "),
-            ),
-            "with MAX = 4 it fails for a reason other than a limit; `-D MAX=4` shows that run",
-        ),
-        (
-            model("failover", THREE_CRASHES, ("epoch: int", "epoch: 0..3")),
-            "with MAX = 4 there is a runtime error (range)",
-        ),
-        (
-            model("failover", THREE_CRASHES, ("< MAX\n", "< MAX\n  limit group.epoch < 3\n")),
-            "with MAX = 7 the limit `group.epoch < 3` is used up instead",
-        ),
-    ],
-    ids=["by two", "used up", "no parameter", "also a budget", "lowered", "module", "fails",
-         "error", "another limit"],
-)  # fmt: skip
-def test_a_note_says_what_a_higher_limit_gives_and_the_verdict_stays(text: str, note: str) -> None:
-    code, output = said(text)
-    assert code == 3 and note in output
-
-
 def test_an_unrelated_limit_does_not_hide_the_one_that_is_too_low() -> None:
     heartbeat = "fair action heartbeat\n  limit group.beats < BEATS\n  group.beats += 1\n\n"
     text = model(
@@ -297,7 +225,6 @@ def test_an_unrelated_limit_does_not_hide_the_one_that_is_too_low() -> None:
     )
     code, output = said(text)
     assert code == 3 and "`elect` is stopped only by the limit `group.epoch < MAX`" in output
-    assert "with MAX = 4 it holds" in output
 
 
 # --- other commands and formats --------------------------------------------------------
@@ -395,7 +322,7 @@ def test_every_format_names_the_limit_and_the_stopped_action() -> None:
     said(text, "trace correct --html out.html --svg out.svg")
     for name in ("out.sarif", "out.xml", "out.html"):
         assert "is stopped only by the limit" in Path(name).read_text("utf-8"), name
-        assert "with MAX = 4 it holds" in Path(name).read_text("utf-8"), name
+        assert "used up its budget of work" in Path(name).read_text("utf-8"), name
     assert "at the limit" in Path("out.svg").read_text("utf-8")
     results = json.loads(Path("out.sarif").read_text("utf-8"))["runs"][0]["results"]
     assert [result["ruleId"] for result in results] == ["not-decided", "at-limit"]
@@ -403,12 +330,11 @@ def test_every_format_names_the_limit_and_the_stopped_action() -> None:
     document = json.loads(run("check", "m.model", "--format", "json", "--engine", "reference").out)
     (check,) = document["files"][0]["checks"]
     assert (check["verdict"], check["as_expected"]) == ("undecided", None)
-    higher = {"parameter": "MAX", "value": 4, "name": "Finishes", "verdict": "holds"}
     assert check["properties"][0]["at_limit"] == {
         "limits": ["group.epoch < MAX"],
         "action": "elect",
         "all_rely_on_limit": True,
-        "higher": higher | {"used_up": False, "pending": False},
+        "higher": None,
         "no_trap": "`work` may reach the goal",
     }
 

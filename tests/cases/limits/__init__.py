@@ -1,0 +1,1 @@
+"""Designs whose verdict is decided beyond a `limit`."""
