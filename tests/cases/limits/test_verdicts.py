@@ -71,7 +71,7 @@ def test_a_correct_design_that_uses_up_every_limit_passes(name):
 def test_a_bound_in_an_initial_value_gives_no_loop_and_is_named():
     code, out = checked("bound_in_an_initial_value", "--engine", "reference")
     assert code == 0 and "`source.total` starts at a value that depends on the bound" in out
-    assert "(line 7 of bound_in_an_initial_value.model)" in out
+    assert "(line 9 of bound_in_an_initial_value.model)" in out
 
 
 @pytest.mark.slow
