@@ -65,14 +65,14 @@ def _beyond_limits(
 ) -> PropertyResult:
     """Prove a liveness property, or else look for a trap or a loop that violates it."""
     beyond = BeyondLimits(outcome, result, options.cache, deadline)
-    if (unproved := beyond.prove()).is_proved:
+    if (attempt := beyond.prove()).is_proved:
         holding = PropertyResult(result.name, result.kind, Verdict.HOLDS, coverage=result.coverage)
-        return evolve(holding, without_limits=unproved)
+        return evolve(holding, without_limits=attempt)
     if result.at_limit is not None:
         result = _with_trap(outcome, result, options, deadline)
         if result.is_refuted:
             return result
-    found = beyond.find_loop(unproved)
+    found = beyond.find_loop(attempt)
     if isinstance(found, FoundLoop):
         return _as_violation(result, found, outcome.reached_limits)
     result = evolve(result, without_limits=found)

@@ -4,8 +4,9 @@ A `limit` can stop a run before its goal, and can end a series of retries that i
 search of a check can neither confirm nor refute such a property.
 
     find.py        the entry points; `search.py` has the budgets, and joins the rest
-    design.py      the design without limits. `flow.py` groups its numbers, `bounds.py` finds where
-                   a bound reaches it, `opening.py` builds it, and `tables.py` interprets it
+    design.py      the design without limits. `flow.py` groups its numbers, `raised.py` and
+                   `bounds.py` find where a bound reaches it, `opening.py` builds it, and
+                   `tables.py` interprets it
     graph/         the graph of its *shapes*, in which only the order of high numbers matters
     proposals.py   finds the fair cycles of that graph that miss a goal, and follows them
     absence.py     if the exact graph has none, the property holds

@@ -110,7 +110,7 @@ class Absence:
     def _attempt(self, graph: ExactGraph) -> _Attempt:
         search = CycleSearch(graph, _DEEP_SHARE, _DEEP_WORK)
         if (first := next(search.cycles(self._work), None)) is None:
-            result = WithoutLimits() if search.explorer.is_complete else OUT_OF_WORK
+            result = WithoutLimits() if search.explorer.is_complete() else OUT_OF_WORK
             return _Attempt(result, is_final=True)
         self.has_met_cycle = True
         is_exact = not graph.forgets and self._design.searched.constraint is None

@@ -4,7 +4,8 @@ With `limit sent < MAX`, the goal `received == MAX` is missed by a source that g
 `forall k in 1..MAX` says nothing about later values. So each such place is one of two kinds:
 
 - The design without limits *opens* it: `t in Term` then ranges over all terms, and a map from terms
-  has a key for each.
+  has a key for each. That also enables further fair steps, so it is done only where the
+  domain surely grows with the bound.
 - Or it is a *mention*. A proof that evaluates one is given up, and a loop must be the same for
   every higher value of it (`open_bounds.py`).
 """
@@ -12,26 +13,23 @@ With `limit sent < MAX`, the goal `received == MAX` is missed by a source that g
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import NamedTuple
+from typing import NamedTuple, TypeGuard
 
 from modelcheck.checking.loops.flow import Flow, Slot
+from modelcheck.checking.loops.raised import raised
 from modelcheck.core.analysis import limits
 from modelcheck.core.analysis.dependencies import positions_read, variables_read
 from modelcheck.core.analysis.unlimited import without_idle_updates
 from modelcheck.core.model import terms as t
-from modelcheck.core.model.model import Check, Liveness, Model
+from modelcheck.core.model.model import Check, Model
 from modelcheck.core.model.open_model import limits_of
-from modelcheck.core.model.settings import Settings
-from modelcheck.core.model.statements import Guard
+from modelcheck.core.model.statements import Assign, Change
 from modelcheck.core.model.types import Map, Range, Type, identity
-from modelcheck.core.model.values import cardinality
 from modelcheck.core.model.variables import Variable
 from modelcheck.core.model.visit import children, dependence, names_read, walk
-from modelcheck.language.loading.file import LoadedCheck
-from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.source import Span
 
-NAMES_THE_BOUND = "the design uses the bound of a limit outside a `limit` line"
+NAMES_THE_BOUND = "the design may depend on the bound of a limit"
 
 
 class Bounds(NamedTuple):
@@ -66,15 +64,24 @@ class Bounds(NamedTuple):
         return isinstance(node, _Constant) and node.span in self.mentions
 
 
-_Constant = t.Number | t.Universe | t.Majority | t.Size
+_Constant = t.Number | t.Truth | t.Universe | t.Majority | t.Size
 
 
 def bounds_of(check: Check, model: Model, flow: Flow) -> Bounds:
     """Find the bounds of a check's model, of which `model` has only one liveness property."""
-    changed, rising, has_literal_limit = _raised(check)
+    changed, rising, has_literal_limit = raised(check)
     guards = [guard for action in model.actions for guard in limits_of(action)]
-    # The design without limits exceeds the type of a variable that a limit keeps within it.
-    types = {identity(variable.type) for variable in variables_read(tuple(guards))}
+    exceeded = set(_exceeded_types(model))
+
+    def is_open(upper: t.Term) -> bool:
+        """Return true if a domain grows with the bound. `upper` is its type or its upper end."""
+        match upper:
+            case t.Universe(Range() as whole) if upper.span not in changed:
+                return identity(whole) in exceeded
+            case t.Arithmetic("+" | "-", left, t.Number() as offset) if offset.span not in changed:
+                return is_open(left)
+        return isinstance(upper, t.Number | t.Universe) and upper.span in rising
+
     limited = [(term, slot) for term, slot in flow.domains if term.span and flow.is_limited(slot)]
     keys = {keys for slot, keys in flow.keys.items() if flow.is_limited(slot)}
     irregular = set(_irregular_keys(model))
@@ -85,12 +92,15 @@ def bounds_of(check: Check, model: Model, flow: Flow) -> Bounds:
     domains: dict[Span | None, Slot] = {
         term.span: slot
         for term, slot in limited
-        if term.span and flow.find(slot) not in closed and _is_open(term, rising, types)
+        if term.span and flow.find(slot) not in closed and is_open(term)
     }
     literals = {term.span for term, _ in limited if term.span and term.span not in domains}
     sized = {_counted(node) for node in walk(tuple(guards))}
     sizes = (size for size, slot in flow.sizes if _counted(size) in sized and flow.is_limited(slot))
-    mentions = changed | set(filter(None, [*domains, *(size.span for size in sizes)]))
+    # The design without limits may exceed the type of a variable that a limit reads.
+    types = {identity(variable.type) for variable in variables_read(tuple(guards))}
+    named = (term.span for term, _ in flow.domains if _named_range(term) in types)
+    mentions = {*changed, *filter(None, [*domains, *named, *(size.span for size in sizes)])}
     mentions |= literals if has_literal_limit else set()
     return Bounds(
         frozenset(mentions),
@@ -107,96 +117,29 @@ def _counted(node: object) -> Type | None:
     return node.collection.of if is_size else None  # type: ignore[attr-defined]
 
 
-def _is_open(upper: t.Term, rising: set[Span], types: set[object]) -> bool:
-    """Return true if a domain grows with the bound. `upper` is its type or its upper end."""
-    match upper:
-        case t.Universe(Range() as whole):
-            return upper.span in rising or (whole.declared is not None and identity(whole) in types)
-        case t.Arithmetic("+" | "-", left, t.Number()):
-            return _is_open(left, rising, types)
-    return isinstance(upper, t.Number) and upper.span in rising
+def _named_range(term: t.Term) -> object:
+    is_named = isinstance(term, t.Universe) and isinstance(term.of, Range) and term.of.declared
+    return identity(term.of) if is_named else None  # type: ignore[union-attr]
 
 
-# --- the parameters of limits ------------------------------------------------------
+def _exceeded_types(model: Model) -> Iterator[object]:
+    """Yield the named types of the counters that only a limit such as `x < 3` keeps within them."""
+    for action in model.actions:
+        increased = {line.place.variable for line in walk(action) if _increases(line)}
+        for node in walk(tuple(limits_of(action))):
+            match node:
+                case t.Compare("<" | "<=", (left,), (t.Number(bound),)):
+                    read = set(variables_read(left))
+                    type_ = read.pop().type if len(read) == 1 and read <= increased else None
+                    if isinstance(type_, Range) and type_.declared and bound <= type_.high:
+                        yield identity(type_)
 
 
-def _raised(check: Check) -> tuple[set[Span], set[Span], bool]:
-    """Raise each parameter that is a bound, and compare the constants.
-
-    Return the places that change, those that only rise, and whether some limit stays the same.
-    """
-    if not isinstance(check, LoadedCheck):
-        return set(), set(), True
-    if not (parameters := check.limit_parameters(check.model.limits)):
-        return set(), set(), True
-    # The check may be a mutant, so it is not compared with an instance of its file.
-    settings = check.settings or Settings()
-    try:
-        given = check.file.instance(check.name, settings).model
-        higher = [
-            check.file.instance(check.name, settings | Settings({name: value + 1})).model
-            for name, value in parameters.items()
-        ]
-    except SpecError:  # an axiom may forbid the higher value
-        return {span for span, _ in _constants(check.model) if not span.text.isdigit()}, set(), True
-    changed, not_rising, relaxed = set[Span](), set[Span](), set[str]()
-    constants, room = _constants(given), _room(given)
-    for model in higher:
-        gained = {text: n - room.get(text, n) for text, n in _room(model).items()}
-        # In `limit now + TTL <= MAX`, the design's own TTL is no bound.
-        if min(gained.values(), default=0) < 0 >= max(gained.values()):
-            continue
-        relaxed |= {text for text, n in gained.items() if n > 0}
-        others = _constants(model)
-        new = dict(others - constants)
-        for span, value in constants - others:
-            changed.add(span)
-            if not _rises(value, new.get(span)):
-                not_rising.add(span)
-    return changed, changed - not_rising, not relaxed.issuperset(check.model.limits)
-
-
-def _constants(model: Model) -> set[tuple[Span, object]]:
-    goals = tuple(prop for prop in model.properties if isinstance(prop, Liveness))
-    parts = (limits.without_limits(model).actions, goals, model.initial, model.init)
-    return {
-        (node.span, node.value if isinstance(node, t.Number) else node.of)
-        for node in walk(parts)
-        if isinstance(node, t.Number | t.Universe | t.Majority) and node.span is not None
-    }
-
-
-def _rises(given: object, higher: object) -> bool:
-    if isinstance(given, Range) and isinstance(higher, Range):
-        return given.low == higher.low and given.high < higher.high
-    return isinstance(given, int) and isinstance(higher, int) and given < higher
-
-
-def _room(model: Model) -> dict[str, int]:
-    """Return for each limit a number that rises if the limit is relaxed."""
-
-    def value(term: t.Term) -> int:
-        match term:
-            case t.Number(number):
-                return number
-            case t.Size(t.Universe(whole)):
-                return cardinality(whole)
-            case t.Arithmetic("+" | "-" as operator, left, right):
-                return value(left) + (value(right) if operator == "+" else -value(right))
-        return 0
-
-    def room(condition: t.Term) -> int:
-        match condition:
-            case t.Compare(operator, (left,), (right,)):
-                return (value(right) - value(left)) * (1 if "<" in operator else -1)
-            case t.And(operands) | t.Or(operands):
-                return sum(map(room, operands))
-            case t.Call(function):
-                return room(function.body)
-        return 0
-
-    guards = (line for action in model.actions for line in action.body if isinstance(line, Guard))
-    return {guard.limit: room(guard.condition) for guard in guards if guard.limit}
+def _increases(line: object) -> TypeGuard[Assign | Change]:
+    match line:
+        case Change(_, "+=") | Assign(_, t.Arithmetic("+") | t.Name()):
+            return True
+    return False
 
 
 def _initialised_with(mentions: set[Span], model: Model) -> tuple[Variable, ...]:

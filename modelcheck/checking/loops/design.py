@@ -48,7 +48,7 @@ class Design:
         actions, self.idle = without_idle_updates(
             unconstrained, set(range(len(self.model.variables)))
         )
-        self.active = self.without_choices(evolve(unconstrained, actions=actions))
+        self.active = with_only_resets(evolve(unconstrained, actions=actions))
         self.silent = {action.name for action in self.model.actions if self._is_silent(action)}
 
     def _is_silent(self, action: Action) -> bool:
@@ -76,13 +76,6 @@ class Design:
             or (isinstance(line, st.Change) and line.operator == "-=")
         }
 
-    @staticmethod
-    def without_choices(model: Model) -> Model:
-        """Return a model with only the initial values that steps need, which `lose` assigns."""
-        pairs = zip(model.variables, model.initial, strict=True)
-        kept = (first if variable.volatile else Initial(literal(0)) for variable, first in pairs)
-        return evolve(model, initial=tuple(kept))
-
     def initial_states(self) -> Iterator[State]:
         """Yield the initial states of the check, as the sparse design has them."""
         for state, failure in Semantics(self.searched).initial_states():
@@ -105,3 +98,10 @@ class Design:
     def dense(self, highest: int) -> Model:
         """Return the dense design with all properties of the check (`opening.py`)."""
         return dense(self.check.model, self.bounds, highest)
+
+
+def with_only_resets(model: Model) -> Model:
+    """Return a model with only the initial values that steps need, which `lose` assigns."""
+    pairs = zip(model.variables, model.initial, strict=True)
+    kept = (first if variable.volatile else Initial(literal(0)) for variable, first in pairs)
+    return evolve(model, initial=tuple(kept))

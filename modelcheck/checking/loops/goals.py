@@ -100,7 +100,8 @@ def goals_of(design: Design) -> list[Goals]:
     plain = [group for group in groups if not group.frozen]
     mention = next((group.mention for group in plain if group.mention), None)
     joined = Goals([goal for group in plain for goal in group.goals], [], mention)
-    return [group for group in (joined, *(g for g in groups if g.frozen)) if group.goals]
+    # A line without goals may have some with a higher bound.
+    return [g for g in (joined, *(g for g in groups if g.frozen)) if g.goals or g.mention]
 
 
 def _of_line(design: Design, line: Obligation) -> Goals:

@@ -10,7 +10,7 @@ from __future__ import annotations
 from typing import Any
 
 from modelcheck.checking.loops.bounds import Bounds
-from modelcheck.checking.loops.design import Design
+from modelcheck.checking.loops.design import Design, with_only_resets
 from modelcheck.checking.loops.goals import LoopGoal
 from modelcheck.checking.loops.proof.collections import Many
 from modelcheck.checking.loops.proof.induction import enabled_in, prove, require_run
@@ -18,7 +18,7 @@ from modelcheck.checking.loops.proof.numbers import CannotTell, NotProved, at_le
 from modelcheck.checking.loops.proof.symbolic import SymbolicEvaluators, SymbolicSemantics
 from modelcheck.checking.loops.rounds import Repeated
 from modelcheck.core.interpreter.frame import Evaluator, Failed
-from modelcheck.core.model.terms import Majority, Number, Read, Size, Universe
+from modelcheck.core.model.terms import Majority, Number, Read, Size, Truth, Universe
 from modelcheck.core.model.types import Range
 from modelcheck.core.model.values import cardinality
 
@@ -28,7 +28,7 @@ def require_for_higher_bounds(design: Design, goal: LoopGoal, repeated: Repeated
     bounds = design.bounds
     if not (bounds.mentions or bounds.doubtful):
         return
-    semantics = SymbolicSemantics(design.without_choices(design.model), _OpenEvaluators(bounds))
+    semantics = SymbolicSemantics(with_only_resets(design.model), _OpenEvaluators(bounds))
     if repeated.claim is not None:
         prove(semantics, repeated.claim)
         return
@@ -63,7 +63,7 @@ class _OpenEvaluators(SymbolicEvaluators):
                 return lambda frame: self.interval(low, at_least(high))
             case Size(Universe(whole)) if term.span in self._bounds:
                 return lambda frame: at_least(cardinality(whole))
-            case Universe() | Majority() if term.span in self._bounds:
+            case Universe() | Majority() | Truth() if term.span in self._bounds:
                 return _unknown
             case Read(variable) if variable.position in self._positions:
                 return _unknown

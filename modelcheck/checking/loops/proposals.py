@@ -51,7 +51,7 @@ class CycleSearch:
     def cycles(self, work: int) -> Iterator[Cycle]:
         """Yield cycles until about so much work is done. Call `proposals` on each, or else stop."""
         graph, explorer = self.graph, self.explorer
-        while graph.work < work and not explorer.is_complete:
+        while graph.work < work and not explorer.is_complete():
             more = min(max(_FIRST_WORK, graph.work), work - graph.work)
             is_deep = 2 * _FIRST_WORK <= graph.work < self._deep_until
             deep = int(more * self._deep) if is_deep else 0

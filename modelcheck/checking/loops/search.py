@@ -132,7 +132,7 @@ class Examination:
         return self._has_proved_loop()
 
     def _proposals(self) -> Iterator[Proposal]:
-        groups = goals_of(self.design)
+        groups = [group for group in goals_of(self.design) if group.goals]
         for goals in groups:
             work = self._factor * LOOP_WORK // len(groups)
             # Closing a gap may hide a loop or invent one. If the first graph has proved too coarse,

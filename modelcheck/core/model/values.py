@@ -338,6 +338,8 @@ def show(type_: Type, value: Value, field_names: bool = False) -> str:
         case Seq(element):
             assert isinstance(value, tuple)
             return "[" + ", ".join(show(element, v, field_names) for v in value) + "]"
+        case Map(Int(), _):  # in the design without limits, which shows it only in a runtime error
+            return "{...}"
         case Map(key, item):
             assert isinstance(value, tuple)
             pairs = zip(values_of(key), value, strict=True)

@@ -23,7 +23,8 @@ conditions, and `tests/unit/checking/loops/test_conditions.py` has a hang for ea
  1. Each operation on a number is right for all gaps of the current case, or raises. The cases
     cover all gaps, and all that was forgotten.
  2. Renaming keeps the order within a class, and a comparison across classes raises.
- 3. Every action is tried in every case with every argument, and any runtime error ends the proof.
+ 3. Every action is tried in every case with every argument. A runtime error ends the proof,
+    unless it lies in an idle update, or only exceeds the bounds of a type or of a map's keys.
  4. A fairness instance is enabled only if in every case it has a step with a visible change.
  5. A step takes each instance whose arguments may be equal to its own. If its action has lost an
     update of an idle variable, it does so even without a visible change.
@@ -32,6 +33,7 @@ conditions, and `tests/unit/checking/loops/test_conditions.py` has a hang for ea
  7. An edge is taken only finitely often if it lowers a sum of gaps that no edge of the part raises.
  8. A goal is pending if it may be triggered and may be false. `forall k in 1..MAX` gets a k that
     never changes, with every value from 1 upwards.
- 9. Whatever else depends on the bound of a limit ends the proof (`bounds.py`).
+ 9. A domain is open only if it surely grows with the bound of a limit. Whatever else depends on
+    that bound ends the proof (`bounds.py`).
 10. A forgotten element may be any that fits what is known, and no fairness applies to it.
 """

@@ -13,7 +13,15 @@ from attrs import evolve
 
 from modelcheck.checking.loops.bounds import NAMES_THE_BOUND
 from modelcheck.checking.loops.graph.classes import Classes
-from modelcheck.checking.loops.graph.numbers import Cases, Far, Refusal, gaps_in, key
+from modelcheck.checking.loops.graph.numbers import (
+    MOST_LISTED,
+    TOO_MANY_NUMBERS,
+    Cases,
+    Far,
+    Refusal,
+    gaps_in,
+    key,
+)
 from modelcheck.checking.loops.graph.runs import Runs
 from modelcheck.checking.loops.graph.summaries import Partial
 from modelcheck.checking.loops.opening import (
@@ -154,6 +162,8 @@ class FarEvaluators(UnhashedEvaluators):
         if high < low:
             return Domain(())
         if type(width := cases.settled(high - low)) is not Far:
+            if width > MOST_LISTED:
+                raise Refusal(TOO_MANY_NUMBERS)
             return Domain([low + n for n in range(width + 1)])
         kind = cases.gaps[gaps_in(width.plus)[0]].kind if width.plus else None
         if kind is None:

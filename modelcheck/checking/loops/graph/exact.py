@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from math import prod
 from typing import Any, NamedTuple
 
 from modelcheck.checking.loops.bounds import NAMES_THE_BOUND
@@ -11,7 +12,15 @@ from modelcheck.checking.loops.goals import Goals, LoopGoal
 from modelcheck.checking.loops.graph.classes import Classes
 from modelcheck.checking.loops.graph.evaluators import DomainOf, FarEvaluators, FarStatements
 from modelcheck.checking.loops.graph.graph import Arrow, Instance, Marks, ShapeGraph
-from modelcheck.checking.loops.graph.numbers import ANY_CASE, Case, Cases, Refusal, key
+from modelcheck.checking.loops.graph.numbers import (
+    ANY_CASE,
+    MOST_LISTED,
+    TOO_MANY_NUMBERS,
+    Case,
+    Cases,
+    Refusal,
+    key,
+)
 from modelcheck.checking.loops.graph.shapes import ExactShapes, Opened, Shape, Shift
 from modelcheck.checking.loops.tables import TableSemantics
 from modelcheck.core.interpreter.choices import acceptance
@@ -25,11 +34,12 @@ from modelcheck.core.results.graph import Edge
 from modelcheck.core.results.trace import Process
 from modelcheck.engines.reference.semantics import is_disabled
 from modelcheck.support.source import Span
+from modelcheck.support.stopping import poll
 
 _WORK_OF_A_SHAPE = 10
 _WORK_OF_A_STEP = 5
-_WORK_OF_A_NUMBER = 1
-"""The work of a step that is taken, and that for each of its numbers if it changes one."""
+_WITH_SUMMARIES = 5
+"""A step that changes a number also costs 1 for each number of the state, or else this much."""
 
 _NOTHING: frozenset[Instance] = frozenset()
 
@@ -84,7 +94,7 @@ class ExactGraph(ShapeGraph):
             for number, action in enumerate(design.active.actions)
             if not is_disabled(action)
         ]
-        self._per_number = _WORK_OF_A_NUMBER * (5 if self._shapes.summaries else 1)
+        self._per_number = _WITH_SUMMARIES if self._shapes.summaries else 1
         self._opened: dict[int, Opened] = {}
         self._patterns: dict[int, int] = {}  # how many there were at the first use of a shape
         for state in design.initial_states():
@@ -97,6 +107,8 @@ class ExactGraph(ShapeGraph):
         for kind, numbers in self._shapes.numbers((*state, *lows)).items() if lows else ():
             floor, width, stride = classes.scale(kind)
             highest = max(highest, max(floor, *numbers) + len(lows) * (width + stride))
+        if prod(len(variable.values(highest)) for variable in self.frozen) > MOST_LISTED:
+            raise Refusal(TOO_MANY_NUMBERS, self.goals[0].line.span)
         for whole in self._with_frozen([state], highest):
             self.initial.setdefault(self._node(self.shape_of(whole)), whole)
 
@@ -204,6 +216,7 @@ class ExactGraph(ShapeGraph):
             )
 
         def with_next(value: Any, case: Case) -> frozenset[Instance]:
+            poll()
             frame.names[header[bound][0]] = value
             return self._choose(compiled, source, frame, bound + 1, case, arrows)
 

@@ -27,9 +27,11 @@ class Explorer:
         self._random = Random(0)
         self._runs = 0
 
-    @property
     def is_complete(self) -> bool:
-        """True if every shape is expanded from which a goal may still be missed."""
+        """Return true if every shape is expanded from which a goal may still be missed.
+
+        If some expansions are then out of date, the exploration begins again instead.
+        """
         if not self._waiting and self._graph.refresh():
             self._waiting, self._seen = deque(self._graph.initial), set(self._graph.initial)
         return not self._waiting
@@ -38,7 +40,7 @@ class Explorer:
         """Expand the nearest shapes, with about this much more work."""
         graph = self._graph
         end = graph.work + work
-        while not self.is_complete and graph.work < end:
+        while not self.is_complete() and graph.work < end:
             node = self._waiting.popleft()
             if all(graph.is_settled(node, goal) for goal in range(len(graph.goals))):
                 continue

@@ -27,6 +27,9 @@ _BLOCK = (1 << BITS) - 1
 _MOST_CASES = 2_000
 _WORK_OF_A_FORK = 3
 
+MOST_LISTED = 1_000
+TOO_MANY_NUMBERS = "a variable ranges over too many numbers below a constant of the design"
+
 
 class Refusal(Exception):
     """The design does something that the proof cannot follow."""
@@ -203,6 +206,8 @@ class Cases:
         for gap, part, below in self._parts(kind):
             if not below:
                 start = min(start, gap.position + 1)
+            if gap.position - start > MOST_LISTED:
+                raise Refusal(TOO_MANY_NUMBERS)
             found += [self.number(n, below) for n in range(start, gap.position + 1)]
             start = gap.position + 1
             known = range(start - self.now.slack(part), start)  # the upper end of the slack
