@@ -5,6 +5,7 @@ After a complete search that has reached a limit, the first row that applies giv
     the search found               and then                                  verdict
     a hang that relies on no limit                                           violated
     anything else                  the exact graph has no cycle (`loops/`)   holds, without limits
+                                   and none that meets the assumptions       undecided
     a hang at a limit              that limit cannot affect the goal         violated
                                    a trap is proved (`traps/`)               violated
     anything else                  a loop is proved (`loops/`)               violated
@@ -25,7 +26,7 @@ from attrs import evolve
 from modelcheck.checking.loops.find import BeyondLimits, FoundLoop, is_open, may_loop
 from modelcheck.core.results.expectations import matters, with_results
 from modelcheck.core.results.outcome import AtLimit, Outcome, PropertyResult, Verdict
-from modelcheck.core.results.reasons import MayFailBeyond, Reason, Stopped
+from modelcheck.core.results.reasons import MayFailBeyond, Reason, Stopped, UndecidedReason
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference.blocked import is_stuck
 from modelcheck.engines.reference.semantics import Semantics
@@ -68,6 +69,9 @@ def _beyond_limits(
     if (attempt := beyond.prove()).is_proved:
         holding = PropertyResult(result.name, result.kind, Verdict.HOLDS, coverage=result.coverage)
         return evolve(holding, without_limits=attempt)
+    if attempt.is_vacuous:
+        reason: Reason = UndecidedReason.UNMET_ASSUMPTION
+        return PropertyResult(result.name, result.kind, Verdict.UNDECIDED, reason=reason)
     if result.at_limit is not None:
         result = _with_trap(outcome, result, options, deadline)
         if result.is_refuted:
@@ -79,7 +83,7 @@ def _beyond_limits(
     if result.verdict is not Verdict.HOLDS or not (found.may_fail or deadline.is_over()):
         return result
     # With more time the check might fail, and a pass must not depend on the machine.
-    reason: Reason = Stopped((deadline.reason,))
+    reason = Stopped((deadline.reason,))
     if not deadline.is_over():
         reason = MayFailBeyond(tuple(outcome.reached_limits), found.why)
     return evolve(result, verdict=Verdict.UNDECIDED, reason=reason, is_pending_at_limit=False)
@@ -89,7 +93,9 @@ def _as_violation(result: PropertyResult, found: FoundLoop, limits: list[str]) -
     """Give a result the run of a loop. If that is not proved, the mark leaves it undecided."""
     loop, trace = found.loop, found.trace
     # A run that has come to its end beyond a limit is a loop without steps.
-    has_ended = not trace.loops and is_stuck(Semantics(loop.model), trace.states[-1])
+    has_ended = not (trace.loops or found.is_assumed) and is_stuck(
+        Semantics(loop.model), trace.states[-1]
+    )
     return PropertyResult(
         result.name,
         result.kind,

@@ -23,6 +23,7 @@ _UNDECIDED = {
         "the search stopped early, once a search in which messages stay had decided the check"
     ),
     UndecidedReason.NO_VALUE: "it is undefined in some reachable state",
+    UndecidedReason.UNMET_ASSUMPTION: "it is vacuous: no fair run meets what its `if` assumes",
     UndecidedReason.CONSTRAINED: (
         "the constraint cut some runs short, and their later states were not searched"
     ),

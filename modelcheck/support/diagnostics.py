@@ -155,12 +155,16 @@ def did_you_mean(name: str, candidates: Iterable[str]) -> str:
 
 
 TEMPORAL_FORMS = (
-    "each line of a liveness property has one of these forms, optionally after "
-    "`forall x in S:`; `p` and `q` contain no temporal operators:\n\n"
+    "each line of a liveness property has one of these forms; `p` and `q` contain no temporal "
+    "operators:\n\n"
     "  p ~> q\n"
+    "  p ~> always q\n"
     "  eventually q\n"
     "  always eventually q\n"
-    "  eventually always q"
+    "  eventually always q\n"
+    "  exists x in S: eventually always q\n\n"
+    "it may follow `forall x in S:`, `if eventually always p then` and "
+    "`if always eventually p then`"
 )
 """A note that lists the supported temporal formulas."""
 

@@ -152,7 +152,7 @@ def _strengthenings(node: tree.Node) -> Iterator[_Change]:
             | tree.Quantified("forall" | "exists", body=inner)
         ):
             yield from _strengthenings(inner)
-        case tree.ForallTemporal(body=formula):
+        case tree.ForallTemporal(body=formula) | tree.IfTemporal(body=formula):
             yield from _strengthenings(formula)
         case _:
             pass
@@ -292,6 +292,8 @@ def _implication(weak: tree.Temporal, strong: tree.Temporal) -> tree.Term:
     match weak, strong:
         case tree.ForallTemporal(binders, first), tree.ForallTemporal(_, second):
             return tree.Quantified("forall", binders, _implication(first, second), span=weak.span)
+        case tree.IfTemporal(_, first), tree.IfTemporal(_, second):
+            return _implication(first, second)
         case (tree.Modal(_, old), tree.Modal(_, new)) | (
             tree.LeadsTo(_, old),
             tree.LeadsTo(_, new),

@@ -80,7 +80,10 @@ def _is_without(rule: str, control: Model, base: Model) -> bool:
     if rule in removed or set(control.settings.removed_rules) != removed | {rule}:
         return False
     allowed = {action.name: action.at_most for action in base.actions if action.fault}
+    finite = {action.name for action in base.actions if action.is_finite}
     for fault in (action for action in control.actions if action.fault):
+        if fault.name in finite and fault.budget is None:
+            return False
         most = allowed.get(fault.name, 0)
         if most is not None and (fault.at_most is None or fault.at_most > most):
             return False

@@ -20,7 +20,7 @@ def parameters_read(parts: Separated, fault: str) -> set[str]:
     return _parameters(file, _budgets(file, fault)) & _parameters(file, [*parts.protocol, *others])
 
 
-def _budgets(file: tree.File, fault: str) -> Iterator[tree.Term]:
+def _budgets(file: tree.File, fault: str) -> Iterator[tree.Node]:
     """Yield the budgets that a fault has in its declaration and in the checks."""
     for node in tree.nodes(file.declarations):
         match node:

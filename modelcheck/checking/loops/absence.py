@@ -9,6 +9,7 @@ from typing import NamedTuple
 from modelcheck.checking.loops.design import Design
 from modelcheck.checking.loops.goals import Goals
 from modelcheck.checking.loops.graph.classes import Classes, Lessons
+from modelcheck.checking.loops.graph.cycles import fair_parts
 from modelcheck.checking.loops.graph.exact import ExactGraph
 from modelcheck.checking.loops.graph.numbers import Refusal, Unrelated
 from modelcheck.checking.loops.graph.shapes import Grows
@@ -69,7 +70,13 @@ class Absence:
         """Prove some goals, or say why that has failed."""
         result = self._widening(goals)
         lessons = self._lessons
-        if result.is_proved or lessons.is_patient or not lessons.summaries or self._work <= 0:
+        if (
+            result.is_proved
+            or result.is_vacuous
+            or lessons.is_patient
+            or not lessons.summaries
+            or self._work <= 0
+        ):
             return result
         # A collection may have been summarised although a fault budget keeps it small.
         lessons.is_patient, lessons.summaries = True, set()
@@ -110,7 +117,7 @@ class Absence:
     def _attempt(self, graph: ExactGraph) -> _Attempt:
         search = CycleSearch(graph, _DEEP_SHARE, _DEEP_WORK)
         if (first := next(search.cycles(self._work), None)) is None:
-            result = WithoutLimits() if search.explorer.is_complete() else OUT_OF_WORK
+            result = _unless_vacuous(graph) if search.explorer.is_complete() else OUT_OF_WORK
             return _Attempt(result, is_final=True)
         self.has_met_cycle = True
         is_exact = not graph.forgets and self._design.searched.constraint is None
@@ -122,6 +129,19 @@ class Absence:
                 self._work = 0
                 return _Attempt(result, is_final=True)
         return _Attempt(result, is_final=not graph.cases.splits)
+
+
+def _unless_vacuous(graph: ExactGraph) -> WithoutLimits:
+    """Return the result for a graph without a cycle that misses a goal."""
+
+    def may_be_met(goal: int) -> bool:
+        nodes = [node for node in graph.arrows if graph.may_stay(node, goal)]
+        return any(fair_parts(graph, nodes, graph.visits(goal, only_assumed=True)))
+
+    for line in {id(goal.line): goal.line for goal in graph.goals if goal.line.assumed}.values():
+        if not any(may_be_met(n) for n, goal in enumerate(graph.goals) if goal.line is line):
+            return WithoutLimits("no fair run meets its assumption", line.span, is_vacuous=True)
+    return WithoutLimits()
 
 
 def _doubt(graph: ExactGraph, cycle: Cycle, is_exact: bool) -> WithoutLimits:

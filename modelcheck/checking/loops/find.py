@@ -17,6 +17,7 @@ from modelcheck.core.model.model import ERROR_KINDS, Check, Liveness, Model
 from modelcheck.core.results.endless_loop import EndlessLoop
 from modelcheck.core.results.endless_retries import faults_at_limit
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
+from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.core.results.trace import Trace
 from modelcheck.core.results.without_limits import WithoutLimits
 from modelcheck.language.loading.file import LoadedCheck
@@ -36,7 +37,8 @@ def is_open(outcome: Outcome, result: PropertyResult) -> bool:
         return False
     if any(other.kind in ERROR_KINDS and other.verdict in VIOLATED for other in outcome.results):
         return False  # without its bounds, the design would take a step that has an error
-    return result.verdict is Verdict.HOLDS or result.at_limit is not None
+    is_vacuous = result.reason is UndecidedReason.UNMET_ASSUMPTION
+    return result.verdict is Verdict.HOLDS or result.at_limit is not None or is_vacuous
 
 
 def may_loop(outcome: Outcome, result: PropertyResult) -> bool:
@@ -47,8 +49,9 @@ def may_loop(outcome: Outcome, result: PropertyResult) -> bool:
     assert isinstance(liveness, Liveness)
     # The goal of `eventually always` may be true just where the limit ends the loop.
     must_stay = any(line.kind == "eventually always" for line in liveness.obligations)
+    is_vacuous = result.reason is UndecidedReason.UNMET_ASSUMPTION
     is_pending = result.at_limit is not None or result.is_pending_at_limit
-    return is_pending or must_stay or bool(faults_at_limit(outcome))
+    return is_pending or must_stay or is_vacuous or bool(faults_at_limit(outcome))
 
 
 class BeyondLimits:
@@ -117,8 +120,8 @@ class BeyondLimits:
     def _loaded(self) -> WithoutLimits | None:
         if self._folder is None or (content := load(self._folder, self._key)) is None:
             return None
-        reason, place, may_fail = json.loads(content)
-        return WithoutLimits(reason, place and Span(self._sources[place[0]], *place[1:]), may_fail)
+        reason, place, *flags = json.loads(content)
+        return WithoutLimits(reason, place and Span(self._sources[place[0]], *place[1:]), *flags)
 
     def _store(self, result: WithoutLimits) -> None:
         if self._folder is None or self._deadline.is_over():
@@ -126,7 +129,8 @@ class BeyondLimits:
         span, place = result.span, None
         if span is not None and span.source in self._sources:
             place = [self._sources.index(span.source), span.start, span.end]
-        store(self._folder, self._key, json.dumps([result.reason, place, result.may_fail]).encode())
+        content = [result.reason, place, result.may_fail, result.is_vacuous]
+        store(self._folder, self._key, json.dumps(content).encode())
 
 
 def confirm_loop(check: Check, name: str, loop: EndlessLoop, trace: Trace) -> FoundLoop | None:

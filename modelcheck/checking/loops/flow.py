@@ -70,6 +70,8 @@ class Flow:
             names = self._bind(line.binders, {})
             self._of(line.goal, names)
             self._of(line.premise, names)
+            for condition in line.on_loop:
+                self._of(condition.goal, self._bind(condition.binders, names))
         for slot in self._lengths:  # a copy of a sequence has its length
             self._join(("len", slot), ("len", self.find(slot)))
 

@@ -16,9 +16,11 @@ class FoundLoop(NamedTuple):
     trace    a run of `loop.model`: the stem, and from `trace.loop` on one round
     part     the violated line of the property in `loop.model`; None if it has only one
     binding  the values of that line's `forall` variables
+    is_assumed  whether that line has an assumption
     """
 
     loop: EndlessLoop
     trace: Trace
     part: Obligation | None
     binding: Binding
+    is_assumed: bool

@@ -33,11 +33,12 @@ def require_for_higher_bounds(design: Design, goal: LoopGoal, repeated: Repeated
         prove(semantics, repeated.claim)
         return
     require_run(semantics, design.searched, repeated.run)
-    for state in repeated.run.states[repeated.run.loop :]:
-        try:
-            goal.is_met(semantics, state)  # it raises CannotTell if a bound matters
-        except Failed:
-            raise NotProved("a higher bound makes the goal undefined") from None
+    loop = repeated.run.states[repeated.run.loop :]
+    try:
+        goal.is_missed_in(semantics, loop)  # it raises CannotTell if a bound matters
+    except Failed:
+        raise NotProved("a higher bound makes the goal undefined") from None
+    for state in loop:
         if len(enabled_in(semantics, state)) > len(enabled_in(design.semantics, state)):
             raise NotProved("a higher bound enables a further fair step")
 

@@ -97,11 +97,11 @@ def _cycle_of(graph: ShapeGraph, goal: int, useless: set[int]) -> Cycle | None:
                     arrived[after] = ((node, pending), arrow.edge)
                     queue.append(after)
 
-    def misses(node: int) -> bool:
-        return not graph.marks(node, goal).is_met
-
-    candidates = [node for node, pending in queue if pending and node not in useless]
-    part_of = {node: part for part in fair_parts(graph, candidates, misses) for node in part}
+    visits = graph.visits(goal)
+    candidates = [
+        n for n, pending in queue if pending and n not in useless and graph.may_stay(n, goal)
+    ]
+    part_of = {node: part for part in fair_parts(graph, candidates, visits) for node in part}
     entry = next((node for node in candidates if node in part_of), None)
     if entry is None:
         return None
@@ -112,7 +112,7 @@ def _cycle_of(graph: ShapeGraph, goal: int, useless: set[int]) -> Cycle | None:
         stem.append(edge)
     part = part_of[entry]
     return Cycle(
-        goal, here[0], stem[::-1], fair_loop(_Fair(graph, part), part.__contains__, entry, misses)
+        goal, here[0], stem[::-1], fair_loop(_Fair(graph, part), part.__contains__, entry, visits)
     )
 
 

@@ -127,6 +127,8 @@ class Rounds:
 
     def _misses(self, goal: LoopGoal, run: Trace) -> bool:
         assert run.loop is not None
+        if any(step.action.is_finite for step in run.steps[run.loop :]):
+            return False
         try:
             is_pending = goal.is_pending_after(self.semantics, run.states)
             return is_pending and goal.is_missed_in(self.semantics, run.states[run.loop :])

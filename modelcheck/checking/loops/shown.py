@@ -31,7 +31,7 @@ def shown_loop(design: Design, goal: LoopGoal, shown: Trace, repeated: Repeated)
     """Describe a loop, of which `shown` has the stem and one round. Raises NotProved."""
     run = repeated.run
     assert run.loop is not None
-    for highest in _ends(design, goal, shown):
+    for highest in _key_bounds(design, goal, shown):
         model = without_limits(design.check.model) if highest is None else design.dense(highest)
         semantics = Semantics(model)
         try:
@@ -55,11 +55,11 @@ def shown_loop(design: Design, goal: LoopGoal, shown: Trace, repeated: Repeated)
         at = [id(line) for line in design.liveness.obligations].index(id(goal.line))
         line = liveness.obligations[at]
         part = line if len(liveness.obligations) > 1 else None
-        return FoundLoop(loop, trace, part, goal._replace(line=line).binding)
+        return FoundLoop(loop, trace, part, goal._replace(line=line).binding, bool(line.assumed))
     raise NotProved("the run cannot be shown")
 
 
-def _ends(design: Design, goal: LoopGoal, run: Trace) -> Iterator[int | None]:
+def _key_bounds(design: Design, goal: LoopGoal, run: Trace) -> Iterator[int | None]:
     """Yield ever higher ends for the open domains and keys; None if the design has none."""
     if not design.is_opened:
         yield None

@@ -7,15 +7,15 @@ other actions then neither see nor change anything that a bystander changes.
 So the limits of bystanders cannot cause a hang. If the goal is out of reach with them, further
 steps of bystanders change nothing that could bring it nearer. If a fair loop misses the goal,
 repeat the steps that the other actions take in it, and let the bystanders take turns in between.
-That run is fair without these limits, and still misses the goal. A fault with a budget is on no
-loop and on no path to a goal, so it may read and write anything.
+That run is fair without these limits, and still misses the goal. A fault that stops is on no
+loop and on no path to a goal, so it may read and write anything. Assumptions count as goals here.
 
 This needs no solver, and covers loops in which the goal stays within reach, which are no traps.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from modelcheck.core.analysis.dependencies import Influence, positions_read
 from modelcheck.core.analysis.reachable import reachable
@@ -29,12 +29,14 @@ def bystanders(model: Model, name: str) -> set[str]:
     if not isinstance(claim, Liveness | AlwaysPossible):
         return set()
     # A premise needs to be true only once, and the run up to there stays as it is.
-    goals = (
-        claim.parts if isinstance(claim, AlwaysPossible) else [o.goal for o in claim.obligations]
+    goals: Sequence[object] = (
+        claim.parts
+        if isinstance(claim, AlwaysPossible)
+        else [(line.goal, line.assumed) for line in claim.obligations]
     )
     read_by_goals = positions_read(tuple(goals))
     influence = Influence(model)
-    actions = {action.name: action for action in model.actions if action.at_most is None}
+    actions = {action.name: action for action in model.actions if action.budget is None}
     written = {key: influence.written_by(action) for key, action in actions.items()}
     used = {key: written[key] | positions_read(action) for key, action in actions.items()}
 

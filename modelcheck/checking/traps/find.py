@@ -140,6 +140,8 @@ def _obstacle(model: Model, result: PropertyResult) -> str | None:
     if isinstance(claim, Liveness):
         obligation = violated_obligation(claim, result)
         assert obligation is not None
+        if obligation.assumed:
+            return "a run in a trap may not meet the assumption after `if`"
         since = pending_since(obligation, result)
         is_pending = since == 0 if obligation.kind == "eventually" else since is not None
     return None if is_pending else "the goal is not pending at the end of the run"

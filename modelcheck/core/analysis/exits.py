@@ -14,7 +14,15 @@ from __future__ import annotations
 from attrs import evolve
 
 from modelcheck.core.analysis.limits import held_back, is_any
-from modelcheck.core.model.model import Action, AlwaysPossible, Initial, Liveness, Model, Property
+from modelcheck.core.model.model import (
+    Action,
+    AlwaysPossible,
+    Initial,
+    Liveness,
+    Model,
+    Obligation,
+    Property,
+)
 from modelcheck.core.model.statements import Assign, Guard, Place
 from modelcheck.core.model.terms import And, Not, Or, Read, Term, Truth
 from modelcheck.core.model.types import BOOL
@@ -81,6 +89,12 @@ def _also_met_by(has_left: Term, prop: Property) -> Property:
     if isinstance(prop, AlwaysPossible):
         return evolve(prop, parts=(Or((has_left, And(prop.parts))),))
     if isinstance(prop, Liveness):
-        lines = (evolve(line, goal=Or((has_left, line.goal))) for line in prop.obligations)
-        return evolve(prop, obligations=tuple(lines))
+        return evolve(prop, obligations=tuple(_met_by(has_left, line) for line in prop.obligations))
     return prop
+
+
+def _met_by(has_left: Term, line: Obligation) -> Obligation:
+    unstable = line.unstable and evolve(
+        line.unstable, goal=And((Not(has_left), line.unstable.goal))
+    )
+    return evolve(line, goal=Or((has_left, line.goal)), unstable=unstable)

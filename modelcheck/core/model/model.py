@@ -17,13 +17,14 @@ from modelcheck.core.model.message import ViolationMessage
 from modelcheck.core.model.pipeline import Pipeline
 from modelcheck.core.model.removed_rules import RemovedRule
 from modelcheck.core.model.scenario import Scenario
-from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.settings import FINITE, FaultBudget, Settings
 from modelcheck.core.model.statements import Guard, Statement
-from modelcheck.core.model.terms import Binder, Domain, Term
+from modelcheck.core.model.terms import Binder, Domain, Term, Truth
 from modelcheck.core.model.types import Type
 from modelcheck.core.model.values import State, Value, show
 from modelcheck.core.model.variables import Owner, Variable
 from modelcheck.core.model.view import Change, ModuleSetting, View, outermost
+from modelcheck.core.model.visit import free_names
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.source import Documented, Span, Spanned
 
@@ -93,8 +94,8 @@ class Action(Documented, _Guarded):
     process   the position of the argument that is the acting process, None if no
               argument indexes an `each` group
     group     the name of that group, or of the single `process` that the action belongs to
-    has_open_budget  in a proof: `at most` is a number that the proof leaves open. `at_most` is then
-              None, and all that is known is that a run has finitely many steps of the fault
+    is_finite  true for a fault of which a run has finitely many steps, but no known number: one
+              that happens `finitely often`, or in a proof one whose `at most` is left open
     """
 
     name: str
@@ -106,7 +107,12 @@ class Action(Documented, _Guarded):
     counter: int | None = None
     process: int | None = None
     group: str | None = None
-    has_open_budget: bool = False
+    is_finite: bool = False
+
+    @property
+    def budget(self) -> FaultBudget:
+        """How often a fault may happen, as the `faults` line of a check would say it."""
+        return FINITE if self.is_finite and self.at_most is None else self.at_most
 
     @property
     def fair_with(self) -> tuple[str, ...]:
@@ -236,13 +242,32 @@ class Obligation(Spanned):
     An obligation *blocks* if a run can reach a state from which no actions lead to its pending
     goal, and it *livelocks* if a fair loop avoids the goal.
 
-    premise  only for "leads to", else None
+    premise   for "leads to". With "eventually always" it is `premise ~> always goal`: the goal is
+              pending for good once the premise has been true
+    assumed   the lines after `if`, which may read the names of `binders`. Only runs that meet them
+              count, so such an obligation never blocks
+    unstable  for `exists n: eventually always p`, its negation `forall n: always eventually not p`.
+              The goal is then `exists n: p`, so a run that misses it is a violation too
     """
 
     kind: Literal["leads to", "always eventually", "eventually", "eventually always"]
     binders: tuple[Binder, ...]
     premise: Term | None
     goal: Term
+    assumed: tuple[Obligation, ...] = ()
+    unstable: Obligation | None = None
+
+    @property
+    def on_loop(self) -> tuple[Obligation, ...]:
+        """The lines that the loop of a violation meets."""
+        return self.assumed if self.unstable is None else (*self.assumed, self.unstable)
+
+    @property
+    def unless_vacuous(self) -> Obligation:
+        """The line that is violated by each fair run that meets the assumptions."""
+        is_bound = any(map(free_names, self.assumed))
+        binders = self.binders if is_bound else ()
+        return Obligation("eventually always", binders, None, Truth(False), self.assumed)
 
 
 @frozen

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Container, Iterable, Mapping
-from typing import Any, Literal, TypeAlias
+from typing import Any, Final, Literal, TypeAlias
 
 from attrs import evolve, field
 
@@ -13,6 +13,10 @@ from modelcheck.support.source import Span
 
 SettingValue: TypeAlias = int | bool | str
 """A number, a Boolean, or any other expression as a file would write it: `"Plain"`, `"{1, 2}"`."""
+
+FINITE: Final = "finite"
+FaultBudget: TypeAlias = int | Literal["finite"] | None
+"""How often a fault may happen. With None, it may go on for ever."""
 
 WITH = "with"
 WITHOUT = "without"
@@ -41,7 +45,8 @@ class Settings:
     rules         for each named rule that is mentioned, False to remove it or True to keep it
     properties    for each property that is mentioned, False to leave it out or True to check it.
                   Unlike a removed rule, a property that is left out does not change the design
-    budgets       how often each fault may happen; None is any number of times
+    budgets       how often each fault may happen; None is any number of times, and "finite" is
+                  any finite number
     other_faults  False disables the faults that `budgets` does not list, as `faults only ...` and
                   `faults none` do
     restrictions  the text of a check's `init` and `constraint` lines, by keyword. They describe a

@@ -105,7 +105,7 @@ def names_read(part: object) -> set[str]:
     return {node.name for node in walk(part, called=False) if isinstance(node, Name)}
 
 
-def free_names(term: Term) -> list[Name]:
+def free_names(term: object) -> list[Name]:
     """Return the occurrences of the local names that an expression reads and does not bind."""
     nodes = list(walk(term, called=False))
     bound = {name for node in nodes for name in bound_names(node)}

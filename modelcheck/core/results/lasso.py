@@ -83,13 +83,13 @@ class Demands:
 
     instances  to take a step of each of these fairness instances
     weak       those of them for which it is enough to visit a state that disables them
-    visit      to visit a required state: see `Component`
+    visits     to visit a state of each of these required sets: see `Component`
     state      to visit this state
     """
 
     instances: frozenset[int] = frozenset()
     weak: frozenset[int] = frozenset()
-    visit: bool = False
+    visits: frozenset[int] = frozenset()
     state: int | None = None
 
 
@@ -103,8 +103,12 @@ class Component(Protocol[E_co]):
     def enabled_in(self, state: int) -> frozenset[int]:
         """Return the numbers of the fairness instances that are enabled in a state."""
 
-    def is_required(self, state: int) -> bool:
-        """Return true for the states of which a loop must visit one."""
+    @property
+    def required(self) -> int:
+        """The number of *required sets*. A loop must visit a state of each."""
+
+    def sets_of(self, state: int) -> frozenset[int]:
+        """Return the numbers of the required sets that contain a state."""
 
     def nearest(self, start: int, demands: Demands) -> Sequence[tuple[E_co, int | None]]:
         """Return the first shortest path that meets one of the demands; `start` meets none.
@@ -114,18 +118,19 @@ class Component(Protocol[E_co]):
         """
 
 
-def fair_loop(fair: Fair, inside: Where, entry: int, must_visit: Where | None) -> list[Edge]:
+def fair_loop(fair: Fair, inside: Where, entry: int, must_visit: Sequence[Where]) -> list[Edge]:
     """Return the edges of a fair loop through the state `entry`; [] if stuttering there is fair.
 
     inside      the states of a fair component
-    must_visit  if given, the loop visits one of these states
+    must_visit  the loop visits a state of each of these sets
     """
     return loop_in(_Subgraph(fair, inside, must_visit), entry)
 
 
 def loop_in(component: Component[E], entry: int) -> list[E]:
-    """Return the edges of a fair loop through `entry` and a required state, as `fair_loop` does."""
+    """Return the edges of a fair loop through `entry` and the required sets, like `fair_loop`."""
     demanded = frozenset[int]()
+    visits = frozenset(range(component.required))
     # A tour never starves an instance that is demanded, so each round adds a new one, and the loop
     # ends. Each demand can be met, because the component is fair: an instance that is enabled
     # somewhere in it is also taken in it or, if weakly fair, disabled somewhere. One round is not
@@ -134,7 +139,7 @@ def loop_in(component: Component[E], entry: int) -> list[E]:
         weak = frozenset(
             instance for instance in demanded if not component.instances[instance].strong
         )
-        loop = _tour(component, entry, Demands(demanded, weak, visit=True))
+        loop = _tour(component, entry, Demands(demanded, weak, visits))
         instance = _starved_by(component, entry, loop)
         if instance is None:
             return [edge for edge, _ in loop]
@@ -164,7 +169,7 @@ def _tour(component: Component[E], entry: int, demands: Demands) -> list[tuple[E
     open_ = _left_after(component, demands, entry, None)
     loop: list[tuple[E, int | None]] = []
     here = entry
-    while open_.instances or open_.visit:
+    while open_.instances or open_.visits:
         loop += component.nearest(here, open_)
         edge, instance = loop[-1]  # the path is a shortest one, so no earlier step meets a demand
         here = edge.target
@@ -180,8 +185,8 @@ def _left_after(
     """Return the demands that are still open after a step of the instance `taken` to `state`."""
     disabled = demands.weak - component.enabled_in(state)
     instances = demands.instances - disabled - {taken}
-    visit = demands.visit and not component.is_required(state)
-    return Demands(instances, demands.weak & instances, visit)
+    visits = demands.visits and demands.visits - component.sets_of(state)
+    return Demands(instances, demands.weak & instances, visits)
 
 
 @frozen(eq=False)
@@ -190,7 +195,7 @@ class _Subgraph:
 
     fair: Fair
     inside: Where
-    must_visit: Where | None
+    must_visit: Sequence[Where]
 
     @property
     def instances(self) -> Sequence[FairInstance]:
@@ -201,9 +206,14 @@ class _Subgraph:
         """Return the numbers of the fairness instances that are enabled in a state."""
         return self.fair.enabled_in(state)
 
-    def is_required(self, state: int) -> bool:
-        """Return true for the states of which a loop must visit one."""
-        return self.must_visit is None or self.must_visit(state)
+    @property
+    def required(self) -> int:
+        """The number of required sets."""
+        return len(self.must_visit)
+
+    def sets_of(self, state: int) -> frozenset[int]:
+        """Return the numbers of the required sets that contain a state."""
+        return frozenset(n for n, contains in enumerate(self.must_visit) if contains(state))
 
     def nearest(self, start: int, demands: Demands) -> list[Taken]:
         """Return the first shortest path that meets one of the demands, by breadth-first search."""
@@ -223,7 +233,7 @@ class _Subgraph:
         raise AssertionError("in a fair component every demand can be met")
 
     def _meets(self, state: int, demands: Demands) -> bool:
-        if state == demands.state or (demands.visit and self.is_required(state)):
+        if state == demands.state or any(self.must_visit[n](state) for n in demands.visits):
             return True
         return bool(demands.weak) and not demands.weak <= self.enabled_in(state)
 

@@ -14,16 +14,17 @@ from modelcheck.core.results.outcome import PropertyResult, Verdict
 from modelcheck.core.results.reasons import AbstractLiveness, TraceTooLong
 
 
-def order(violation: PropertyResult) -> tuple[bool, bool, int, int]:
+def order(violation: PropertyResult) -> tuple[bool, bool, int]:
     """Return a sort key for liveness violations: blocking before livelock, then shortest first.
 
-    The steps before the loop count first. A livelock that is too long to build comes last.
+    Only the steps before the loop count, since to compare loops would take a search for each
+    member of a `forall`. A livelock that is too long to build comes last.
     """
     steps = violation.steps or 0
     stem = steps if violation.trace is None else violation.trace.loop or 0
     livelocks = violation.verdict is Verdict.LIVELOCKS
     is_too_long = livelocks and isinstance(violation.reason, TraceTooLong)
-    return livelocks, is_too_long, stem, steps
+    return livelocks, is_too_long, stem
 
 
 def preferred(violations: Sequence[PropertyResult]) -> PropertyResult:

@@ -37,7 +37,7 @@ def assumptions(proof: Proof, sizes: Iterable[SizeCondition]) -> Iterator[str]:
         yield from limit_clauses(proof)
     yield from (f"{action.name} at most {action.at_most}" for action in proof.assumed_budgets)
     if has_ranks:  # nothing else uses an open budget
-        yield from (f"{a.name} eventually stops" for a in model.actions if a.has_open_budget)
+        yield from (f"{a.name} eventually stops" for a in model.actions if a.is_finite)
     yield from uncrashed_in_modules(model)
     yield from model.assumptions
     if any(map(may_change_history, model.actions)):

@@ -27,6 +27,8 @@ class UndecidedReason(Enum):
     """The search ended because it had reached its goals, and kept messages decide the rest."""
     NO_VALUE = auto()
     """Evaluating the property raises a runtime error in some reachable state."""
+    UNMET_ASSUMPTION = auto()
+    """No fair run meets the assumptions of some line, so that the line says nothing."""
     CONSTRAINED = auto()
     """The constraint cut runs off, and the property depends on how they go on."""
     CAPACITY_TOO_SMALL = auto()

@@ -15,11 +15,13 @@ class WithoutLimits:
     reason    why it is not proved, as a clause; None if it is
     span      the place that the reason is about
     may_fail  true if the reason is a sign of a hang, which leaves the property undecided
+    is_vacuous  true if only a limit lets a fair run meet the assumptions of a line
     """
 
     reason: str | None = None
     span: Span | None = None
     may_fail: bool = False
+    is_vacuous: bool = False
 
     @property
     def is_proved(self) -> bool:

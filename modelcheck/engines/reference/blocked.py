@@ -102,10 +102,13 @@ def point_of_no_return(model: Model, livelock: PropertyResult) -> PointOfNoRetur
     """Return the step of a lasso after which its pending goal stays out of reach of the actions.
 
     None if the goal can be reached from the loop, or if a few thousand states do not tell that.
+    A line with an assumption has none, since other runs from that step may not meet it.
     """
     trace = livelock.trace
     assert trace is not None and trace.loop is not None
-    if (is_goal := missed_goal(model, livelock)) is None:
+    claim = model.property(livelock.name)
+    line = violated_obligation(claim, livelock) if isinstance(claim, Liveness) else None
+    if (is_goal := missed_goal(model, livelock)) is None or (line is not None and line.assumed):
         return None
     semantics = Semantics(model)
     # No goal follows a state that was explored for a later step, so it need not be explored again.
@@ -145,4 +148,9 @@ def first_pending(obligation: Obligation, names: dict[str, Value], trace: Trace)
     is_triggered = predicate([] if obligation.premise is None else [obligation.premise], names)
     states = list(enumerate(trace.states))
     last_goal = max((number for number, state in states if is_goal(state)), default=-1)
+    # The premise of `~> always` counts even if the goal has been true since.
+    if obligation.kind == "eventually always" and any(
+        map(is_triggered, trace.states[: last_goal + 1])
+    ):
+        return last_goal + 1 if last_goal + 1 < len(states) else None
     return next((number for number, state in states[last_goal + 1 :] if is_triggered(state)), None)

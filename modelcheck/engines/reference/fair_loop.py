@@ -20,7 +20,7 @@ _Key: TypeAlias = tuple[int, tuple[Value, ...]]
 
 
 class UnfairLoop(AssertionError):
-    """Raised when a livelock's loop starves a fair action, which is a bug in the engine."""
+    """Raised when a livelock's loop starves a fair action, or has a step of a finite fault."""
 
 
 def loop_fairness(semantics: Semantics, trace: Trace) -> tuple[LoopFairness, ...]:
@@ -29,6 +29,8 @@ def loop_fairness(semantics: Semantics, trace: Trace) -> tuple[LoopFairness, ...
     Cost: all steps from every state of the loop, in the reference engine. Raises UnfairLoop.
     """
     assert trace.loop is not None, "the trace of a livelock has a loop"
+    if finite := [step.action.name for step in trace.steps[trace.loop :] if step.action.is_finite]:
+        raise UnfairLoop(f"the loop repeats the finite fault `{finite[0]}`")
     actions = semantics.model.actions
     loop = range(trace.loop, max(trace.loop + 1, len(trace.states) - 1))
     enabled = [_enabled(semantics, trace.states[number]) for number in loop]

@@ -22,7 +22,8 @@ from modelcheck.support.stopping import poll, polling
 class FairGraph:
     """A complete state graph whose edges are labelled with fairness instances.
 
-    edges    for each state its steps, sorted, each with the number of the instance that takes it
+    edges    for each state its steps, sorted, each with the number of the instance that takes it.
+             Those of finite faults are left out, since they lie on no loop
     enabled  for each state the numbers of the instances enabled there
     """
 
@@ -49,7 +50,8 @@ def with_fairness(graph: StateGraph, model: Model) -> FairGraph:
     numbers: dict[FairInstance, int] = {}
     edges = []
     for source, steps in polling(enumerate(graph.edges)):
-        ordered = sorted(steps, key=lambda edge: (edge.action, edge.arguments))
+        lasting = (edge for edge in steps if not model.actions[edge.action].is_finite)
+        ordered = sorted(lasting, key=lambda edge: (edge.action, edge.arguments))
         edges.append([(edge, _instance(graph, model, numbers, source, edge)) for edge in ordered])
     enabled = [frozenset(i for _, i in steps if i is not None) for steps in edges]
     return FairGraph(graph, tuple(numbers), edges, enabled)

@@ -33,13 +33,25 @@ def lasso_violates(
     return None
 
 
+def _meets(semantics: Semantics, trace: Trace, line: Obligation, names: dict[str, Value]) -> bool:
+    frame = Frame((), dict(names))
+    chosen = choices(line.binders, semantics.evaluators.of)(frame)
+    return not any(_violates(semantics, trace, line, frame.names) for _ in chosen)
+
+
 def _violates(
     semantics: Semantics, trace: Trace, obligation: Obligation, names: dict[str, Value]
 ) -> bool:
     assert trace.loop is not None, "a lasso has a loop"
+    if not all(_meets(semantics, trace, line, names) for line in obligation.on_loop):
+        return False
+    if obligation.unstable is not None:
+        return True
     goal = [semantics.evaluate(obligation.goal, state, names) for state in trace.states]
     if obligation.kind == "eventually always":
-        return not all(goal[trace.loop :])
+        premise = obligation.premise
+        triggers = (premise is None or semantics.evaluate(premise, s, names) for s in trace.states)
+        return any(triggers) and not all(goal[trace.loop :])
     if obligation.kind == "always eventually":
         return not any(goal[trace.loop :])
     if obligation.premise is None:

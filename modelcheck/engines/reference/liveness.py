@@ -6,13 +6,16 @@ path leads to it. If none blocks, it tests whether one *livelocks*: some fair ru
 goal. Stuttering is always possible, so a state in which no fair action is enabled is enough for a
 livelock.
 
+A line with assumptions is only tested for a livelock, on a loop that meets them. If it has none,
+some fair run must still meet the assumptions.
+
 Whether a goal is pending can depend on the run so far, so both tests use the product of the graph
 with one bit, from `pending_graph`.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 from itertools import compress
 
@@ -60,12 +63,15 @@ class _Claim:
     """An obligation for one choice of its binders, with the values of its predicates by state.
 
     Only `~>` has a premise. For the other kinds, `premise` repeats `goal` and is not used.
+
+    on_loop  the claims of `Obligation.on_loop`
     """
 
     obligation: Obligation
     binding: Binding
     premise: Sequence[bool]
     goal: Sequence[bool]
+    on_loop: Sequence[_Claim]
 
 
 def check_liveness(
@@ -88,6 +94,9 @@ def check_liveness(
         )
     if broken is not None:
         return as_reported(prop, broken)
+    if any(_is_vacuous(run, line, view) for line in prop.obligations):
+        reason = UndecidedReason.UNMET_ASSUMPTION
+        return PropertyResult(prop.name, "liveness", Verdict.UNDECIDED, reason=reason)
     return PropertyResult(
         prop.name,
         "liveness",
@@ -95,6 +104,13 @@ def check_liveness(
         coverage=coverage_of(run, prop),
         is_pending_at_limit=_is_pending_at_limit(run, prop, view),
     )
+
+
+def _is_vacuous(run: Exploration, line: Obligation, view: View) -> bool:
+    """Return true if a line has assumptions, and no fair run meets them for any choice."""
+    if not line.assumed or not any(_claims(run, line, view)):
+        return False
+    return not any(c and _livelocks(run, c) for c in _claims(run, line.unless_vacuous, view))
 
 
 def _is_pending_at_limit(run: Exploration, prop: Liveness, view: View) -> bool:
@@ -137,12 +153,14 @@ def first_broken(
     return None
 
 
-def _claims(run: Exploration, obligation: Obligation, view: View) -> Iterator[_Claim | None]:
+def _claims(
+    run: Exploration, obligation: Obligation, view: View, outer: Mapping[str, Value] | None = None
+) -> Iterator[_Claim | None]:
     """Yield a claim for each choice of the obligation's bound variables.
 
     Where a predicate is undefined, record the runtime error and yield None.
     """
-    nowhere = Frame((), {})
+    nowhere = Frame((), dict(outer or {}))
     for _ in choices(obligation.binders, view.of)(nowhere):
         names = dict(nowhere.names)
         binding = tuple((b.name, b.type, names[b.name]) for b in obligation.binders)
@@ -150,10 +168,11 @@ def _claims(run: Exploration, obligation: Obligation, view: View) -> Iterator[_C
         premise = goal
         if obligation.premise is not None:
             premise = _truth(run, obligation.premise, names, view)
-        if premise is None or goal is None:
+        on_loop = [c for line in obligation.on_loop for c in _claims(run, line, view, names)]
+        if premise is None or goal is None or None in on_loop:
             yield None
         else:
-            yield _Claim(obligation, binding, premise, goal)
+            yield _Claim(obligation, binding, premise, goal, list(filter(None, on_loop)))
 
 
 def _truth(run: Exploration, term: Term, names: dict[str, Value], view: View) -> list[bool] | None:
@@ -170,6 +189,8 @@ def _blocks(run: Exploration, claim: _Claim) -> PropertyResult | None:
 
     The result has no name; `first_broken` adds it.
     """
+    if claim.obligation.assumed:
+        return None
     can_reach_goal = can_reach(run.graph, (number for number, met in enumerate(claim.goal) if met))
     if len(can_reach_goal) == len(run.graph.states):
         return None
@@ -198,27 +219,33 @@ def _livelocks(run: Exploration, claim: _Claim) -> PropertyResult | None:
     """
     product = pending_graph(run.graph, claim.obligation, claim.premise, claim.goal)
     fair = with_fairness(product.graph, run.semantics.model)
-    must_visit = None
-    if claim.obligation.kind == "eventually always":
-        # The property fails if the goal is false infinitely often.
-        must_visit = frozenset(n for n, base in enumerate(product.base) if not claim.goal[base])
-        components = [
-            component
-            for component in fair_components(fair, range(len(product.base)))
-            if not must_visit.isdisjoint(component)
-        ]
-    else:
-        components = fair_components(
-            fair, [n for n, is_pending in enumerate(product.pending) if is_pending]
-        )
+
+    def where(truth: Sequence[bool], *, value: bool = True) -> set[int]:
+        return {n for n, base in enumerate(product.base) if truth[base] == value}
+
+    allowed = {n for n, is_pending in enumerate(product.pending) if is_pending}
+    must_visit = []
+    for condition in claim.on_loop:
+        if condition.obligation.kind == "eventually always":
+            allowed &= where(condition.goal)
+        else:
+            must_visit.append(where(condition.goal))
+    # The goal must be false infinitely often, unless each choice of an `exists` is.
+    if not any(condition.obligation is claim.obligation.unstable for condition in claim.on_loop):
+        must_visit.append(where(claim.goal, value=False))
+    components = [
+        component
+        for component in fair_components(fair, allowed)
+        if not any(states.isdisjoint(component) for states in must_visit)
+    ]
     component_of: dict[int, frozenset[int]] = {}
     for component in components:
         component_of |= dict.fromkeys(component, frozenset(component))
     if (stem := path_to_nearest(product.graph, sorted(component_of))) is None:
         return None
     entry = stem.states[-1]
-    is_required = None if must_visit is None else must_visit.__contains__
-    loop = fair_loop(fair, component_of[entry].__contains__, entry, is_required)
+    required = [states.__contains__ for states in must_visit]
+    loop = fair_loop(fair, component_of[entry].__contains__, entry, required)
     states = (*stem.states, *(edge.target for edge in loop))
     lasso = evolve(stem, states=states, edges=(*stem.edges, *loop))
     trace = trace_of(product.graph, lasso, run.semantics.model.actions, loop=len(stem.edges))

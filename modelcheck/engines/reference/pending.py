@@ -1,8 +1,8 @@
 """The product of the state graph with a pending obligation.
 
 `p ~> q` needs one extra bit per state, which is set where p holds and q does not, and cleared where
-q holds. `eventually g` needs one too, which is set until g has held. For the other two kinds of
-obligation, the state alone is enough.
+q holds. `eventually g` needs one too, which is set until g has held. In `p ~> always q`
+it is never cleared. For the other obligations, the state alone is enough.
 """
 
 from __future__ import annotations
@@ -40,6 +40,10 @@ def pending_graph(
     match obligation.kind:
         case "always eventually":
             return PendingGraph(graph, range(len(goal)), [not met for met in goal])
+        case "eventually always" if obligation.premise is not None:
+            return _with_bit(
+                graph, first=False, arrive=lambda pending, state: pending or premise[state]
+            )
         case "eventually always":
             return PendingGraph(graph, range(len(goal)), [True] * len(goal))
         case "eventually":

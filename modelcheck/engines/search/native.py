@@ -169,15 +169,16 @@ def _all_results(
         yield run.error(kind) if checker is None else checker.error(kind)
 
 
-def liveness_choices(obligation: Obligation) -> Iterator[tuple[Binding, Names]]:
+def liveness_choices(obligation: Obligation, outer: Names) -> Iterator[tuple[Binding, Names]]:
     """Yield each combination of values for the `forall` variables of a liveness obligation.
 
     The binding is for reports, and has a (name, type, value) for each variable. The names are for
     the compiler, and include those that patterns bind. The domains read no state, so the frame has
     none; `choices` overwrites its names for each combination.
     """
-    nowhere = Frame((), {})
-    types = {b.name: b.type for b in obligation.binders}
+    nowhere = Frame((), {name: value for name, (_, value) in outer.items()})
+    types = {name: type_ for name, (type_, _) in outer.items()}
+    types |= {b.name: b.type for b in obligation.binders}
     types |= {name: term.type for b in obligation.binders for name, term in b.lets}
     for _ in choices(obligation.binders, MemoizingEvaluators().of)(nowhere):
         names = {name: (type_, nowhere.names[name]) for name, type_ in types.items()}

@@ -53,12 +53,20 @@ def _number_of_values(binder: Binder) -> int:
 
 
 def fairness(behaviour: TlaBehaviour) -> Expr:
-    """Build the conjunction of all fairness conditions."""
+    """Build the conjunction of all fairness conditions, and that finite faults stop."""
     groups: dict[tuple[str, ...], list[TlaAction]] = {}
     for tla_action in behaviour.actions.values():
         if tla_action.action.fairness is not None:
             groups.setdefault(tla_action.action.fair_with, []).append(tla_action)
-    return build.all_of(_of_group(group, behaviour) for group in groups.values())
+    conditions = [_of_group(group, behaviour) for group in groups.values()]
+    actions = behaviour.actions.values()
+    if any(tla_action.action.is_finite for tla_action in actions):
+        # To forbid the faults' steps would also forbid an action's step with the same effect.
+        others = build.any_of(a.some_step() for a in actions if not a.action.is_finite)
+        conditions.append(
+            tla.Prefixed("<>[]", tla.Subscripted("or stutters", others, behaviour.vars))
+        )
+    return build.all_of(conditions)
 
 
 def _of_group(group: Sequence[TlaAction], behaviour: TlaBehaviour) -> Expr:

@@ -71,7 +71,8 @@ def _property(prop: Property, behaviour: TlaBehaviour) -> TlaProperty:
             return TlaProperty(name, "step", Operator(name, _always(step, behaviour)), step)
         case Liveness():
             lines = build.all_of(
-                _obligation(obligation, behaviour) for obligation in prop.obligations
+                _obligation(obligation, behaviour, behaviour.scope)
+                for obligation in prop.obligations
             )
             if lines is tla.TRUE:  # all its domains are empty
                 lines = tla.Prefixed("<>", behaviour.about_state(lines))
@@ -105,12 +106,19 @@ def _step_claim(prop: StepProperty, behaviour: TlaBehaviour) -> Expr:
     )
 
 
-def _obligation(line: Obligation, behaviour: TlaBehaviour) -> Expr:
-    def body(scope: TlaScope) -> Expr:
+def _obligation(line: Obligation, behaviour: TlaBehaviour, outer: TlaScope) -> Expr:
+    def claim(scope: TlaScope) -> Expr:
+        if line.unstable is not None:
+            return build.negation(_obligation(line.unstable, behaviour, scope))
         goal = behaviour.about_state(scope.of(line.goal))
         if line.premise is None:
             return tla.Prefixed(_TEMPORAL_SIGNS[line.kind], goal)
+        goal = tla.Prefixed("[]", goal) if line.kind == "eventually always" else goal
         return tla.Infix(behaviour.about_state(scope.of(line.premise)), "~>", goal)
+
+    def body(scope: TlaScope) -> Expr:
+        assumed = build.all_of(_obligation(inner, behaviour, scope) for inner in line.assumed)
+        return build.implies(assumed, claim(scope))
 
     def for_all(name: tla.Symbol, domain: Expr, inner: Expr) -> Expr:
         quantified = build.for_all(name, domain, inner)
@@ -121,7 +129,7 @@ def _obligation(line: Obligation, behaviour: TlaBehaviour) -> Expr:
         trivial = tla.Prefixed("<>", behaviour.about_state(tla.TRUE))
         return tla.Infix(tla.TRUE, "=>", build.all_of([trivial, quantified]))
 
-    return nested(line.binders, behaviour.scope, for_all, body)
+    return nested(line.binders, outer, for_all, body)
 
 
 def _refinement(prop: Refinement, behaviour: TlaBehaviour) -> tuple[Operator, Operator]:

@@ -92,7 +92,7 @@ def _ending(whole: Model, start: State) -> Trace | None:
         return None
     entry = stem.states[-1]
     component = next(frozenset(component) for component in components if entry in component)
-    loop = fair_loop(fair, component.__contains__, entry, None)
+    loop = fair_loop(fair, component.__contains__, entry, ())
     states = (*stem.states, *(edge.target for edge in loop))
     lasso = evolve(stem, states=states, edges=(*stem.edges, *loop))
     return trace_of(graph, lasso, actions, loop=len(stem.edges))

@@ -34,7 +34,7 @@ def pending_goals(model: Model, trace: Trace) -> Iterator[PendingGoal]:
 
 
 def _of_liveness(prop: Liveness, trace: Trace) -> Iterator[PendingGoal]:
-    for obligation in prop.obligations:
+    for obligation in (line for line in prop.obligations if not line.assumed):
         frame = Frame((), {})
         for _ in polling(choices(obligation.binders, Evaluators().of)(frame)):
             names = dict(frame.names)

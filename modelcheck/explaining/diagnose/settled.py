@@ -60,9 +60,11 @@ def _condition(obligation: Obligation, state: State) -> str | None:
         return None
     text = _one_line(obligation.span)
     if premise is None:
-        text = text.removeprefix(obligation.kind).strip()
+        text = re.sub(rf"\b{obligation.kind}\b ?", "", text, count=1)  # it may follow `exists`
     else:
         left, _, right = text.partition("~>")
+        if obligation.kind == "eventually always":
+            right = right.strip().removeprefix("always")
         text = f"{_operand(left.strip())} implies {right.strip()}"
     binders = [_one_line(binder.span) for binder in obligation.binders if binder.span is not None]
     return f"forall {', '.join(binders)}: {text}" if binders else text

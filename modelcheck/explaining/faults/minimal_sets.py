@@ -69,7 +69,7 @@ class MinimalSets:
         faults = [a for a in outcome.check.model.actions if a.fault and a.at_most != 0]
         chosen = sorted(faults, key=lambda fault: fault.name not in used)[:_MOST_FAULTS]
         self._varies_all = len(chosen) == len(faults)
-        self._budgets = {fault.name: fault.at_most for fault in faults if fault in chosen}
+        self._budgets = {fault.name: fault.budget for fault in faults if fault in chosen}
         self._no_faults = (0,) * len(chosen)
         names = tuple(violation.name for violation in violations)
         self._refuted = {violation.name for violation in violations if violation.is_refuted}

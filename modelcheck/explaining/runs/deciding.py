@@ -188,7 +188,7 @@ def _setting(found: Dependence, trace: Trace) -> str:
         )
         actions = [trace.steps[step.number - 1].action for step in taken]
         budgets = (
-            f"{action.name} = {value_text(action.at_most)}" for action in actions if action.fault
+            f"{action.name} = {value_text(action.budget)}" for action in actions if action.fault
         )
         return f"faults {', '.join(dict.fromkeys(budgets))}".rstrip()
     return setting.name

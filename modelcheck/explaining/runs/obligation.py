@@ -8,8 +8,12 @@ from __future__ import annotations
 
 from itertools import pairwise
 
+from modelcheck.core.interpreter.choices import choices
+from modelcheck.core.interpreter.frame import Frame
+from modelcheck.core.interpreter.terms import Evaluators
 from modelcheck.core.model.model import Liveness, Model, Obligation
-from modelcheck.core.model.values import show
+from modelcheck.core.model.terms import Not, Term
+from modelcheck.core.model.values import Value, show
 from modelcheck.core.results.outcome import PropertyResult, Verdict
 from modelcheck.core.results.runs.excerpt import Mark
 from modelcheck.core.results.trace import Trace
@@ -27,7 +31,9 @@ from modelcheck.explaining.runs.endless_loop import loop_notes
 from modelcheck.explaining.runs.fair_loop import weak_fairness_notes
 from modelcheck.explaining.runs.trap import trap_notes
 from modelcheck.support.diagnostics import listing
-from modelcheck.support.text import visible
+from modelcheck.support.text import first_of, visible
+
+_MOST_LOSSES = 4
 
 _NEVER = {
     "leads to": "never true after that",
@@ -54,6 +60,8 @@ def explain_liveness(
     marks = [Mark(obligation.goal.span, label)]
     if (premise := obligation.premise) is not None and premise.span is not None:
         marks.append(Mark(premise.span, _since(obligation, result), primary=False))
+    assumed = (line.span for line in obligation.assumed if line.span is not None)
+    marks += [Mark(span, "true of this run", primary=False) for span in assumed]
     return tuple(marks), notes
 
 
@@ -107,18 +115,41 @@ def _cause_notes(
             return (*disabled, f"{stays}; {possible}; {caution}", *ghosts)
         return (f"{stays}, since {listing(idle)} {are}" if idle else stays, *ghosts, *disabled)
     weak = weak_fairness_notes(model, result)
+    if obligation is not None and (note := _unstable_note(obligation, result, trace)) is not None:
+        return (note, *weak)
     if obligation is not None and (undone := _undone(obligation, result, trace)) is not None:
         return (f"the goal is reached again and again, and step {undone} undoes it", *weak)
     unfair = (f"{listing(idle)} could be taken on the loop, but {are}",) if idle else ()
     return (*never_enabled_notes(model, result), *weak, *unfair, *ghosts)
 
 
+def _unstable_note(obligation: Obligation, result: PropertyResult, trace: Trace) -> str | None:
+    """Say when each choice of an `exists` loses the goal; None if none has it on the loop."""
+    if (unstable := obligation.unstable) is None:
+        return None
+    frame = Frame((), bound_names(obligation, result))
+    losses = []
+    for _ in choices(unstable.binders, Evaluators().of)(frame):
+        if (step := _first_loss(Not(unstable.goal), dict(frame.names), trace)) is not None:
+            chosen = (f"{b.name} = {show(b.type, frame.names[b.name])}" for b in unstable.binders)
+            losses.append(f"{visible(', '.join(chosen))} in step {step}")
+    if not losses:
+        return None
+    return (
+        f"no choice keeps the goal: on each round it is lost for {first_of(losses, _MOST_LOSSES)}"
+    )
+
+
 def _undone(obligation: Obligation, result: PropertyResult, trace: Trace) -> int | None:
     """The first step of the loop that leaves the goal; None if the loop never reaches it."""
+    return _first_loss(obligation.goal, bound_names(obligation, result), trace)
+
+
+def _first_loss(goal: Term, names: dict[str, Value], trace: Trace) -> int | None:
     # The goal of a refinement is about the abstract states.
     seen = trace.mapped or trace.states
     loop = trace.loop or 0
-    met = map(predicate([obligation.goal], bound_names(obligation, result)), seen[loop:])
+    met = map(predicate([goal], names), seen[loop:])
     changes = enumerate(pairwise(met), loop + 1)
     return next((step for step, change in changes if change == (True, False)), None)
 
@@ -126,6 +157,10 @@ def _undone(obligation: Obligation, result: PropertyResult, trace: Trace) -> int
 def _since(obligation: Obligation, result: PropertyResult) -> str:
     """Describe from which state on the goal of a `~>` is pending."""
     since = None if result.trace is None else pending_since(obligation, result)
+    if result.trace is not None and obligation.premise and obligation.kind == "eventually always":
+        is_triggered = predicate([obligation.premise], bound_names(obligation, result))
+        states = enumerate(result.trace.mapped or result.trace.states)
+        since = next((number for number, state in states if is_triggered(state)), None)
     if since is None:
         return ""
     return "true in the initial state" if since == 0 else f"true after step {since}"

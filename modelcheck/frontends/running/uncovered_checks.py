@@ -190,7 +190,8 @@ def _is_covered(file: File, check: Check, proof: Proof, settings: Settings) -> b
         return False
     budgets = {a.name: inf if a.at_most is None else a.at_most for a in check.model.actions}
     # A ranking function may rely on a fault with an open budget to stop eventually.
-    goes_on = any(a.has_open_budget and budgets.get(a.name) == inf for a in proof.model.actions)
+    endless = {action.name for action in check.model.actions if action.budget is None}
+    goes_on = any(a.is_finite and a.name in endless for a in proof.model.actions)
     if goes_on and any(step.rankings for step in proof.steps):
         return False
     return all(

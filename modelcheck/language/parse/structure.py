@@ -69,11 +69,12 @@ class _Structure:
         bound = action.at_most
         fairness = action.fairness
         if bound is not None and not action.fault:
+            words = "finitely often" if isinstance(bound, t.Finite) else "at most"
             self.collector.error(
                 "bound-on-action",
-                f"`at most` is not allowed on the action `{name.name}`",
+                f"`{words}` is not allowed on the action `{name.name}`",
                 bound.span,
-                notes=["`at most` limits how often a fault happens; it does not apply to actions"],
+                notes=[f"`{words}` limits how often a fault happens; it does not apply to actions"],
                 help=[
                     "declare a `fault` instead, or add a counter variable and test it in a guard"
                 ],

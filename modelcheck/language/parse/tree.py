@@ -907,6 +907,11 @@ class Fairness(Node):
 
 
 @frozen
+class Finite(Node):
+    """The budget of a fault that stops at some point: `finitely often`, or `finite` in a check."""
+
+
+@frozen
 class Action(Declaration, MayBeRule):
     """The declaration of an action or a fault, with its parameters, guards and updates.
 
@@ -917,7 +922,7 @@ class Action(Declaration, MayBeRule):
     fault: bool
     fairness: Fairness | None
     binders: tuple[Binder, ...]
-    at_most: Term | None
+    at_most: Term | Finite | None
     body: tuple[Statement, ...]
 
 
@@ -1186,10 +1191,11 @@ class AlwaysPossible(Formula):
 
 @frozen
 class LeadsTo(Node):
-    """The temporal formula `p ~> q` (p leads to q)."""
+    """The temporal formula `p ~> q` (p leads to q), or `p ~> always q` if the goal `stays`."""
 
     premise: Term
     conclusion: Term
+    stays: bool = False
 
 
 @frozen
@@ -1208,7 +1214,23 @@ class ForallTemporal(Node):
     body: Temporal
 
 
-Temporal: TypeAlias = LeadsTo | Modal | ForallTemporal
+@frozen
+class ExistsTemporal(Node):
+    """The temporal formula `exists n in Node: eventually always p`."""
+
+    binders: tuple[Binder, ...]
+    body: Modal
+
+
+@frozen
+class IfTemporal(Node):
+    """A temporal formula with assumptions: `if eventually always p then eventually q`."""
+
+    assumed: tuple[Temporal, ...]
+    body: Temporal
+
+
+Temporal: TypeAlias = LeadsTo | Modal | ForallTemporal | ExistsTemporal | IfTemporal
 
 
 @frozen
@@ -1436,7 +1458,7 @@ class Budget(Node):
     """
 
     fault: Identifier
-    bound: Term | None
+    bound: Term | Finite | None
     only: bool = False
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from attrs import evolve
 
+from modelcheck.core.model.settings import FINITE, FaultBudget
 from modelcheck.core.model.visit import dependence
 from modelcheck.language.parse import tree
 from modelcheck.language.resolve.checks import CheckTable
@@ -37,7 +38,7 @@ def fault_budgets(
     replaced = {budget.fault.name: budget for budget in over or ()}
     written = [*(b for b in own or () if b.fault.name not in replaced), *replaced.values()]
     faults = (name for name, action in table.module.actions.items() if action.fault)
-    budgets: dict[str, int | None] = dict.fromkeys(faults if only else (), 0)
+    budgets: dict[str, FaultBudget] = dict.fromkeys(faults if only else (), 0)
     for budget in written:
         if table.validate_fault_name(budget.fault, instantiation.collector):
             budgets[budget.fault.name] = (
@@ -46,8 +47,10 @@ def fault_budgets(
     return budgets, [evolve(budget, only=only) for budget in written]
 
 
-def _budget(written: tree.Term, instantiation: Instantiation) -> int:
+def _budget(written: tree.Term | tree.Finite, instantiation: Instantiation) -> FaultBudget:
     """Evaluate a fault budget. The result has no meaning if an error is reported."""
+    if isinstance(written, tree.Finite):
+        return FINITE
     term = instantiation.terms.number(written, Scope(instantiation.module, SETTING))
     if instantiation.terms.general and dependence(term) is not None:
         instantiation.collector.error(
@@ -62,6 +65,6 @@ def _budget(written: tree.Term, instantiation: Instantiation) -> int:
             "negative-budget",
             f"a fault budget must not be negative, but is {bound}",
             written.span,
-            help=("write a number that is 0 or more, or `any`",),
+            help=("write a number that is 0 or more, `finite` or `any`",),
         )
     return bound

@@ -464,7 +464,7 @@ def _has_more_faults(file: ResolvedFile, check: CheckInfo) -> bool:
     """Return true if the check may allow a fault more often than its declaration does."""
     for name, budget in check.settings.budgets.items():
         match file.module.actions[name].at_most:
-            case None:
+            case None | tree.Finite():
                 pass
             case tree.IntLiteral(most) if isinstance(budget, int) and budget <= most:
                 pass

@@ -86,7 +86,7 @@ def _variables_of(model: Model, name: str) -> frozenset[str]:
     found = model.find_property(name)
     lines: tuple[object, ...] = ()
     if isinstance(found, Liveness):
-        lines = tuple((obligation.premise, obligation.goal) for obligation in found.obligations)
+        lines = tuple((line.premise, line.goal, line.assumed) for line in found.obligations)
     elif isinstance(found, Invariant | StepProperty | Reachable | AlwaysPossible):
         lines = found.parts
     return frozenset(variable.full_name for variable in variables_read(lines))

@@ -95,6 +95,7 @@ def check(outcome: Outcome, fairness: Iterable[FairnessNeeded] | None = None) ->
         ],
         "fairness": None if fairness is None else [_needs(needs) for needs in fairness],
         "fault_budgets": outcome.used_budgets,
+        "finite_faults": outcome.finite_faults,
         "neighbours": neighbour_records(outcome),
         "larger_instances": outcome.larger_instances and _grown(outcome.larger_instances),
         "estimate": _estimate(outcome),

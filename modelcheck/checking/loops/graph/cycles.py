@@ -6,13 +6,14 @@ A run that stays in a strongly connected part is ruled out in three ways:
 2. It cannot often visit a shape that enables a strongly fair instance which no step takes.
 3. It cannot often take a step that lowers a *rank*: a sum of slacks that no step raises.
 
-In the first two, the arguments of an instance are followed through the renaming of each step.
+In the first two, the arguments of an instance are followed through the renaming of each step. The
+steps of a finite fault belong to no part.
 """
 
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, TypeAlias
 
 from modelcheck.checking.loops.graph.graph import Arrow, Instance, ShapeGraph
@@ -30,15 +31,16 @@ _MOST_OFFSET = 64
 
 
 def fair_parts(
-    graph: ShapeGraph, nodes: Iterable[int], is_required: Callable[[int], bool]
+    graph: ShapeGraph, nodes: Iterable[int], visits: Sequence[Callable[[int], bool]]
 ) -> Iterator[Part]:
-    """Yield the largest such parts among expanded shapes that have a required one."""
-    waiting = [{node: graph.arrows[node] for node in nodes}]
+    """Yield the largest such parts among expanded shapes that have one of each set of `visits`."""
+    finite = {number for number, action in enumerate(graph.actions) if action.is_finite}
+    waiting = [{n: [a for a in graph.arrows[n] if a.edge.action not in finite] for n in nodes}]
     while waiting:
         whole = waiting.pop()
         targets = {node: [arrow.target for arrow in arrows] for node, arrows in whole.items()}
         for component in strong_components(targets.__getitem__, list(whole)):
-            if not any(map(is_required, component)):
+            if not all(any(map(contains, component)) for contains in visits):
                 continue
             inside = set(component)
             part = {node: [a for a in whole[node] if a.target in inside] for node in component}

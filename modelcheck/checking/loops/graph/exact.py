@@ -161,19 +161,20 @@ class ExactGraph(ShapeGraph):
 
     def _evaluate(self, node: int, goal: LoopGoal) -> Marks:
         whole = self._open(node).state
-        frame = Frame(whole[: self.size], self.names(goal, whole))
+        names = self.names(goal, whole)
 
-        def may_be(term: Term, *, wanted: bool) -> bool:
-            evaluate = self._evaluators.of(term)
+        def may_be(term: Term, own: dict[str, Any], *, wanted: bool) -> bool:
+            evaluate, frame = self._evaluators.of(term), Frame(whole[: self.size], names | own)
             self.cases.now = ANY_CASE
             with self._refusing(term.span):
                 return self.cases.is_possible(lambda: evaluate(frame) == wanted)
 
         premise = goal.line.premise
         is_triggered = (
-            goal.line.kind != "eventually" if premise is None else may_be(premise, wanted=True)
+            goal.line.kind != "eventually" if premise is None else may_be(premise, {}, wanted=True)
         )
-        return Marks(is_triggered, not may_be(goal.line.goal, wanted=False))
+        conditions = tuple(may_be(line.goal, own, wanted=True) for line, own in goal.on_loop)
+        return Marks(is_triggered, not may_be(goal.line.goal, {}, wanted=False), conditions)
 
     def _expand(self, node: int) -> None:
         source = self._open(node)

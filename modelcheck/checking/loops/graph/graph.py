@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Hashable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from functools import partial
 from itertools import product
 from typing import Any, NamedTuple
 
@@ -38,10 +39,14 @@ class Arrow(NamedTuple):
 
 
 class Marks(NamedTuple):
-    """Whether a shape may trigger a goal, and whether it surely meets it."""
+    """Whether a shape may trigger a goal, and whether it surely meets it.
+
+    conditions  for each of `LoopGoal.on_loop`, whether it may be true
+    """
 
     is_triggered: bool
     is_met: bool
+    conditions: tuple[bool, ...]
 
 
 class ShapeGraph(ABC):
@@ -114,11 +119,35 @@ class ShapeGraph(ABC):
 
     def is_pending(self, node: int, goal: int, was_pending: bool) -> bool:
         """Return true if a goal is pending in a shape, given whether it was in the one before."""
-        return self.goals[goal].is_pending(was_pending, *self.marks(node, goal))
+        marks = self.marks(node, goal)
+        return self.goals[goal].is_pending(was_pending, marks.is_triggered, marks.is_met)
 
     def is_settled(self, node: int, goal: int) -> bool:
         """Return true if no run through a shape can miss a goal."""
-        return self.goals[goal].line.kind == "eventually" and self.marks(node, goal).is_met
+        line = self.goals[goal].line
+        # Whether some run meets an assumption also depends on what follows the goal.
+        return line.kind == "eventually" and not line.assumed and self.marks(node, goal).is_met
+
+    def may_stay(self, node: int, goal: int) -> bool:
+        """Return true if a shape may lie on a loop that meets the goal's assumptions."""
+        pairs = zip(self.goals[goal].on_loop, self.marks(node, goal).conditions, strict=True)
+        return all(may_hold for condition, may_hold in pairs if condition.is_lasting)
+
+    def visits(self, goal: int, *, only_assumed: bool = False) -> list[Callable[[int], bool]]:
+        """Return the sets of shapes of which a loop that violates a goal must visit each."""
+        own = self.goals[goal]
+
+        def may_hold(at: int, node: int) -> bool:
+            return self.marks(node, goal).conditions[at]
+
+        found: list[Callable[[int], bool]] = [
+            partial(may_hold, at)
+            for at, condition in enumerate(own.on_loop)
+            if not (condition.is_lasting or (only_assumed and condition.line is own.line.unstable))
+        ]
+        if own.must_miss and not only_assumed:
+            found.append(lambda node: not self.marks(node, goal).is_met)
+        return found
 
     def is_strong(self, instance: Instance) -> bool:
         """Return true for an instance with strong fairness."""

@@ -127,10 +127,16 @@ class SampledGraph(ShapeGraph):
         state, semantics = self._states[node], self.design.semantics
         own = goal._replace(names=self.names(goal, state))
         try:
-            return Marks(own.is_triggered(semantics, state), own.is_met(semantics, state))
+            conditions = tuple(
+                bool(semantics.evaluate(line.goal, state, own.names | names))
+                for line, names in own.on_loop
+            )
+            return Marks(
+                own.is_triggered(semantics, state), own.is_met(semantics, state), conditions
+            )
         except Failed as failed:
             self._note(failed.failure)
-            return Marks(is_triggered=False, is_met=True)
+            return Marks(is_triggered=False, is_met=True, conditions=(False,) * len(own.on_loop))
 
     def _expand(self, node: int) -> None:
         whole, model = self._states[node], self.design.model

@@ -6,7 +6,8 @@ with arguments that depend on k. None of them is trusted. S(k) stands for one st
 
 1. The run is one of the model, and ends in a state of S(0), in which the goal is pending.
 2. For every k, the steps can be taken from each state of S(k), and lead to a state of S(k + 1).
-3. For every k, the round misses the goal, and satisfies the model's `constraint`.
+3. For every k, the round misses the goal, meets its assumptions, and satisfies the model's
+   `constraint`. It has no finite fault.
 4. Each fairness instance is taken in every round, or is disabled as often as its fairness needs.
 
 "For every k" holds because the round is executed on symbolic values, whose operations raise unless
@@ -66,6 +67,8 @@ def prove(semantics: Semantics, claim: Claim) -> None:
             raise NotProved("a later round ends elsewhere")
         if not claim.goal.is_missed_in(semantics, states):
             raise NotProved("a later round reaches the goal")
+        if any(step.action.is_finite for step in claim.steps):
+            raise NotProved("the round repeats a finite fault")
         _require_fair(semantics, states, claim.steps, _with_history(claim.searched))
     except Failed:
         raise NotProved("a runtime error") from None

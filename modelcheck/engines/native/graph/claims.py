@@ -10,7 +10,7 @@ claim about members 2 and 1 is at entry 2 * 3 + 1.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from functools import reduce
 from itertools import product
 from typing import TypeAlias
@@ -32,7 +32,10 @@ class BoundObligation:
     line           the line's position in the property
     first          the index of the line's first predicate, which is the same for every choice of
                    values
-    goal, premise  indices into the list of predicates; only "leads to" has a premise
+    goal, premise  indices into the list of predicates; only `~>` has a premise
+    lasting        the predicates that are true throughout the loop of a violation
+    recurring      the claims whose goals are true somewhere on that loop
+    must_miss      whether the goal is false somewhere on it. For an `exists`, `recurring` says more
     """
 
     line: int
@@ -41,10 +44,23 @@ class BoundObligation:
     binding: Binding
     goal: int
     premise: int | None
+    lasting: tuple[int, ...]
+    recurring: tuple[BoundObligation, ...]
+    must_miss: bool
+
+    @property
+    def visits(self) -> list[int]:
+        """What the loop of a violation visits, each as `2 * predicate + its value`."""
+        return [2 * claim.goal + 1 for claim in self.recurring] + [2 * self.goal] * self.must_miss
+
+    @property
+    def predicates(self) -> set[int | None]:
+        """All predicates on which the claim depends."""
+        return {self.goal, self.premise, *self.lasting, *(claim.goal for claim in self.recurring)}
 
 
-Choices: TypeAlias = Callable[[Obligation], Iterable[tuple[Binding, Names]]]
-"""Enumerates the values of the bound variables of an obligation of the model.
+Choices: TypeAlias = Callable[[Obligation, Names], Iterable[tuple[Binding, Names]]]
+"""Enumerates the values of the bound variables of an obligation, given the names around it.
 
 Their domains do not depend on the state. Each choice is a binding and its `Names`, which also
 include the names bound by patterns.
@@ -68,19 +84,26 @@ def claims_of(
     `[q(n1), p(n1), q(n2), p(n2)]`. Its claims have (goal, premise) = (0, 1) and (2, 3), and `first`
     is 0 in both. Unlike `line`, `first` also tells the lines of different properties apart.
     """
-    found = list[BoundObligation]()
 
     def number(term: Term, names: Names) -> int:
         predicates.append(Predicate(Invariant(liveness.name, (term,)), names, through))
         return len(predicates) - 1
 
-    for line, obligation in enumerate(liveness.obligations):
+    def bound(line: int, obligation: Obligation, outer: Names) -> Iterator[BoundObligation]:
         first = len(predicates)
-        for binding, names in choices(obligation):
+        for binding, names in choices(obligation, outer):
             goal = number(obligation.goal, names)
             premise = None if obligation.premise is None else number(obligation.premise, names)
-            found.append(BoundObligation(line, first, obligation, binding, goal, premise))
-    return tuple(found)
+            on_loop = [claim for inner in obligation.on_loop for claim in bound(line, inner, names)]
+            lasting = tuple(c.goal for c in on_loop if c.obligation.kind == "eventually always")
+            recurring = tuple(c for c in on_loop if c.obligation.kind == "always eventually")
+            must_miss = not any(claim.obligation is obligation.unstable for claim in recurring)
+            yield BoundObligation(
+                line, first, obligation, binding, goal, premise, lasting, recurring, must_miss
+            )
+
+    lines = enumerate(liveness.obligations)
+    return tuple(claim for line, obligation in lines for claim in bound(line, obligation, {}))
 
 
 _LARGEST_TABLE = 1 << 16
@@ -104,8 +127,6 @@ def families(
 ) -> dict[BoundObligation, Family]:
     """Group liveness claims by symmetry, and return the family of each claim.
 
-    If any members are pinned, the claims must mention only pinned members.
-
     A line over two nodes a and b, of three, has nine claims in two families. The three with a = b
     mention one member, and their table has 3 entries. The other six mention two, and fill 6 of 9
     entries. An entry is an index into `claims`, which must include every renaming of each claim.
@@ -123,7 +144,10 @@ def families(
         )
         if family.table is None or not mentioned:
             continue
-        candidates = [[(sort, m) for m in range(cardinality(sort))] for sort, _ in mentioned]
+        candidates = [
+            [(sort, m) for m in range(cardinality(sort)) if (sort, m) not in pinned]
+            for sort, _ in mentioned
+        ]
         for images in product(*candidates):
             # A renaming maps different members to different members.
             if len(set(images)) == len(images):

@@ -1,7 +1,8 @@
 """Builds the loop of a livelock with the breadth-first searches of `kernel/lasso.c`.
 
 The counterexample needs one loop in a fair component. `loop_in` joins shortest paths that each meet
-a *demand*: to treat a fairness instance fairly, to visit a state in which the goal is false, or to
+a *demand*: to treat a fairness instance fairly, to visit a state that misses the goal or meets
+an assumption, or to
 return to the start. This module finds those paths.
 
 A loop must return to the very same state, and not to a renaming of it. So the graph is explored
@@ -11,6 +12,7 @@ again here, without symmetry reduction.
 from __future__ import annotations
 
 import ctypes
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from modelcheck.core.model.values import State
@@ -26,7 +28,9 @@ from modelcheck.engines.native.link import kernel_alone
 from modelcheck.engines.native.memory import Region, Words, as_bytes, available_memory, state_words
 from modelcheck.engines.native.passes.monitor import PassMonitor
 from modelcheck.engines.native.passes.passes import Bitmap
+from modelcheck.engines.native.passes.predicates import PassCode
 from modelcheck.engines.native.record import joined
+from modelcheck.engines.native.search.prepare import shape_of
 from modelcheck.engines.native.stuttering import ghost_bits
 from modelcheck.engines.native.threads import stoppable
 from modelcheck.engines.native.tier_up import TierUp
@@ -55,26 +59,27 @@ class Hop(NamedTuple):
 class LoopBuilder:
     """Builds the loops of one model's livelocks. They share the states that it has expanded."""
 
-    def __init__(self, monitor: PassMonitor) -> None:
+    def __init__(self, code: PassCode, monitor: PassMonitor) -> None:
+        self._code = code
         self._monitor = monitor
         self._graph: UnreducedGraph | None = None
 
     def loop(
-        self, run: NativeRun, fair: Bitmap, marks: Region, must: Bitmap, entry: State
+        self, run: NativeRun, fair: Bitmap, marks: Region, visits: Sequence[int], entry: State
     ) -> list[tuple[Step, State]]:
         """Return the steps of a fair loop through `entry`, each with the state after it.
 
-        fair   the states of `run` in fair components, one of which contains `entry`
-        marks  tells these components apart: see `ComponentFinder`
-        must   the loop visits one of these states
+        fair    the states of `run` in fair components, one of which contains `entry`
+        marks   tells these components apart: see `ComponentFinder`
+        visits  see `BoundObligation.visits`
 
         Raises OutOfTime, TooFar.
         """
         # A graph whose search raises is half changed, so it is kept only afterwards.
-        graph = self._graph or UnreducedGraph(run, self._monitor)
+        graph = self._graph or UnreducedGraph(run, self._code, self._monitor)
         self._graph = None
         try:
-            start = graph.enter(run, fair, marks, must, run.prepared.lowered.layout.pack(entry))
+            start = graph.enter(run, fair, marks, visits, run.prepared.lowered.layout.pack(entry))
             hops = loop_in(graph, start)
         except OutOfMemory:  # the verdict stands
             raise TooFar from None
@@ -97,7 +102,8 @@ class UnreducedGraph:
     Memory: 44 bytes for each state beside the state itself, 8 for each edge, and spare capacity.
     """
 
-    def __init__(self, run: NativeRun, monitor: PassMonitor) -> None:
+    def __init__(self, run: NativeRun, predicates: PassCode, monitor: PassMonitor) -> None:
+        self._predicates = predicates
         self._monitor = monitor
         self._stepper = stepper = run.stepper
         self._memory = run.store.budget
@@ -125,6 +131,12 @@ class UnreducedGraph:
             sum(record.words_of(binder.type) for binder in action.binders)
             for action in run.model.actions
         ]
+        c.allocate("is_finite", len(run.model.actions))[:] = [
+            a.is_finite for a in run.model.actions
+        ]
+        c.hit_words = shape_of(predicates.program).hit_words
+        self._hits = as_bytes(c.allocate("hits", c.hit_words))
+        self._polls = program.module.polls or predicates.program.module.polls
         # Triples of masks, by which the kernel recognises a step that changes only ghosts.
         ghosts = ghost_bits(run.model, program.layout).masks()
         size = _WORD_BYTES * program.layout.words
@@ -139,14 +151,16 @@ class UnreducedGraph:
 
     # --- states and steps ---
 
-    def enter(self, run: NativeRun, fair: Bitmap, marks: Region, must: Bitmap, code: int) -> int:
+    def enter(
+        self, run: NativeRun, fair: Bitmap, marks: Region, visits: Sequence[int], code: int
+    ) -> int:
         """Confine the searches to the component of a packed state, and return that state's number.
 
         `marks` has a 32-bit number for each index of the run's store. The component consists of the
-        states in `fair` that have the same mark as `code`. A loop must visit a state in `must`.
+        states in `fair` that have the same mark as `code`.
         """
-        self._store = run.store
-        self._must = must
+        self._visits = visits
+        self.required = len(visits)
         self._ensure_capacity(1)
         c = self.c
         c.find = run.store.program.native.address("find")
@@ -154,7 +168,7 @@ class UnreducedGraph:
         c.marks = marks.address
         c.mark = ctypes.c_uint32.from_address(marks.address + 4 * run.store.index_of(code)).value
         c.fair = fair.address
-        c.must = must.address
+        c.check = self._predicates.code.native.address("check_predicates")
         self._kernel("forget_places", 1)(c.address)
         words = state_words(code, self._states.words)
         return self._kernel("number_key", 2)(self._states.address, ctypes.addressof(words))
@@ -171,23 +185,28 @@ class UnreducedGraph:
             self._enabled[state] = instances - {-1}
         return self._enabled[state]
 
-    def is_required(self, state: int) -> bool:
-        """Return true for the states of which a loop must visit one."""
-        return self._must[self._store.index_of(self._code(state))]
+    def sets_of(self, state: int) -> frozenset[int]:
+        """Return the positions of the `visits` that a state meets."""
+        stoppable(self._kernel("check_state", 2), polls=self._polls)(self.c.address, state)
+        pairs = enumerate(divmod(visit, 2) for visit in self._visits)
+        return frozenset(n for n, (at, value) in pairs if value != bool(self._hits[at]))
 
     def nearest(self, start: int, demands: Demands) -> list[tuple[Hop, int | None]]:
         """Return the first shortest path that meets one of the demands. Raises TooFar.
 
         Each edge comes with the fairness instance that it takes, or None. The path may end by
         taking one of `demands.instances`, in a state that disables one of the `weak` ones among
-        them, in a required state if `visit` is true, or in `demands.state` if that is not None.
+        them, in a state of one of `demands.visits`, or in `demands.state` if that is not None.
         """
         for instance in demands.instances:
             self.labels.demands[instance] = C.STRONG_DEMAND
         for instance in demands.weak:
             self.labels.demands[instance] = C.WEAK_DEMAND
         self.c.weak_demands = len(demands.weak)
-        self.c.must_visit = demands.visit
+        self.c.visit_count = len(demands.visits)
+        self.c.allocate("visits", len(demands.visits))[:] = [
+            self._visits[n] for n in demands.visits
+        ]
         self.c.home = -1 if demands.state is None else demands.state
         self._kernel("begin_path", 2)(self.c.address, start)
         hops = self._hops("find_path")
@@ -219,8 +238,7 @@ class UnreducedGraph:
         `wanted` steps, or when it has met labels beyond the first `described`. For those, `labels`
         supplies the fairness instance and the sort key. The next call resumes the work.
         """
-        polls = self._stepper.program.module.polls
-        function = stoppable(self._kernel(name, 1 + len(arguments)), polls=polls)
+        function = stoppable(self._kernel(name, 1 + len(arguments)), polls=self._polls)
         tier_up = TierUp(self._memory, [self._stepper.tiers])
         while True:
             self._monitor.check()

@@ -328,9 +328,15 @@ class GraphChecker:
         """
         predicates = list[Predicate]()
         claims = dict[str, tuple[BoundObligation, ...]]()
+        assumed = dict[str, tuple[BoundObligation, ...]]()
         for prop in properties:
             first = len(predicates)
             claims[prop.name] = claims_of(prop, self.model, self._choices, predicates, through)
+            # A line without any choice is reported as vacuous in another way.
+            chosen = dict.fromkeys(claim.line for claim in claims[prop.name] if through is None)
+            lines = (prop.obligations[line] for line in chosen)
+            runs_of = evolve(prop, obligations=tuple(o.unless_vacuous for o in lines if o.assumed))
+            assumed[prop.name] = claims_of(runs_of, self.model, self._choices, predicates)
             where = in_property(prop.name)
             self._evaluated[(through or prop).name] += [(p, where) for p in predicates[first:]]
         name = (through or properties[0]).name
@@ -350,12 +356,16 @@ class GraphChecker:
         def answer(prop: Liveness) -> PropertyResult:
             self._monitor.about = prop.name
             result = checker.answer(prop, claims[prop.name], (through or prop).name)
+            if result.verdict is Verdict.HOLDS and checker.has_line_that_holds(assumed[prop.name]):
+                reason = UndecidedReason.UNMET_ASSUMPTION
+                return PropertyResult(prop.name, "liveness", Verdict.UNDECIDED, reason=reason)
             if at_limit is None or result.verdict is not Verdict.HOLDS:
                 return result
             is_pending = checker.is_pending_in(at_limit, claims[prop.name])
             return evolve(result, is_pending_at_limit=is_pending)
 
-        with closing(Obligations(runs, truths, list(chain(*claims.values())))) as checker:
+        everything = list(chain(*claims.values(), *assumed.values()))
+        with closing(Obligations(runs, truths, everything)) as checker:
             yield answer
 
     # --- errors ---

@@ -14,7 +14,8 @@
    Following Emerson and Lei 1987, a component is unfair if a weakly fair instance is always enabled
    in it and never taken.  If a strongly fair instance is sometimes enabled and never taken, the
    states that do not enable it are left for another round, which Python starts.  In both cases the
-   instance is called starved.
+   instance is called starved.  The steps of a finite fault may lead to a component, but are no
+   edges of it.
 
    Under symmetry reduction every step also renames members.  A spanning tree of the component
    translates each state's names to those of the root, and instances are identified by the root's
@@ -109,8 +110,11 @@ typedef struct {
   /* For `sweep`. */
   Obligation **obligations;
   u64 obligation_count;
-  u64 *dirty;  /* the states that must be expanded */
-  u64 horizon; /* the states from this index on will be swept later */
+  u64 *dirty;   /* the states that must be expanded */
+  u64 horizon;  /* the states from this index on will be swept later */
+  u64 confined; /* true to follow only the edges within the components of the last search */
+
+  u64 removed; /* for `escape`: the number of states that it has removed */
 } Components;
 
 /* Adds an index to a set that no other thread uses. */
@@ -142,6 +146,11 @@ static INLINE u32 *stack_top(const Components *c) {
 static INLINE u32 pop_unvisited(Components *c) {
   ASSERT(c->unvisited_count > 0);
   return c->unvisited[--c->unvisited_count];
+}
+
+/* Lets lasso.c evaluate the predicates, which are compiled as the model's invariants. */
+void check_predicates(const u64 *state, u8 *hits) {
+  check_properties(state, hits);
 }
 
 /* --- Instances --- */
@@ -286,6 +295,10 @@ static NOINLINE void make_pending(Components *c, const Obligation *obligation, u
   c->unvisited_count++;
 }
 
+static INLINE bool stays_in_component(const Components *c, u64 index, struct edges edges, u64 i) {
+  return may_repeat(edges, i) && mark_of(c, edges.successors[i]) == mark_of(c, index);
+}
+
 /* Makes the pending obligations of a state pending in each successor that does not satisfy their
    goals, and decides whether the state is a root.  A run can stay for ever only in a state that
    enables no instance, or in a cycle, and every cycle has a step to a lower or equal index. */
@@ -299,11 +312,12 @@ static INLINE void propagate(Components *c, u64 index, struct edges edges) {
     const Obligation *own = c->obligations[number];
     if (!has(own->pending, index)) continue;
     for (u64 i = 0; i < edges.count; i++) {
+      if (c->confined && !stays_in_component(c, index, edges, i)) continue;
       const Obligation *obligation = own;
       if (MEMBERS && own->arity) {
         u64 digits = 0;
         for (u64 k = 0; k < own->arity; k++) {
-          digits = digits * MEMBERS + edges.names[i * MEMBERS + own->members[k]];
+          digits = digits * MEMBERS + edges.names[i * NAME_BYTES + own->members[k]];
         }
         obligation = c->obligations[own->renamed[digits]];
       }
@@ -359,6 +373,27 @@ u64 sweep(Components *c, u64 first, u64 end) {
   return DONE;
 }
 
+/* A pass that removes each allowed state whose kept edges have a fair step, and so no fault, out of
+   the set.  It goes from the end, because most steps lead to a later state. */
+u64 escape(Components *c, u64 first, u64 end) {
+  for (u64 index = end; index-- > first;) {
+    const u32 *list = has(c->allowed, index) ? list_of(c->batch->kept, index) : 0;
+    if (!list) continue;
+    struct edges edges = edges_in(list);
+    bool leaves = false;
+    for (u64 i = 0; i < edges.count && !leaves; i++) {
+      if (!read_number(&edges.labels)) continue;
+      for (u64 k = 0; k < KEY_WORDS; k++) {
+        read_number(&edges.labels);
+      }
+      leaves = !has(c->allowed, edges.successors[i]);
+    }
+    if (leaves) remove_shared(c->allowed, index);
+    c->removed += leaves;
+  }
+  return DONE;
+}
+
 /* --- Deciding whether a component is fair, one state at a time --- */
 
 /* Pops the component off the stack, and resumes the depth-first search. */
@@ -385,9 +420,9 @@ static INLINE bool find_instances(Components *c, u64 index) {
   u64 key[KEY_WORDS + 1];
   for (u64 i = 0; i < edges.count; i++) {
     u32 successor = edges.successors[i];
-    bool is_allowed = c->phase == CHECK && has(c->allowed, successor);
+    bool is_allowed = c->phase == CHECK && has(c->allowed, successor) && may_repeat(edges, i);
     bool stays = is_allowed & (mark_of(c, is_allowed ? successor : index) / 2 == c->label / 2);
-    if (MEMBERS && stays) follow_renaming(c, index, successor, edges.names + i * MEMBERS);
+    if (MEMBERS && stays) follow_renaming(c, index, successor, edges.names + i * NAME_BYTES);
     u64 kind = read_number(&edges.labels);
     if (!kind) continue;
     for (u64 k = 0; k < KEY_WORDS; k++) {
@@ -504,6 +539,7 @@ static INLINE void visit(Components *c, struct frame *frame) {
   bool loops = false;
   bool meets = false;
   for (u64 i = edges.count; i > 0; i--) { /* without branches, which would be mispredicted */
+    if (!may_repeat(edges, i - 1)) continue;
     u32 successor = edges.successors[i - 1];
     loops |= successor == frame->state;
     /* The set is in the processor's cache, and marks are not.  A self-loop changes nothing here. */

@@ -8,7 +8,11 @@
    Each number takes one byte for every seven bits that it needs (LEB128). */
 #include "passes.h"
 
-extern const u64 KEY_WORDS; /* the size of the longest key: the arguments of an instance */
+extern const u64 KEY_WORDS;  /* the size of the longest key: the arguments of an instance */
+extern const u64 HAS_FINITE; /* 1 if some fault happens only finitely often, and otherwise 0 */
+
+/* The bytes that an edge has in `names`: its renaming, and then whether it is a finite fault. */
+#define NAME_BYTES (MEMBERS + HAS_FINITE)
 
 enum {
   BATCH_STATES = 128, /* the most states in a batch */
@@ -21,7 +25,7 @@ struct edges {
   u64 count;
   bool has_fair; /* true if some edge has an instance */
   const u32 *successors;
-  const u8 *names; /* MEMBERS bytes for each edge */
+  const u8 *names; /* NAME_BYTES for each edge */
   const u8 *labels;
 };
 
@@ -54,11 +58,17 @@ typedef struct {
   const u64 *source, *stored;
   const u64 *previous; /* the stored form of its last successor */
   u64 has_fair;
-  u64 is_fair; /* true if an instance produces the next successor */
+  u64 is_fair;   /* true if an instance produces the next successor */
+  u64 is_finite; /* true if a finite fault does */
   u64 *buffer, *counts;
   u8 *hits;
   u64 *recent, recent_count; /* see `rename_successor` */
 } Batch;
+
+/* Returns whether an edge may lie on a loop. */
+static INLINE bool may_repeat(struct edges edges, u64 i) {
+  return !HAS_FINITE || !edges.names[i * NAME_BYTES + MEMBERS];
+}
 
 /* --- Labels --- */
 
@@ -130,12 +140,16 @@ static INLINE void rename_successor(Batch *b, u64 *state) {
     to_stored(b->store, state, b->source, b->stored, (u8 *)(stored + STORED_WORDS));
     copy(stored, state, STORED_WORDS);
   }
-  __builtin_memcpy(b->names + b->count * MEMBERS, stored + STORED_WORDS, MEMBERS);
+  __builtin_memcpy(b->names + b->count * NAME_BYTES, stored + STORED_WORDS, MEMBERS);
 }
 
 /* Writes the label of the next edge.  The model calls this just before `emit` if the step counts
-   for fairness: see model/stuttering.py. */
+   for fairness (see model/stuttering.py), or with FINITE_FAULT if it is one of such a fault. */
 extern INLINE void fair(Batch *b, u64 action, u64 strong, const u64 *key, u64 words) {
+  if (HAS_FINITE && action == FINITE_FAULT) {
+    b->is_finite = true;
+    return;
+  }
   b->has_fair = true;
   b->is_fair = true;
   if (b->count == b->capacity) return;
@@ -148,6 +162,8 @@ extern INLINE void fair(Batch *b, u64 action, u64 strong, const u64 *key, u64 wo
 
 /* Adds the edge to the successor at `out`.  Returns where the model builds the next successor. */
 u64 *emit(Batch *b, u64 *out) {
+  bool is_finite = HAS_FINITE && b->is_finite;
+  if (HAS_FINITE) b->is_finite = false;
   if (b->count == b->capacity) {
     b->crowded = true;
     return out;
@@ -163,7 +179,8 @@ u64 *emit(Batch *b, u64 *out) {
   }
   if (!b->is_fair) b->labels_end = write_number(b->labels_end, 0);
   b->is_fair = false;
-  b->previous = out;
+  if (HAS_FINITE) b->names[b->count * NAME_BYTES + MEMBERS] = is_finite;
+  b->previous = is_finite ? b->stored : out; /* it cannot stand for a step of a loop */
   b->waiting++;
   b->count++;
   return b->waiting < LOOKUPS ? out + STORED_WORDS : look_up(b);
@@ -179,7 +196,7 @@ static INLINE void begin_batch(Batch *b) {
 static NOINLINE void compute_edges(Batch *b, u64 index, struct edges *edges) {
   u64 first = b->count;
   edges->successors = b->successors + first;
-  edges->names = b->names + first * MEMBERS;
+  edges->names = b->names + first * NAME_BYTES;
   edges->labels = b->labels_end;
   b->stored = stored_at(b->store, index);
   b->source = from_stored(b->store, b->stored, b->buffer);
@@ -197,7 +214,7 @@ static NOINLINE void compute_edges(Batch *b, u64 index, struct edges *edges) {
 static INLINE void keep_edges(Batch *b, u64 index, const struct edges *edges, const u8 *end) {
   Kept *kept = b->kept;
   if (!kept->lists) return;
-  u64 name_bytes = edges->count * MEMBERS;
+  u64 name_bytes = edges->count * NAME_BYTES;
   u64 size = 1 + edges->count + (name_bytes + (end - edges->labels) + 3) / sizeof(u32);
   if (b->chunk_end - b->free < size && size <= kept->chunk &&
       LOAD(&kept->used, RELAXED) < kept->size) {
@@ -209,7 +226,7 @@ static INLINE void keep_edges(Batch *b, u64 index, const struct edges *edges, co
   u8 *names = (u8 *)(list + 1 + edges->count);
   *list = 2 * edges->count + edges->has_fair;
   __builtin_memcpy(list + 1, edges->successors, sizeof(u32) * edges->count);
-  if (MEMBERS) __builtin_memcpy(names, edges->names, name_bytes);
+  if (NAME_BYTES) __builtin_memcpy(names, edges->names, name_bytes);
   __builtin_memcpy(names + name_bytes, edges->labels, end - edges->labels);
   /* If two threads expand the same state, either list will do. */
   STORE(kept->lists + index, b->free + 1, RELEASE);
@@ -226,7 +243,7 @@ static INLINE const u32 *list_of(const Kept *kept, u64 index) {
 static INLINE struct edges edges_in(const u32 *list) {
   u64 count = *list / 2;
   const u8 *names = (const u8 *)(list + 1 + count);
-  return (struct edges){count, *list % 2, list + 1, names, names + count * MEMBERS};
+  return (struct edges){count, *list % 2, list + 1, names, names + count * NAME_BYTES};
 }
 
 /* Returns the edges of one state.  They are incomplete if that leaves the batch crowded. */

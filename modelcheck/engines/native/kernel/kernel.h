@@ -67,6 +67,9 @@ void arrive(u64 *state);
 /* Solves the equations of `init` in place, and returns whether the result is an initial state. */
 bool accept(u64 *state, u8 *hits);
 
+/* What the model passes to `fair` in place of an action, before a step of a finite fault. */
+enum { FINITE_FAULT = 2147483647 };
+
 /* Evaluates the state properties, such as invariants, and reports their events in `hits`. */
 void check_properties(const u64 *state, u8 *hits);
 

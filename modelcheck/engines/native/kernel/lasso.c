@@ -20,6 +20,9 @@ typedef u64 (*ListSteps)(void *stepper, const u64 *state, u64 *list, u64 capacit
 /* Returns the index of a state's representative, and overwrites the state: see search.c. */
 typedef i64 (*Find)(const Store *store, u64 *state);
 
+/* Sets the entry of `hits` for each predicate that is false in a state: see components.c. */
+typedef void (*Check)(const u64 *state, u8 *hits);
+
 /* Gives consecutive numbers to distinct keys of equal length. */
 typedef struct {
   u64 words; /* of a key */
@@ -37,8 +40,8 @@ struct edge {
 /* What is known about the edges of a state. */
 enum { UNEXPANDED, UNSORTED, SORTED };
 
-/* What is known about the place of a state.  A loop must visit one REQUIRED state. */
-enum { UNPLACED, OUTSIDE, INSIDE, REQUIRED };
+/* What is known about the place of a state. */
+enum { UNPLACED, OUTSIDE, INSIDE };
 
 /* What a fairness instance demands of the path: to be taken or, if it is weak, to be disabled. */
 enum { NO_DEMAND, STRONG_DEMAND, WEAK_DEMAND };
@@ -62,6 +65,7 @@ typedef struct {
   u64 *list;
   u64 list_capacity, entry_words, record_words;
   u64 *argument_words; /* for each action */
+  u64 *is_finite;      /* for each action: it is a finite fault, and so lies on no loop */
   u64 *ghosts;         /* see `is_stuttering` */
   u64 ghost_count;
   u64 *buffer; /* for one state or label, and a spare word */
@@ -71,7 +75,12 @@ typedef struct {
   Store *store;
   u32 *marks;
   u64 mark;
-  u64 *fair, *must;
+  u64 *fair;
+
+  /* The predicates.  They are evaluated in the state itself, whose members have their own names. */
+  Check check;
+  u8 *hits;
+  u64 hit_words;
 
   /* The graph.  A label is 2 * action, plus 1 if the step stutters, followed by the arguments. */
   Numbering *states, *labels;
@@ -90,10 +99,11 @@ typedef struct {
   /* The goal: a step that meets any one of these demands. */
   u64 *demands;     /* for each fairness instance */
   u64 weak_demands; /* how many of them are WEAK_DEMAND */
-  u64 must_visit;   /* true if a REQUIRED state will do */
-  i64 home;         /* a state that will do, or -1 */
-  u64 *counted;     /* for each fairness instance, the latest call of `disables` that counted it */
-  u64 counting;     /* the number of those calls */
+  u64 *visits;      /* a state will do if predicate `visit / 2` has the value `visit % 2` there */
+  u64 visit_count;
+  i64 home;     /* a state that will do, or -1 */
+  u64 *counted; /* for each fairness instance, the latest call of `disables` that counted it */
+  u64 counting; /* the number of those calls */
 
   /* The search. */
   u64 search; /* its number, from 1 */
@@ -193,7 +203,7 @@ static u64 add_edges(LoopSearch *s, u64 state) {
   for (u64 i = 0; i < s->wanted; i++) {
     const u64 *entry = s->list + i * s->entry_words;
     const struct record *record = (const struct record *)entry;
-    if (record->what != TAKEN) continue;
+    if (record->what != TAKEN || s->is_finite[record->action]) continue;
     const u64 *after = entry + s->record_words;
     struct edge *edge = s->edges + s->edge_count;
     s->edge_count++;
@@ -265,13 +275,25 @@ static u64 place_of(LoopSearch *s, u64 state) {
     copy(s->buffer, key_of(s->states, state), s->states->words);
     i64 index = s->find(s->store, s->buffer);
     ASSERT(index >= 0); /* the finished search has stored every successor */
-    if (s->marks[index] != s->mark || !contains(s->fair, index)) {
-      node->place = OUTSIDE;
-    } else {
-      node->place = contains(s->must, index) ? REQUIRED : INSIDE;
-    }
+    node->place = s->marks[index] == s->mark && contains(s->fair, index) ? INSIDE : OUTSIDE;
   }
   return node->place;
+}
+
+/* Evaluates the predicates in a state. */
+void check_state(LoopSearch *s, u64 state) {
+  zero((u64 *)s->hits, s->hit_words);
+  copy(s->buffer, key_of(s->states, state), s->states->words);
+  s->check(s->buffer, s->hits);
+}
+
+static bool is_required(LoopSearch *s, u64 state) {
+  if (s->visit_count) check_state(s, state);
+  for (u64 i = 0; i < s->visit_count; i++) {
+    bool holds = !s->hits[s->visits[i] / 2];
+    if (holds == s->visits[i] % 2) return true;
+  }
+  return false;
 }
 
 /* Forgets which states belong to the component, because the next loop lies in another one. */
@@ -343,11 +365,10 @@ u64 find_path(LoopSearch *s) {
     for (; from->first + s->followed < from->end; s->followed++) {
       struct edge edge = s->edges[from->first + s->followed];
       struct node *to = s->nodes + edge.target;
-      u64 place = place_of(s, edge.target);
-      if (place == OUTSIDE) continue;
+      if (place_of(s, edge.target) == OUTSIDE) continue;
       if (demand_on(s, edge) != NO_DEMAND) return end_path(s, source, edge);
       if (to->search == s->search) continue; /* it has been tested, or it is the start */
-      if (edge.target == s->home || (s->must_visit && place == REQUIRED)) {
+      if (edge.target == s->home || is_required(s, edge.target)) {
         return end_path(s, source, edge);
       }
       if (s->weak_demands) {

@@ -13,7 +13,7 @@
 void evaluate_predicates(const u64 *state, u8 *truths);
 
 enum { IS_FALSE, IS_TRUE, IS_UNDEFINED };
-enum { LEADS_TO, ALWAYS_EVENTUALLY, EVENTUALLY, EVENTUALLY_ALWAYS };
+enum { LEADS_TO, ALWAYS_EVENTUALLY, EVENTUALLY, EVENTUALLY_ALWAYS, LEADS_TO_ALWAYS };
 
 /* The status of a claim on a run.  A claim that was undefined once is ignored from then on. */
 enum { CLAIM_IDLE, CLAIM_PENDING, CLAIM_UNDEFINED };
@@ -26,8 +26,13 @@ typedef struct {
   u64 kind;
   u64 event;         /* the event that reports a violation */
   u64 goal, premise; /* positions in `truths`; without a premise, both are the goal's */
-  u64 since;         /* the time from which the goal has been pending without a break */
-  u64 missed;        /* the last time at which the goal was false */
+  u64 since;         /* the time from which the goal has been pending, and `lasting` true */
+  u64 missed;        /* the last time from which the run has visited all that a loop must */
+  u64 *lasting;      /* the predicates that are true throughout a loop */
+  u64 lasting_count;
+  u64 *visits;  /* for each, a loop has a state in which predicate `visit / 2` is `visit % 2` */
+  u64 *visited; /* and the last time of such a state */
+  u64 visit_count;
 } RunClaim;
 
 /* A fair action with values for the parameters that it is fair for. */
@@ -46,6 +51,7 @@ typedef struct {
   u8 *status; /* for each claim */
   u8 *truths;
   u64 first, now; /* the times of the run's first state and of its current state */
+  u64 calm;       /* the time of the state after the last finite fault */
 
   /* A chained hash table of the run's states.  The two arrays are indexed by time. */
   u64 *fingerprints;
@@ -72,17 +78,31 @@ static void begin_loops(Loops *l, u64 time, bool continues) {
   l->crowded = false;
   l->first = time;
   l->now = time - 1;
+  l->calm = time;
   for (u64 i = 0; i < l->claim_count; i++) {
     RunClaim *claim = l->claims[i];
     claim->since = time;
-    claim->missed = 0;
+    zero(claim->visited, claim->visit_count);
     if (!continues) l->status[i] = claim->kind == EVENTUALLY ? CLAIM_PENDING : CLAIM_IDLE;
   }
 }
 
 static bool is_pending(u64 kind, bool was_pending, bool premise, bool goal) {
   if (kind == EVENTUALLY_ALWAYS) return true;
+  if (kind == LEADS_TO_ALWAYS) return was_pending || premise;
   return !goal && (was_pending || kind == ALWAYS_EVENTUALLY || (kind == LEADS_TO && premise));
+}
+
+/* Records what the current state means for the loops of a claim. */
+static void note_conditions(const Loops *l, RunClaim *claim) {
+  for (u64 i = 0; i < claim->lasting_count; i++) {
+    if (l->truths[claim->lasting[i]] != IS_TRUE) claim->since = l->now + 1;
+  }
+  claim->missed = l->now;
+  for (u64 i = 0; i < claim->visit_count; i++) {
+    if (l->truths[claim->visits[i] / 2] == claim->visits[i] % 2) claim->visited[i] = l->now;
+    claim->missed = min(claim->missed, claim->visited[i]);
+  }
 }
 
 /* Records the next state of the run.  It must be called before the state is expanded. */
@@ -103,7 +123,7 @@ static void enter_state(Loops *l, const u64 *state) {
     if (l->status[i] == CLAIM_UNDEFINED) continue;
     bool was_pending = l->status[i] == CLAIM_PENDING;
     if (!was_pending) claim->since = now;
-    if (!goal) claim->missed = now;
+    note_conditions(l, claim);
     l->status[i] = is_pending(claim->kind, was_pending, premise, goal) ? CLAIM_PENDING : CLAIM_IDLE;
   }
 }
@@ -168,7 +188,7 @@ static void check_loops(const Loops *l, u8 *hits) {
   for (u64 i = 0; i < l->claim_count; i++) {
     const RunClaim *claim = l->claims[i];
     if (l->status[i] != CLAIM_PENDING || hits[claim->event]) continue;
-    /* The loop must contain a state in which the goal is false. */
-    if (closes_fair_loop(l, claim->since, claim->missed)) hits[claim->event] = 1;
+    u64 earliest = claim->since > l->calm ? claim->since : l->calm;
+    if (closes_fair_loop(l, earliest, claim->missed)) hits[claim->event] = 1;
   }
 }

@@ -39,7 +39,7 @@ typedef struct {
   /* The strategy of the current run. */
   u64 action_count;
   u64 *given_weights; /* the user's weight for each action */
-  u64 *is_fault;
+  u64 *is_fault, *is_finite;
   u64 *weights;
   u64 by_action;  /* true to choose an action first, false to choose among all steps at once */
   u64 skew, salt; /* how much the weights of arguments differ, and which are the heavy ones */
@@ -116,7 +116,7 @@ extern INLINE void acting(Walk *w, u64 action, u64 argument) {
 
 /* Called by the model between `acting` and `emit`, if the step takes a fairness instance. */
 extern INLINE void fair(Walk *w, u64 action, u64 strong, const u64 *key, u64 words) {
-  if (w->loops)
+  if (w->loops && action != FINITE_FAULT)
     w->instance = enable_instance(w->loops, hash_words(mix(action + 1), key, words), strong);
 }
 
@@ -356,6 +356,7 @@ static bool take_step(Walk *w) {
   w->chosen = spare;
   w->arrived_by = w->chosen_action;
   if (w->chosen_instance) w->chosen_instance->last_taken = w->loops->now;
+  if (w->loops && w->is_finite[w->chosen_action]) w->loops->calm = w->loops->now + 1;
   w->taken[w->chosen_action]++;
   w->step++;
   w->steps++;

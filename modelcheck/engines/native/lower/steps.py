@@ -29,6 +29,7 @@ from modelcheck.core.model.types import NOTHING, Sort, Type
 from modelcheck.core.model.visit import walk
 from modelcheck.engines.native import record
 from modelcheck.engines.native.ir import Flag, Operand, signed
+from modelcheck.engines.native.kernel.abi import C
 from modelcheck.engines.native.layout import WORD, Entry, placed
 from modelcheck.engines.native.lower import exported_steps
 from modelcheck.engines.native.lower.bits import (
@@ -214,12 +215,20 @@ def _is_stuttering(c: Context, out: str) -> Flag:
 def _report_fairness(c: Context, action: Action, arguments: Sequence[Value], same: Operand) -> None:
     """Emit a call that tells the kernel which fairness instance a step takes, if any.
 
+    The same call marks the step of a finite fault.
+
     same  1 for a stuttering step, and otherwise 0
     """
     fairness = action.fairness
     f = c.f
     # Only code that checks liveness needs this, or a search whose steps such code may import.
-    if not (c.target.fair or c.target.exports) or fairness is None:
+    if not (c.target.fair or c.target.exports):
+        return
+    if action.is_finite:
+        fair = exported_steps.kernel_function(c, "fair")
+        line = f"call void {fair}(ptr %ctx, i64 {C.FINITE_FAULT}, i64 0, ptr null, i64 0)"
+        f.when(exported_steps.is_on(c, "fair"), lambda: f.line(line))
+    if fairness is None:
         return
     key = f.alloca(instance_words(action) + 1, "key")  # writing a wide value needs a spare word
 

@@ -34,6 +34,9 @@ MOST_STATES = 1 << 30
 _STAGE_STEPS = 1 << 17
 """A sweep takes small levels together, until they have about this many steps."""
 
+_WORTH_A_PASS = 1 / 8
+"""The share of the remaining states that a pass of `escape` must remove to be repeated."""
+
 _CREDIT = 1 / 16
 """The share of its states that a thread may give up, beyond as many as it has completed."""
 
@@ -163,12 +166,25 @@ class ComponentFinder:
         roots   receives a state of every fair component in which an obligation is pending
         beside  the bytes outside the store that also count against its budget
         """
+        self._edges.open(_degree(explored), beside)
+        self._set(confined=False)
+        self._spread(obligations, dirty, roots, explored)
+        self._edges.trim()
+
+    def sweep_components(
+        self, obligations: Sequence[Struct], dirty: Bitmap, roots: Bitmap, explored: Explored
+    ) -> None:
+        """Do as `sweep`, but only along the steps within the fair components of the last walk."""
+        self._set(confined=True)
+        self._spread(obligations, dirty, roots, explored)
+
+    def _spread(
+        self, obligations: Sequence[Struct], dirty: Bitmap, roots: Bitmap, explored: Explored
+    ) -> None:
         for walker in self._walkers:
             walker.c.allocate("obligations", len(obligations))[:] = [o.address for o in obligations]
         self._set(obligation_count=len(obligations), dirty=dirty.address, roots=roots.address)
         self._divide_stacks(len(self._walkers))
-        degree = max(1, -(-explored.counts.generated // max(1, explored.counts.distinct)))
-        self._edges.open(degree, beside)
         with self._passes() as passes:
             # A worklist computes the least fixed point of this rule: a claim that is pending in a
             # state is pending in each successor that does not satisfy its goal. A state is dirty
@@ -179,10 +195,19 @@ class ComponentFinder:
             # nothing dirty, so all finish a stage before the next begins. A state that gets dirty
             # below the horizon goes onto the stack of the thread, unless that is full.
             while dirty:
-                for stage in _stages(explored.levels, _STAGE_STEPS // degree + 1):
+                for stage in _stages(explored.levels, _STAGE_STEPS // _degree(explored) + 1):
                     self._set(horizon=max(end for _, end in stage))
                     passes.go("sweep", stage, enlarge=self._enlarge)
-        self._edges.trim()
+
+    def remove_escaping(self, states: Bitmap) -> None:
+        """Remove most of the states from which kept, fair steps lead out of the set."""
+        self._set(allowed=states.address)
+        with self._passes() as passes:
+            while left := states.bits.bit_count():
+                self._set(removed=0)
+                passes.go("escape", self._store.used(), down=True)
+                if sum(walker.c.removed for walker in self._walkers) <= _WORTH_A_PASS * left:
+                    break
 
     # --- walking ---
 
@@ -227,6 +252,10 @@ class ComponentFinder:
             self._divide_stacks(threads)
             passes.go("components", self._store.used(), alone=threads == 1, enlarge=self._enlarge)
         assert not roots.bits & within.bits, "the walk has completed every root"
+
+
+def _degree(explored: Explored) -> int:
+    return max(1, -(-explored.counts.generated // max(1, explored.counts.distinct)))
 
 
 def _stages(levels: Levels, least: int) -> Iterator[list[Range]]:

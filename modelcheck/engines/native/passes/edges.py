@@ -9,6 +9,7 @@ The table `lists` says for each state where its list is.
 
 from __future__ import annotations
 
+from modelcheck.core.model.model import Model
 from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.kernel.abi import C, struct
 from modelcheck.engines.native.lower.claims import key_words
@@ -31,6 +32,15 @@ _MOST_EDGES = 1 << 30
 _RECENT_WORDS = 1 << 13
 
 
+def has_finite_faults(model: Model) -> bool:
+    """Return the kernel's `HAS_FINITE`."""
+    return any(action.is_finite for action in model.actions)
+
+
+def _name_bytes(program: Program) -> int:
+    return program.symmetry.members + has_finite_faults(program.model)
+
+
 class KeptEdges:
     """The kernel's `Kept` struct, whose memory counts against the store's budget.
 
@@ -46,7 +56,7 @@ class KeptEdges:
         self.c = struct("Kept")
         self.bytes = 0
         self._store = store
-        self._edge_bytes = _UNIT + program.symmetry.members + 1 + key_words(program.model)
+        self._edge_bytes = _UNIT + _name_bytes(program) + 1 + key_words(program.model)
         self._regions = list[Region]()
 
     def open(self, degree: int, beside: int) -> None:
@@ -113,7 +123,7 @@ class EdgeBatch:
         stored_words = store.shape.stored_words
         members = program.symmetry.members
         label = C.NUMBER_BYTES * (1 + key_words(program.model))
-        self._edge_bytes = {"successors": _UNIT, "names": members, "labels": label}
+        self._edge_bytes = {"successors": _UNIT, "names": _name_bytes(program), "labels": label}
         # Each successor is built uncompressed in its place, and the model needs a spare word.
         c.allocate("out", (C.LOOKUPS - 1) * stored_words + words + 1)
         c.allocate("buffer", words + 1)

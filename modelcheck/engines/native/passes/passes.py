@@ -6,6 +6,7 @@ import ctypes
 from collections import deque
 from collections.abc import Callable, Sequence
 from functools import partial
+from itertools import cycle
 from typing import Protocol
 
 from modelcheck.engines.native.budget import OutOfTime
@@ -24,6 +25,8 @@ _CHUNKS_OF_A_THREAD = 8
 _FEW = 1 << 11
 """A pass over at most this many states uses a single thread."""
 _WORD_BYTES = 8
+_PAGE_BYTES = 4096
+_OFFSETS = cycle(range(0, _PAGE_BYTES, 64))
 
 
 class ThreadData(Protocol):
@@ -148,10 +151,12 @@ class Bitmap:
     def __init__(self, store: Store, size: int) -> None:
         self.words = -(-size // 64)
         self._store = store
+        # Bitmaps that all began at the start of a page would evict each other from the cache.
+        offset = next(_OFFSETS) if self.words > _PAGE_BYTES else 0
         self._bytes = _WORD_BYTES * (self.words + 1)
         store.reserve(self._bytes)
-        self._region = Region.of(self._bytes)
-        self.address = self._region.address
+        self._region = Region.of(offset + self._bytes)
+        self.address = self._region.address + offset
 
     def close(self) -> None:
         """Free the bitmap, and return its bytes to the store's budget."""

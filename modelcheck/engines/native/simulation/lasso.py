@@ -15,7 +15,7 @@ from __future__ import annotations
 
 import ctypes
 from collections.abc import Sequence
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import accumulate
 
 from attrs import Factory
@@ -80,7 +80,10 @@ class RunGraph:
         return state.to_bytes(8 * self.walks.shape.words, "little")
 
     def steps(self, state: int) -> list[Taken]:
-        """Return a state's edges in file order, each with its fairness instance or None."""
+        """Return a state's edges in file order, each with its fairness instance or None.
+
+        Those of finite faults are left out, since they lie on no loop.
+        """
         if state not in self._steps:
             listed = self.replayer.steps(self.packed(state))
             self.replayer.charge(_WORK_PER_STATE * len(listed))
@@ -88,8 +91,17 @@ class RunGraph:
             self._steps[state] = [
                 (Edge(label[0], label[1:], 0, _NOBODY, after), self.instance(state, label, after))
                 for label, after in edges
+                if not self.is_finite(label)
             ]
         return self._steps[state]
+
+    def is_finite(self, label: Label) -> bool:
+        """Return true for a step of a finite fault."""
+        return self.replayer.model.actions[label[0]].is_finite
+
+    def meets(self, visit: int, state: int) -> bool:
+        """Return true if a state is one that an entry of `BoundObligation.visits` asks for."""
+        return self.truths(self.packed(state))[visit // 2] == (C.IS_FALSE, C.IS_TRUE)[visit % 2]
 
     def enabled_in(self, state: int) -> frozenset[int]:
         """Return the numbers of the fairness instances that are enabled in a state."""
@@ -147,7 +159,7 @@ def lasso_of(graph: RunGraph, claim: BoundObligation, path: PackedPath) -> Lasso
     always: frozenset[int] | None = None
     sometimes = set[int]()
     taken = set[int | None]()
-    misses_goal = False
+    unvisited = claim.visits
     for position in range(len(path), path.states.index(last, since) - 1, -1):
         poll()
         state = path.states[position]
@@ -155,15 +167,19 @@ def lasso_of(graph: RunGraph, claim: BoundObligation, path: PackedPath) -> Lasso
         # longer loop contains this state too.
         if not graph.replayer.stepper.inside(state) or graph.bounds.hide_steps(state):
             return None
+        if not all(graph.truths(state)[predicate] == C.IS_TRUE for predicate in claim.lasting):
+            return None
         enabled = graph.enabled_in(_number(state))
         always = enabled if always is None else always & enabled
         sometimes |= enabled
         if position < len(path):
+            if graph.is_finite(path.labels[position]):
+                return None
             after = _number(path.states[position + 1])
             taken.add(graph.instance(_number(state), path.labels[position], after))
-        misses_goal = misses_goal or graph.truths(state)[claim.goal] == C.IS_FALSE
+        unvisited = [visit for visit in unvisited if not graph.meets(visit, _number(state))]
         starved = (n for n in sometimes - taken if n in always or graph.instances[n].strong)
-        if state == last and misses_goal and next(starved, None) is None:
+        if state == last and not unvisited and next(starved, None) is None:
             return Lasso(path, since, position)
     return None
 
@@ -175,10 +191,11 @@ def _pending_since(graph: RunGraph, claim: BoundObligation, states: Sequence[byt
 
     `eventually` is pending until its goal first holds, `always eventually` wherever its goal is
     false, and `leads to` from its premise until its goal. `eventually always` is pending
-    throughout, and the caller tests that its goal is false somewhere in the loop.
+    throughout, or from its premise on, and the caller tests that its goal is false somewhere in
+    the loop.
     """
     kind = claim.obligation.kind
-    since = 0 if kind in ("eventually", "eventually always") else None
+    since = 0 if kind != "always eventually" and claim.premise is None else None
     for position, state in enumerate(states):
         truths = graph.truths(state)
         goal = truths[claim.goal]
@@ -240,11 +257,8 @@ class LassoShortener(Shortener):
         since = self.lasso.since
         inside = set(map(_number, path.states[self.lasso.loop :]))
         entry = next(i for i in range(since, len(path) + 1) if _number(path.states[i]) in inside)
-
-        def misses_goal(state: int) -> bool:
-            return bool(graph.truths(graph.packed(state))[self.claim.goal] == C.IS_FALSE)
-
-        edges = fair_loop(graph, inside.__contains__, _number(path.states[entry]), misses_goal)
+        required = [partial(graph.meets, visit) for visit in self.claim.visits]
+        edges = fair_loop(graph, inside.__contains__, _number(path.states[entry]), required)
         loop = PackedPath(
             (path.states[entry], *(graph.packed(edge.target) for edge in edges)),
             tuple((edge.action, *edge.arguments) for edge in edges),  # type: ignore[arg-type]

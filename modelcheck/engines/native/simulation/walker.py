@@ -18,6 +18,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from modelcheck.core.model.capacities import Inferred
+from modelcheck.engines.native.graph.claims import BoundObligation
 from modelcheck.engines.native.kernel.abi import C, KernelStatus, Struct, struct
 from modelcheck.engines.native.memory import Words, as_bytes, state_words
 from modelcheck.engines.native.simulation.walks import Walks
@@ -50,6 +51,19 @@ _CLAIM_KINDS = {
     "eventually": C.EVENTUALLY,
     "eventually always": C.EVENTUALLY_ALWAYS,
 }
+
+
+def _run_claim(claim: BoundObligation, event: int) -> Struct:
+    kind = _CLAIM_KINDS[claim.obligation.kind]
+    if kind == C.EVENTUALLY_ALWAYS and claim.premise is not None:
+        kind = C.LEADS_TO_ALWAYS
+    premise = claim.goal if claim.premise is None else claim.premise
+    made = struct("RunClaim", kind=kind, event=event, goal=claim.goal, premise=premise)
+    made.lasting_count, made.visit_count = len(claim.lasting), len(claim.visits)
+    made.allocate("lasting", made.lasting_count)[:] = list(claim.lasting)
+    made.allocate("visits", made.visit_count)[:] = claim.visits
+    made.allocate("visited", made.visit_count)
+    return made
 
 
 class Leg(NamedTuple):
@@ -148,19 +162,12 @@ class Walker:
         given = [round((weights or {}).get(action.name, 1) / LIGHTEST) for action in actions]
         c.allocate("given_weights", len(actions))[:] = given
         c.allocate("is_fault", len(actions))[:] = [action.fault for action in actions]
+        c.allocate("is_finite", len(actions))[:] = [action.is_finite for action in actions]
         c.allocate("weights", len(actions))
         self._taken = c.allocate("taken", len(actions))
         # The status has a byte per claim.
         self._claims = [
-            struct(
-                "RunClaim",
-                kind=_CLAIM_KINDS[claim.obligation.kind],
-                event=event,
-                goal=claim.goal,
-                premise=claim.goal if claim.premise is None else claim.premise,
-            )
-            for event, claims in walks.claims.items()
-            for claim in claims
+            _run_claim(claim, event) for event, claims in walks.claims.items() for claim in claims
         ]
         c.status_words = -(-len(self._claims) // _WORD_BYTES)
         c.allocate("status", c.status_words)

@@ -121,9 +121,7 @@ class Prover:
         """Return the names of the actions that can happen infinitely often: they have no budget."""
         actions = self.task.proof.model.actions
         return [
-            action.name
-            for action in actions
-            if action.at_most is None and not action.has_open_budget
+            action.name for action in actions if action.at_most is None and not action.is_finite
         ]
 
     def _first_unproved(

@@ -74,6 +74,12 @@ def prefixes(s: Situation) -> Diagnostic | None:
         return _as_operand(s, s.token, s.before)
     if s.found in PREFIXES and s.declaration == "liveness" and s.index == 0:
         return _around_temporal(s, s.token)
+    # These two may also begin a temporal formula, so the parser has failed after them.
+    if s.declaration == "liveness" and "eventually" in s.accepted and "~>" not in s.accepted:
+        opened = (token for token in s.line.tokens[: s.index] if token.text in ("exists", "if"))
+        has_arrow = any(token.text == "~>" for token in s.line.tokens[s.index :])
+        if has_arrow and (prefix := next(opened, None)) is not None:
+            return _around_temporal(s, prefix)
     return None
 
 
@@ -94,9 +100,9 @@ def _as_operand(s: Situation, prefix: RawToken, operator: str) -> Diagnostic:
 def _around_temporal(s: Situation, prefix: RawToken) -> Diagnostic:
     return s.report(
         "quantifier-before-temporal",
-        f"`{prefix.text}` cannot enclose a temporal formula",
+        f"`{prefix.text}` cannot enclose this temporal formula",
         at=prefix,
-        note="only `forall` can enclose `~>` and `eventually`",
+        note="only `forall` and an assumption can stand before `p ~> q`",
         help=f"put `({prefix.text} ...)` in parentheses on the left of `~>`",
     )
 

@@ -13,6 +13,7 @@ from modelcheck.core.model import terms as core
 from modelcheck.core.model.model import (
     Action,
 )
+from modelcheck.core.model.settings import FINITE, FaultBudget
 from modelcheck.core.model.types import Nothing, Type
 from modelcheck.core.model.visit import walk
 from modelcheck.language.parse import tree
@@ -44,8 +45,8 @@ from modelcheck.support.lazy_attrs import frozen
 GUARD = ExpressionSite("a guard")
 BOUND = ExpressionSite("a fault bound", state=False)
 
-Budgets: TypeAlias = Mapping[str, int | None]
-"""The fault budgets that a check sets, by fault name; None means unlimited."""
+Budgets: TypeAlias = Mapping[str, FaultBudget]
+"""The fault budgets that a check sets, by fault name."""
 
 
 @frozen(eq=False)
@@ -145,9 +146,10 @@ class ActionBuilder:
             never = core.Truth(False, span=declared.rule.span)
             body = (stmt.Guard(never, span=never.span), *body)
         self.returns[name] = written.returns
-        at_most = self._fault_budget(declared, module)
+        budget = self._fault_budget(declared, module)
         # `faults crash = any` replaces the declared budget, so the fault need not stop.
         has_declared_budget = declared.at_most is not None and name not in self.budgets
+        is_open = self.terms.general and has_declared_budget and budget is None
         fairness = fairness_of(declared, binders, self.terms.collector)
         member_position, group = self._acting_member(binders, body)
         return Action(
@@ -156,11 +158,11 @@ class ActionBuilder:
             binders=binders,
             body=body,
             fairness=fairness,
-            at_most=at_most,
+            at_most=budget if isinstance(budget, int) else None,
             counter=None,
             process=member_position,
             group=group,
-            has_open_budget=self.terms.general and has_declared_budget and at_most is None,
+            is_finite=budget == FINITE or is_open,
             doc=declared.doc,
             span=declared.name.span,
         )
@@ -185,9 +187,11 @@ class ActionBuilder:
                 return position, group
         return None, None
 
-    def _fault_budget(self, declared: tree.Action, module: SymbolTable) -> int | None:
+    def _fault_budget(self, declared: tree.Action, module: SymbolTable) -> FaultBudget:
         """Return how often a fault may happen; None if that is unlimited or has no value yet."""
         own: int | None = None
+        if isinstance(declared.at_most, tree.Finite):
+            return self.budgets.get(declared.name.name, FINITE)
         if declared.at_most is not None:
             elaborated = self.terms.number(declared.at_most, Scope(module, BOUND))
             own = intervals.constant(elaborated.type)

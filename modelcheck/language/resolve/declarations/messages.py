@@ -85,9 +85,10 @@ def _ways(
             formula = declared.body[number]
             inner = scope
             matched: Lets = ()
-            while isinstance(formula, tree.ForallTemporal):
-                binders, inner = bind(e, formula.binders, inner)
-                matched += tuple(let for binder in binders for let in binder.lets)
+            while isinstance(formula, tree.ForallTemporal | tree.IfTemporal):
+                if isinstance(formula, tree.ForallTemporal):
+                    binders, inner = bind(e, formula.binders, inner)
+                    matched += tuple(let for binder in binders for let in binder.lets)
                 formula = formula.body
             yield number, (wrap(matched, _TRUE), inner)
     else:

@@ -9,6 +9,7 @@ placeholders that have a type but no value.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from pathlib import PurePath
 from typing import TypeAlias, assert_never
 
@@ -219,46 +220,73 @@ class Properties:
     # --- liveness -------------------------------------------------------------------
 
     def _obligation(
-        self, line: tree.Temporal, scope: Scope, outer: tuple[core.Binder, ...]
+        self,
+        line: tree.Temporal,
+        scope: Scope,
+        outer: tuple[core.Binder, ...],
+        assumed: tuple[Obligation, ...] = (),
     ) -> Obligation:
-        """Elaborate one line of a liveness property; `outer` has the binders of its `forall`s.
+        """Elaborate one line of a liveness property.
 
         `forall n in Node: P ~> Q` has the binder `n`, the premise `P` and the goal `Q`. A `Modal`,
         such as `eventually Q`, has no premise.
+
+        outer, assumed  what the `forall`s and `if`s around the line have added
         """
+        made = partial(Obligation, binders=outer, assumed=assumed, span=line.span)
+        condition = None
         match line:
             case tree.ForallTemporal(binders, body):
-                with self.terms.watch() as reads:
-                    made, inner = bind(self.terms, binders, scope)
-                if reads.state is not None:
-                    self.terms.error(
-                        "temporal-domain",
-                        "the `forall` of a liveness property cannot range over the state",
-                        reads.state,
-                        notes=("its values are chosen once, for the whole run",),
-                        help=(
-                            "range over a type, and put the condition on the left of `~>`: "
-                            "`forall m in Msg: m in net ~> ...`",
-                        ),
-                    )
-                return self._obligation(body, inner, outer + made)
+                chosen, inner = self._chosen_once("forall", binders, scope)
+                return self._obligation(body, inner, outer + chosen, assumed)
+            case tree.IfTemporal(conditions, body):
+                more = tuple(self._obligation(condition, scope, ()) for condition in conditions)
+                return self._obligation(body, scope, outer, assumed + more)
+            case tree.ExistsTemporal(binders, tree.Modal(body=body)):
+                chosen, inner = self._chosen_once("exists", binders, scope)
+                stays = self.terms.condition(body, inner).term
+                obligation = made(
+                    "eventually always",
+                    premise=None,
+                    goal=core.Exists(chosen, stays, span=stays.span),
+                    unstable=Obligation("always eventually", chosen, None, core.Not(stays)),
+                )
             case tree.LeadsTo(premise, conclusion):
                 condition = self.terms.condition(premise, scope)
                 # Names bound in the premise belong to the state in which it is true, not to the
                 # later one in which the goal is.
-                goal = self.terms.condition(conclusion, scope)
-                obligation = Obligation(
-                    "leads to", outer, condition.term, goal.term, span=line.span
+                goal = self.terms.condition(conclusion, scope).term
+                obligation = made(
+                    "eventually always" if line.stays else "leads to",
+                    premise=condition.term,
+                    goal=goal,
                 )
-                self.lines[id(obligation)] = scope, condition
-                return obligation
             case tree.Modal(operator, body):
-                goal = self.terms.condition(body, scope)
-                obligation = Obligation(operator, outer, None, goal.term, span=line.span)
-                self.lines[id(obligation)] = scope, None
-                return obligation
+                goal = self.terms.condition(body, scope).term
+                obligation = made(operator, premise=None, goal=goal)
             case _:
                 assert_never(line)
+        self.lines[id(obligation)] = scope, condition
+        return obligation
+
+    def _chosen_once(
+        self, word: str, binders: tuple[tree.Binder, ...], scope: Scope
+    ) -> tuple[tuple[core.Binder, ...], Scope]:
+        """Bind the variables of a quantifier around a temporal formula."""
+        with self.terms.watch() as reads:
+            bound = bind(self.terms, binders, scope)
+        if reads.state is not None:
+            place = "on the left of `~>`: `forall m in Msg: m in net ~> ...`"
+            if word == "exists":
+                place = "in the goal: `exists n in Node: eventually always (n in alive and ...)`"
+            self.terms.error(
+                "temporal-domain",
+                f"the `{word}` of a liveness property cannot range over the state",
+                reads.state,
+                notes=("its values are chosen once, for the whole run",),
+                help=(f"range over a type, and put the condition {place}",),
+            )
+        return bound
 
     # --- templates ------------------------------------------------------------------
 

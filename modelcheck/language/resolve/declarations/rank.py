@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from attrs import evolve
 
 from modelcheck.core.model import terms as core
-from modelcheck.core.model.model import Liveness
+from modelcheck.core.model.model import Liveness, Obligation
 from modelcheck.core.model.rank import Ranking, is_rank
 from modelcheck.language.parse import tree
 from modelcheck.language.resolve.declarations.properties import PROPERTY
@@ -22,6 +22,7 @@ from modelcheck.language.resolve.expressions.context import bare
 from modelcheck.language.resolve.expressions.terms import Elaborator
 from modelcheck.language.resolve.symbols.scope import Scope, TypedCondition, wrap
 from modelcheck.language.resolve.symbols.types import describe
+from modelcheck.support.diagnostics import Label
 
 
 def rankings(protocol: Protocol, goal: tree.Goal) -> Iterator[Ranking]:
@@ -38,6 +39,15 @@ def rankings(protocol: Protocol, goal: tree.Goal) -> Iterator[Ranking]:
         if name not in found:
             continue
         for line, obligation in enumerate(found[name].obligations):
+            if (form := _unsupported_form(obligation)) is not None:
+                terms.collector.error(
+                    "unsupported-temporal",
+                    f"a rank cannot prove `{name}`, since it has {form}",
+                    obligation.span or goal.span,
+                    labels=(Label(goal.rank.span, "the rank"),),
+                    help=(f"leave `{name}` to `modelcheck check`, and remove it from the proof",),
+                )
+                continue
             scope, known = protocol.formulas.lines[id(obligation)]
             scope = evolve(scope, module=protocol.module, site=PROPERTY)
             lasting = None
@@ -48,6 +58,14 @@ def rankings(protocol: Protocol, goal: tree.Goal) -> Iterator[Ranking]:
             scope = terms.after(known, scope, goal.span)
             parts = tuple(wrap(known.lets, _part(terms, item, scope)) for item in items)
             yield Ranking(name, line, obligation, parts, lasting, span=goal.rank.span)
+
+
+def _unsupported_form(line: Obligation) -> str | None:
+    if line.assumed:
+        return "an assumption after `if`"
+    if line.unstable is not None:
+        return "`exists` before `eventually always`"
+    return "`~> always`" if line.premise and line.kind == "eventually always" else None
 
 
 def _items(rank: tree.Term) -> list[tree.Term]:

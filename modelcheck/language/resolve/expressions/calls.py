@@ -85,6 +85,13 @@ def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
                 return is_used(e, term, scope)
         case _:
             assert_never(entity)
+    if name == "enabled":
+        return e.error(
+            "unknown-function",
+            "an expression cannot ask whether an action is enabled",
+            term.span,
+            help=("put the action's guard in a `let`, and use that in both places",),
+        )
     for argument in term.arguments:
         e.term(argument, scope)
     if name == "some":
@@ -107,6 +114,7 @@ def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
             f"`{name}` is not supported inside an expression",
             term.function.span,
             notes=(TEMPORAL_FORMS,),
+            help=("put the operator at the start of a line of a `liveness` property",),
         )
     functions = scope.module.lower_names(LetEntity, OpaqueFunction)
     return e.error(
