@@ -57,7 +57,7 @@ def test_an_instance_that_is_never_enabled_is_not_blamed_if_another_would_do(
 
 def test_a_step_whose_work_others_do_is_not_called_starved(engine: str, tmp_path: Path) -> None:
     code, output = checked(text_of("gossip_never_catches_up"), engine, tmp_path)
-    assert code == 1 and "if `increment` happens only finitely often" in output
+    assert code == 1 and "ensures that `increment` stops" in output
     assert STARVED not in output and "strongly fair" not in output
 
 

@@ -45,7 +45,7 @@ def expecting(expectation, name="endless_writes"):
     ("name", "goal", "shift", "action"),
     [
         ("endless_retry", "Commits", "`i3.epoch` 3 higher each time", "register"),
-        ("endless_writes", "Settles", "`controller.queue[_]` 1 higher each time", "write_status"),
+        ("endless_writes", "Settles", "`controller.seen` 1 higher each time", "write_status"),
     ],
 )
 def test_the_bug_fails_and_its_repair_passes(name, goal, shift, action, engine):
@@ -54,15 +54,14 @@ def test_the_bug_fails_and_its_repair_passes(name, goal, shift, action, engine):
     assert ran.code == 1
     assert "PASS repaired" in out and f"FAIL bug expected to hold, but {goal} livelocks" in out
     assert "repeat forever, with" in out and shift in out
-    assert f"if `{action}` happens only finitely often, write `when` instead of `limit`" in out
+    assert f"ensures that `{action}` stops, declare that as an `assumption`" in out
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("engine", ENGINES)
 def test_a_limit_does_not_meet_an_expected_hang(engine):
     ran = run("check", path_of("expected_hang_at_a_limit"), "--engine", engine)
-    assert ran.code == 3 and ran.out.startswith("UNDECIDED")
-    assert "with MAX = 3 it holds" in ran.out
+    assert ran.code == 1 and "expected Elects to block, but it holds" in ran.out
 
 
 @pytest.mark.slow
@@ -82,7 +81,7 @@ def test_pytest_passes_only_the_repairs(project):
     [
         ("endless_retry", ["pass", "fail"]),
         ("endless_writes", ["pass", "fail"]),
-        ("expected_hang_at_a_limit", ["undecided"]),
+        ("expected_hang_at_a_limit", ["fail"]),
     ],
 )
 def test_the_api_gives_the_same_verdicts(name, statuses):
@@ -120,13 +119,13 @@ def test_a_run_that_ends_beyond_the_limit_blocks():
 
 def test_no_property_holds_if_the_search_for_its_loop_is_interrupted(monkeypatch):
     deadline = Deadline()
-    find_loop = hang_proofs.BeyondLimits.find_loop
+    prove = hang_proofs.BeyondLimits.prove
 
     def interrupted(*arguments):
         deadline.cancel()
-        return find_loop(*arguments)
+        return prove(*arguments)
 
-    monkeypatch.setattr(hang_proofs.BeyondLimits, "find_loop", interrupted)
+    monkeypatch.setattr(hang_proofs.BeyondLimits, "prove", interrupted)
     outcome = search(load(text_of("endless_retry"))["bug"], REFERENCE, deadline=deadline)
     assert outcome.as_expected is None and outcome["Commits"].verdict is Verdict.UNDECIDED
     assert outcome.stop_reasons == {StopReason.INTERRUPTED}
@@ -141,7 +140,7 @@ def test_a_cached_search_still_fails(tmp_path):
 
 
 @pytest.mark.parametrize("check", ["unbudgeted", "budgeted"])
-def test_a_pass_says_if_only_a_limit_ends_a_fault(check):
+def test_a_limit_does_not_end_a_fault_without_a_budget(check):
     ran = run("check", path_of("fault_ends_at_its_limit"), check, "--engine", "reference")
-    note = "liveness is not checked with `abort` beyond the limit, so endless retries are not"
-    assert ran.code == 0 and (note in flat(ran.out)) == (check == "unbudgeted")
+    is_endless = check == "unbudgeted"
+    assert (ran.code, "Commits livelocks" in ran.out) == (int(is_endless), is_endless)

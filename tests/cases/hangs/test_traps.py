@@ -110,7 +110,7 @@ def test_a_record_keeps_that_only_some_arguments_are_disabled():
 @pytest.mark.parametrize("engine", ENGINES)
 def test_a_goal_beyond_a_limit_is_undecided(engine):
     ran = run("check", str(path_of("reachable_fails_at_a_limit")), "--engine", engine)
-    assert ran.code == 3 and "with MAX = 3 it holds" in ran.out
+    assert ran.code == 3 and "Decides is not reached within the limit" in ran.out
 
 
 @pytest.mark.parametrize(

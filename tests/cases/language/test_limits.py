@@ -60,9 +60,9 @@ def test_the_states_at_each_limit_are_counted() -> None:
     )
     assert calm.stats.at_limits == (3**5 - 2**5, 3**5 - 2**5, 0)
     assert crashing.stats.at_limits == (2, 1, 2)
-    assert tuple(each.headline for each in calm.warnings) == (
-        "checked only within the limit `next <= MAX`; 211 states reached it",
-    )
+    headline = "checked only within the limit `next <= MAX`; 211 states reached it"
+    assert calm.warnings[0].headline == headline
+    assert ["holds without the limit" in note.headline for note in calm.warnings[1:]] == [True]
     assert calm["Far"].at_limit is not None and calm["Far"].at_limit.limits == ("next <= MAX",)
 
 

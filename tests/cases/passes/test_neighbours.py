@@ -247,6 +247,7 @@ check two
 """
 
 
+@pytest.mark.usefixtures("no_proof_without_limits")
 def test_a_hang_that_only_a_limit_causes_does_not_count():
     result = checked(load(TICKETS))
     assert result and found(result) == {"Client": "undecided"}

@@ -187,6 +187,9 @@ def compare(seed: int, engine: str) -> str:
     elif result.is_refuted:  # that needs an argument about the limits, and is compared below
         assert result.is_beyond_limits or bystanders(limited.model, "P"), text
     assert (outcome.as_expected is False) == result.is_refuted, text
+    if result.without_limits is not None and result.without_limits.is_proved:
+        assert not plain_search(free, engine="reference")["P"].is_refuted, text
+        return "proved"
     if result.verdict not in VIOLATED:
         return "holds"
     notes = " ".join(explained(outcome.check.model, result).notes)
@@ -202,11 +205,17 @@ def tally(seeds: Iterable[int], engine: str) -> Counter[str]:
     return Counter(compare(seed, engine) for seed in seeds)
 
 
+def test_a_proof_without_the_limits_agrees_with_the_search_without_them() -> None:
+    assert {"proved", "fails"} <= tally(range(25), "reference").keys()
+
+
+@pytest.mark.usefixtures("no_proof_without_limits")
 def test_the_reference_engine_agrees_with_the_oracle() -> None:
     assert {"holds", "fails", "undecided"} <= tally(range(25), "reference").keys()
 
 
 @pytest.mark.nightly
+@pytest.mark.usefixtures("no_proof_without_limits")
 def test_the_native_engine_agrees_with_the_oracle() -> None:
     assert {"holds", "fails", "undecided"} <= tally(range(25, 65), "native").keys()
 

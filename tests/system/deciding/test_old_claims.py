@@ -365,6 +365,7 @@ def test_a_claim_about_an_unchanged_type_is_tried(here: Path) -> None:
     assert WARNING in checked()
 
 
+@pytest.mark.usefixtures("no_proof_without_limits")
 def test_an_old_goal_that_is_missed_only_at_a_limit_is_undecided(here: Path) -> None:
     liveness = "liveness Done\n  eventually job.done\n"
     old = (

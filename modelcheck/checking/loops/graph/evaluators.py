@@ -1,4 +1,4 @@
-"""Extends the interpreter to `Far` numbers, `Runs` and `Partial` collections.
+"""Extends the interpreter to `Far` numbers, `RunLengths` and `Partial` collections.
 
 Most expressions need nothing here, because these values work in Python's operators. They reject
 hashing, counting and listing, so an expression that is missing here can only end a proof.
@@ -22,7 +22,7 @@ from modelcheck.checking.loops.graph.numbers import (
     gaps_in,
     key,
 )
-from modelcheck.checking.loops.graph.runs import Runs
+from modelcheck.checking.loops.graph.runs import RunLengths
 from modelcheck.checking.loops.graph.summaries import Partial
 from modelcheck.checking.loops.opening import (
     Numbers,
@@ -135,7 +135,7 @@ class FarEvaluators(UnhashedEvaluators):
             if type(partial := found) is Partial:
                 found, other = partial.listed, lambda: partial.forgotten(id(binder))
             if merges:
-                found = distinct(found.elements() if type(found) is Runs else found)
+                found = distinct(found.elements() if type(found) is RunLengths else found)
             return Domain(tuple(found), other)
 
         return values
@@ -250,13 +250,13 @@ def _is_plain(binder: t.Binder) -> bool:
 
 
 def _length(sequence: Any) -> Any:
-    return sequence.length if type(sequence) is Runs else len(sequence)
+    return sequence.length if type(sequence) is RunLengths else len(sequence)
 
 
 def _cut(sequence: Any, first: Any, last: Any) -> Any:
     if type(sequence) is tuple and type(first) is int and type(last) is int:
         return sequence[max(1, first) - 1 : max(0, last)]
-    return Runs.of(sequence).cut(first, last)
+    return RunLengths.of(sequence).cut(first, last)
 
 
 def _refusing(refusal: Refusal) -> Evaluator:

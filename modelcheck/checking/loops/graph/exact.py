@@ -16,8 +16,8 @@ from modelcheck.checking.loops.graph.numbers import (
     ANY_CASE,
     MOST_LISTED,
     TOO_MANY_NUMBERS,
-    Case,
     Cases,
+    GapCase,
     Refusal,
     key,
 )
@@ -197,7 +197,7 @@ class ExactGraph(ShapeGraph):
         source: Opened,
         frame: Frame,
         bound: int,
-        within: Case,
+        within: GapCase,
         arrows: list[Arrow],
     ) -> frozenset[Instance]:
         """Add the steps whose first parameters are as in the frame, `bound` of them.
@@ -216,7 +216,7 @@ class ExactGraph(ShapeGraph):
                 else self._step(compiled, source, frame)
             )
 
-        def with_next(value: Any, case: Case) -> frozenset[Instance]:
+        def with_next(value: Any, case: GapCase) -> frozenset[Instance]:
             poll()
             frame.names[header[bound][0]] = value
             return self._choose(compiled, source, frame, bound + 1, case, arrows)
@@ -256,7 +256,7 @@ class ExactGraph(ShapeGraph):
         self.work += _WORK_OF_A_STEP + (self._per_number * len(shift.renamed) if shift else 0)
         return _Step(arguments, step.process, own, is_visible, shape, shift)
 
-    def _arrow(self, compiled: _Compiled, step: _Step, case: Case) -> Arrow:
+    def _arrow(self, compiled: _Compiled, step: _Step, case: GapCase) -> Arrow:
         target = self._node(step.shape)
         edge = Edge(compiled.number, step.arguments, compiled.action.fault, step.process, target)
         return Arrow(target, edge, step.own, step.shift, case)

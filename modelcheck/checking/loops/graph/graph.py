@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from modelcheck.checking.loops.design import Design
 from modelcheck.checking.loops.goals import Goals, LoopGoal
-from modelcheck.checking.loops.graph.numbers import ANY_CASE, Case
+from modelcheck.checking.loops.graph.numbers import ANY_CASE, GapCase
 from modelcheck.checking.loops.graph.shapes import Shape, Shift
 from modelcheck.core.model.model import fair_number
 from modelcheck.core.model.values import State
@@ -35,7 +35,7 @@ class Arrow(NamedTuple):
     edge: Edge
     own: Instance | None
     shift: Shift | None = None
-    case: Case = ANY_CASE
+    case: GapCase = ANY_CASE
 
 
 class Marks(NamedTuple):

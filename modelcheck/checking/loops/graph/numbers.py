@@ -56,7 +56,7 @@ class Gap(NamedTuple):
     stride: int
 
 
-class Case(NamedTuple):
+class GapCase(NamedTuple):
     """Some of the states of a shape.
 
     least  parts with the least slack that they have; exactly that if they are in `fixed`
@@ -73,7 +73,7 @@ class Case(NamedTuple):
         """Return the least sum of the slacks of some parts."""
         return sum(slack for part, slack in self.least if part & parts) if self.least else 0
 
-    def with_least(self, part: int, slack: int) -> Case:
+    def with_least(self, part: int, slack: int) -> GapCase:
         """Return the case in which a part has at least this slack, whatever overlapped it had."""
         others = (pair for pair in self.least if not pair[0] & part)
         return self._replace(least=(*others, (part, slack)))
@@ -87,18 +87,18 @@ class Case(NamedTuple):
         start = 1 << lower.bit_length() - 1 if lower else whole & -whole
         return whole & -start & ((higher & -higher) - 1)
 
-    def knowing(self, question: Hashable, answer: Any) -> Case:
+    def knowing(self, question: Hashable, answer: Any) -> GapCase:
         """Return the case with one more fact."""
         return self._replace(facts={**self.facts, question: answer})
 
 
-ANY_CASE = Case()
+ANY_CASE = GapCase()
 
 
 class _Fork(Exception):
     """The result differs among the states of the current case, which these cases cover."""
 
-    def __init__(self, cases: Sequence[Case]) -> None:
+    def __init__(self, cases: Sequence[GapCase]) -> None:
         self.cases = cases
 
 
@@ -126,7 +126,9 @@ class Cases:
         self.splits = 0
         self.tried = 0
 
-    def each(self, compute: Callable[[], T], within: Case = ANY_CASE) -> Iterator[tuple[Case, T]]:
+    def each(
+        self, compute: Callable[[], T], within: GapCase = ANY_CASE
+    ) -> Iterator[tuple[GapCase, T]]:
         """Yield cases that together cover `within`, each with the result in all its states."""
         waiting = [within]
         for _ in range(_MOST_CASES):
@@ -343,7 +345,7 @@ def key(value: Any) -> Any:
     return value if isinstance(value, int) else Composite(key(value.parts))
 
 
-def may_be_equal(one: Any, other: Any, case: Case) -> bool:
+def may_be_equal(one: Any, other: Any, case: GapCase) -> bool:
     """Return false only if the values with these forms differ in all states of a case."""
     if type(one) is tuple and type(other) is tuple:
         pairs = zip(one, other, strict=False)

@@ -8,7 +8,7 @@ from typing import Any
 from modelcheck.checking.loops.graph.numbers import Far
 
 
-class Runs:
+class RunLengths:
     """A sequence that forgets nothing. It has no `len`, so a use that is missing here raises.
 
     parts  each element with the position of its last copy. No run is empty, and neighbours differ
@@ -21,34 +21,36 @@ class Runs:
         self.length = self.parts[-1][1] if self.parts else 0
 
     @staticmethod
-    def of(sequence: Any) -> Runs:
-        """Return a tuple or `Runs` as `Runs`."""
-        return sequence if type(sequence) is Runs else Runs(()) + sequence
+    def of(sequence: Any) -> RunLengths:
+        """Return a tuple or `RunLengths` as `RunLengths`."""
+        return sequence if type(sequence) is RunLengths else RunLengths(()) + sequence
 
     def elements(self) -> list[Any]:
         """List the element of each run."""
         return [element for element, _ in self.parts]
 
-    def cut(self, low: Any, high: Any) -> Runs:
+    def cut(self, low: Any, high: Any) -> RunLengths:
         """Return the slice `low..high`, counted from 1 and clamped."""
         skipped, begin, parts = max(1, low) - 1, 0, []
         for element, end in self.parts:
             if max(begin, skipped) < min(end, high):
                 parts.append((element, min(end, high) - skipped))
             begin = end
-        return Runs(parts)
+        return RunLengths(parts)
 
-    def __add__(self, other: Any) -> Runs:
+    def __add__(self, other: Any) -> RunLengths:
         parts = list(self.parts)
-        added = other.parts if type(other) is Runs else [(x, n) for n, x in enumerate(other, 1)]
+        added = (
+            other.parts if type(other) is RunLengths else [(x, n) for n, x in enumerate(other, 1)]
+        )
         for element, end in added:
             if parts and parts[-1][0] == element:
                 parts.pop()
             parts.append((element, self.length + end))
-        return Runs(parts)
+        return RunLengths(parts)
 
-    def __radd__(self, other: Any) -> Runs:
-        return Runs.of(other) + self
+    def __radd__(self, other: Any) -> RunLengths:
+        return RunLengths.of(other) + self
 
     def __getitem__(self, at: Any) -> Any:
         """Support `first`, `last` and `rest`."""
@@ -72,7 +74,7 @@ class Runs:
         return bool(self.parts)
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, Runs | tuple) and self.parts == Runs.of(other).parts
+        return isinstance(other, RunLengths | tuple) and self.parts == RunLengths.of(other).parts
 
     def __hash__(self) -> int:
         return hash(self.parts)

@@ -23,7 +23,7 @@ from modelcheck.checking.loops.graph.numbers import (
     block,
     key,
 )
-from modelcheck.checking.loops.graph.runs import Runs
+from modelcheck.checking.loops.graph.runs import RunLengths
 from modelcheck.checking.loops.graph.summaries import Live, Partial, Rest, Summarised, Summary
 from modelcheck.checking.loops.graph.visits import Holder, Noting, Renaming, Visit, Visitor, Visits
 from modelcheck.core.model.types import Bag
@@ -33,7 +33,7 @@ _Forms: TypeAlias = dict[tuple[Kind, Hashable], Any]
 """Numbers, by their classes and hashable forms."""
 
 _MOST_WHOLE = 6
-"""A collection with more numbers of one class is summarised, and a longer sequence is `Runs`."""
+"""A collection with more numbers of one class is summarised, and a longer sequence has runs."""
 
 _MOST_OLD = 2
 """At first, so is one with more numbers that nothing else holds; with any, if it only grows."""
@@ -299,9 +299,10 @@ class _Live(Noting):
     def collection(self, holder: Holder, value: Any) -> Any:
         if holder.name in self._summaries:
             return value
-        if holder.length is not None:  # a slice may have made `Runs` of a short sequence
+        if holder.length is not None:  # a slice may have made `RunLengths` of a short sequence
             return [
-                holder.item(x, self) for x in (value.elements() if type(value) is Runs else value)
+                holder.item(x, self)
+                for x in (value.elements() if type(value) is RunLengths else value)
             ]
         return super().collection(holder, value)
 
@@ -316,7 +317,7 @@ class _Folding(Visitor):
 
     def collection(self, holder: Holder, value: Any) -> Any:
         if holder.length is not None:
-            value = Runs.of(value) if holder.length[0] in self._logs else tuple(value)
+            value = RunLengths.of(value) if holder.length[0] in self._logs else tuple(value)
         if holder.name not in self._summaries:
             return super().collection(holder, value)
         if type(value) is Partial:
@@ -332,7 +333,7 @@ class _Measuring(Visitor):
         self._live = live
 
     def collection(self, holder: Holder, value: Any) -> Any:
-        if type(value) is Runs:
+        if type(value) is RunLengths:
             is_large = len(value.parts) > _MOST_LEFT
         elif holder.length is not None:
             is_large = len(value) > _MOST_WHOLE

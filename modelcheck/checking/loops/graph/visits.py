@@ -8,7 +8,7 @@ from typing import Any, NamedTuple, TypeAlias
 from modelcheck.checking.loops.flow import Slot, key_slot
 from modelcheck.checking.loops.graph.classes import SHARED, Classes
 from modelcheck.checking.loops.graph.numbers import Kind
-from modelcheck.checking.loops.graph.runs import Runs
+from modelcheck.checking.loops.graph.runs import RunLengths
 from modelcheck.core.model.types import Bag, Map, Option, Range, Seq, Set, Type, Union
 from modelcheck.core.model.values import cardinality
 from modelcheck.core.model.variables import Variable
@@ -48,9 +48,9 @@ class Visitor:
         item = holder.item
         if type(value) is tuple:
             return tuple([item(element, self) for element in value])
-        if type(value) is Runs and holder.length is not None:
+        if type(value) is RunLengths and holder.length is not None:
             kind = holder.length[1]
-            return Runs([(item(x, self), self.number(kind, end)) for x, end in value.parts])
+            return RunLengths([(item(x, self), self.number(kind, end)) for x, end in value.parts])
         return value.visited(holder, self)
 
 

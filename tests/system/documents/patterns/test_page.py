@@ -88,12 +88,12 @@ def test_a_mistake_has_the_effect_that_the_text_warns_of(
 @pytest.mark.parametrize(
     ("right", "wrong"), [("MAX = 4 ", "MAX = 2 "), ("timeout at most 1", "timeout at most 3")]
 )
-def test_too_few_terms_are_undecided(right: str, wrong: str, tmp_path: Path) -> None:
+def test_too_few_terms_still_pass(right: str, wrong: str, tmp_path: Path) -> None:
     text = PATTERNS["election"].text
     assert text.count(right) == 1
     (path := tmp_path / "example.model").write_text(text.replace(right, wrong), "utf-8")
     outcome = plain_search(modelcheck.load(path)["correct"])
-    assert outcome.as_expected is None and outcome["Elects"].at_limit is not None
+    assert outcome.as_expected and outcome["Elects"].without_limits.is_proved
 
 
 @pytest.mark.parametrize(

@@ -151,7 +151,7 @@ SMUGGLED: dict[str, tuple[list[Edit], str]] = {
 def test_a_bound_that_is_brought_back_proves_nothing(case: str) -> None:
     edits, why = SMUGGLED[case]
     text = reason(proved(EVICTIONS, *edits))
-    assert why in text and "write `when` instead of `limit`" in text
+    assert why in text and "write `when` and declare an `assumption`" in text
 
 
 @pytest.mark.slow
@@ -226,6 +226,7 @@ def test_a_used_up_limit_hides_no_real_hang() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("no_proof_without_limits")
 def test_a_check_outside_the_proof_that_uses_up_its_limit_is_no_gap() -> None:
     check = added("check many\n  faults crash = 5\n  expect holds")
     result = proved(FAILOVER, check)

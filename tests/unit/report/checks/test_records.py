@@ -102,6 +102,7 @@ def test_a_document_has_the_whole_trace() -> None:
         "untested_lemmas",
         "fairness",
         "fault_budgets",
+        "finite_faults",
         "neighbours",
         "larger_instances",
         "estimate",

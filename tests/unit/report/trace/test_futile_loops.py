@@ -253,6 +253,7 @@ def test_a_limit_on_other_work_does_not_excuse_a_futile_loop() -> None:
     assert searched(text).verdict == "violated" and "limit" not in told(text)
 
 
+@pytest.mark.usefixtures("no_proof_without_limits")
 def test_a_limit_on_the_number_of_members_is_named() -> None:
     text = """
 sort Node
@@ -272,6 +273,7 @@ check three
     assert ")` is stopped only by the limit `size(registry.members) < 2`" in told(text)
 
 
+@pytest.mark.usefixtures("no_proof_without_limits")
 def test_a_limit_that_faults_have_used_up_decides_nothing() -> None:
     text = """
 state
@@ -293,6 +295,7 @@ liveness P
 
 
 @pytest.mark.parametrize("engine", ENGINES)
+@pytest.mark.usefixtures("no_proof_without_limits")
 def test_a_pass_names_only_the_properties_that_were_pending_at_a_limit(engine: str) -> None:
     others = """
 liveness Begins
@@ -303,13 +306,16 @@ liveness NotTriggeredThere
     # Beyond the limit every attempt succeeds, so there is no loop to find.
     duel = DUEL.replace("store.epoch == mine", "store.epoch == mine or mine > 6")
     outcome = searched(duel + others, engine)
+    why = "the proof has used up its budget of work"
     assert outcome and file_notes([outcome]) == (
         "checked only within the limit `store.epoch < 6`",
-        "`P` was still pending at a limit, so endless retries are not excluded",
+        f"`P` is not proved beyond the limit, since {why}; endless retries are not excluded",
+        f"`Begins` and `NotTriggeredThere` are not proved beyond the limit, since {why}",
     )
 
 
 @pytest.mark.parametrize("engine", ENGINES)
+@pytest.mark.usefixtures("no_proof_without_limits")
 def test_a_limit_of_a_fault_ends_no_retries(engine: str) -> None:
     text = RETRY.replace("server.epoch := 2", "limit server.epoch > 1\n  server.epoch := 2")
     outcome = searched(text, engine)

@@ -70,6 +70,7 @@ def squeezed(text: str) -> str:
         ],
     ),
 )
+@pytest.mark.usefixtures("no_proof_without_limits")
 def test_the_notes_on_the_violation_are_in_the_picture_and_the_page(
     here: Path, model: str, name: str, subject: str
 ) -> None:
