@@ -254,9 +254,13 @@ def library_note(
 def _beyond_limits(outcomes: Sequence[Outcome]) -> Iterator[str]:
     """Yield the notes on liveness without limits. They name their checks if these differ."""
     by_check = {outcome.check.name: list(notes_beyond_limits(outcome)) for outcome in outcomes}
+    # Unlike a limit that is not reached, a budget makes the note untrue of a check without one.
+    has_finite = any(outcome.finite_faults for outcome in outcomes)
     for note in dict.fromkeys(chain.from_iterable(by_check.values())):
         names = [name for name, notes in by_check.items() if note in notes]
-        is_general = len(names) == sum(map(bool, by_check.values()))
+        is_general = len(names) == (
+            len(by_check) if has_finite else sum(map(bool, by_check.values()))
+        )
         yield visible(note if is_general else f"in {', '.join(names)}, {note}")
 
 

@@ -17,7 +17,7 @@ from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.support.source import Span
 
 
-class Condition(NamedTuple):
+class LoopCondition(NamedTuple):
     """A line of `Obligation.on_loop`, with values for its own variables."""
 
     line: Obligation
@@ -39,7 +39,7 @@ class LoopGoal(NamedTuple):
 
     line: Obligation
     names: dict[str, Value]
-    on_loop: tuple[Condition, ...] = ()
+    on_loop: tuple[LoopCondition, ...] = ()
 
     @property
     def must_miss(self) -> bool:
@@ -155,7 +155,7 @@ def _of_line(design: Design, line: Obligation) -> Goals:
     known = [condition for condition in line.on_loop if mention_in(condition.binders) is None]
     goals = [
         LoopGoal(
-            line, names, tuple(Condition(c, n) for c in known for n in chosen(c.binders, names))
+            line, names, tuple(LoopCondition(c, n) for c in known for n in chosen(c.binders, names))
         )
         for names in chosen(others, {})
         if all(assumed in known for assumed in line.assumed)

@@ -21,7 +21,7 @@ _FAR = 9
 """A second instance has twice the bound and this much more, which `MAX div 2` notices too."""
 
 
-class Raised(NamedTuple):
+class HigherBounds(NamedTuple):
     """What higher bounds change outside of the `limit` lines.
 
     changed            the places of the constants that differ
@@ -34,19 +34,21 @@ class Raised(NamedTuple):
     has_literal_limit: bool = True
 
 
-def raised(check: Check) -> Raised:
+def raised(check: Check) -> HigherBounds:
     """Raise each parameter of the limits, and compare the constants."""
     if not isinstance(check, LoadedCheck):
-        return Raised()
+        return HigherBounds()
     if not (parameters := check.limit_parameters(check.model.limits)):
-        return Raised()
+        return HigherBounds()
     try:
         return _compared(check, parameters)
     except SpecError:  # an axiom may forbid the higher value
-        return Raised(frozenset(at for at in _constants(check.model) if not at.text.isdigit()))
+        return HigherBounds(
+            frozenset(at for at in _constants(check.model) if not at.text.isdigit())
+        )
 
 
-def _compared(check: LoadedCheck, parameters: dict[str, int]) -> Raised:
+def _compared(check: LoadedCheck, parameters: dict[str, int]) -> HigherBounds:
     def instance(values: dict[str, int]) -> Model:
         settings = (check.settings or Settings()) | Settings({**values})
         return check.file.instance(check.name, settings).model
@@ -73,7 +75,7 @@ def _compared(check: LoadedCheck, parameters: dict[str, int]) -> Raised:
                 if not (least >= 0 < most and all(rises)):
                     closed.add(span)
     is_relaxed = relaxed.issuperset(check.model.limits)
-    return Raised(frozenset(changed), frozenset(changed - closed), not is_relaxed)
+    return HigherBounds(frozenset(changed), frozenset(changed - closed), not is_relaxed)
 
 
 def _constants(model: Model) -> dict[Span, set[object]]:

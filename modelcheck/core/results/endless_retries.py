@@ -21,33 +21,30 @@ def faults_at_limit(outcome: Outcome) -> list[str]:
 
 
 def notes_beyond_limits(outcome: Outcome) -> Iterator[str]:
-    """Yield what is known beyond the limits about the liveness properties that hold within them."""
+    """Yield what is known beyond the limits and budgets about the liveness properties that hold."""
     limits = "the limit" if len(outcome.reached_limits) == 1 else "the limits"
+    finite = outcome.finite_faults
     proved: list[str] = []
-    recovers: list[str] = []
     unproved: dict[tuple[str, bool], list[str]] = {}
     for result in outcome.results:
         if result.verdict is not Verdict.HOLDS or not matters(outcome.check, result.name):
             continue
         known = result.without_limits
-        if result.kind == "liveness" and (
-            not outcome.reached_limits or (known and known.is_proved)
-        ):
-            recovers.append(result.name)
-        if known is not None and known.is_proved:
+        needs_no_proof = result.kind == "liveness" and not outcome.reached_limits
+        if needs_no_proof or (known is not None and known.is_proved):
             proved.append(result.name)
         elif known is not None or result.is_pending_at_limit:
             why = "" if known is None else f", since {known.why}"
             may_retry = result.is_pending_at_limit or bool(faults_at_limit(outcome))
             unproved.setdefault((why, may_retry), []).append(result.name)
-    if recovers and (faults := outcome.finite_faults):
-        verb = "holds" if len(recovers) == 1 else "hold"
-        yield f"{listing(recovers)} {verb} after any finite number of {listing(faults)} faults"
-    if proved:
-        verb = "holds" if len(proved) == 1 else "hold"
-        yield f"{listing(proved)} also {verb} without {limits}, for the same members and faults"
+    verb = "holds" if len(proved) == 1 else "hold"
+    faults = f"after any finite number of {listing(finite)} faults" if finite else "faults"
+    if proved and outcome.reached_limits:
+        yield f"{listing(proved)} also {verb} without {limits}, for the same members and {faults}"
+    elif proved and finite:
+        yield f"{listing(proved)} {verb} {faults}"
     for (why, may_retry), names in unproved.items():
-        retries = "; endless retries are not excluded" if may_retry else ""
-        retries += ", and the faults may have been cut short" if outcome.finite_faults else ""
+        doubts = "; endless retries are not excluded" if may_retry else ""
+        doubts += "; the faults may have been cut short" if finite else ""
         verb = "is" if len(names) == 1 else "are"
-        yield f"{listing(names)} {verb} not proved beyond {limits}{why}{retries}"
+        yield f"{listing(names)} {verb} not proved beyond {limits}{why}{doubts}"

@@ -349,7 +349,7 @@ class _Tables:
         value: tree.Term | None = None
         if isinstance(node, tree.Setting) and node.keyword is None:
             value = node.value
-        elif isinstance(node, tree.Budget):
+        elif isinstance(node, tree.Budget) and not isinstance(node.bound, tree.Finite):
             value = node.bound
         if value is not None and not isinstance(value, tree.IntLiteral | tree.BoolLiteral):
             open_elaborator(Collector(), self.uses).term(value, Scope(self.module, SETTING))

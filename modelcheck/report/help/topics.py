@@ -71,6 +71,11 @@ TOPICS: Final = (
     ),
     Topic("election", "How do I model an election that is live?", "split vote, rebalance"),
     Topic(
+        "stable-leader",
+        "How do I say that a leader stays once the faults end?",
+        "partial synchrony, failure detector, flapping",
+    ),
+    Topic(
         "rounds",
         "May I let round numbers wrap around?",
         "round numbers, epoch, ballot, fold, wrap, modulo",

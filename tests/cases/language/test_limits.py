@@ -63,7 +63,7 @@ def test_the_states_at_each_limit_are_counted() -> None:
     headline = "checked only within the limit `next <= MAX`; 211 states reached it"
     assert calm.warnings[0].headline == headline
     assert ["holds without the limit" in note.headline for note in calm.warnings[1:]] == [True]
-    assert calm["Far"].at_limit is not None and calm["Far"].at_limit.limits == ("next <= MAX",)
+    assert calm["Far"].without_limits.is_proved
 
 
 def test_a_failure_away_from_the_edge_is_not_blamed_on_it() -> None:

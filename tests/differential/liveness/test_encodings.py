@@ -17,9 +17,12 @@ from typing import NamedTuple
 
 import pytest
 
+from modelcheck.checking.simulation import run_simulation
 from modelcheck.core.results.outcome import VIOLATED, Verdict
 from modelcheck.core.results.reasons import UndecidedReason
+from modelcheck.engines.native.simulation.simulate import SimulationOptions
 from tests.loading import load
+from tests.markers import nightly_after
 from tests.searching import plain_search
 
 STATE = """protocol P
@@ -164,6 +167,31 @@ def compare(seed, encoded_by="reference"):
         assert not (is_proved and ours.verdict is not Verdict.HOLDS), (name, limited, claims)
         kinds += ["vacuous" if is_vacuous else ours.verdict.value, *["proved"] * bool(is_proved)]
     return kinds
+
+
+def random_check(seed, lines):
+    """Return a check of a random design without limits, with so many liveness properties."""
+    random = Random(seed)
+    design = re.sub(r"  limit .*\n", "", random_design(random))
+    claims = "".join(f"liveness P{n}\n  {random_line(random).text}\n" for n in range(lines))
+    return check_of(STATE + design + claims, 2)
+
+
+def found_by_runs(seed):
+    """Return how many violations random runs find. The reference engine confirms each."""
+    check = random_check(seed, lines=6)
+    sampled = run_simulation(check, SimulationOptions(300, seed, 40, keep_going=True)).outcome
+    searched = plain_search(check, engine="reference", keep_going=True)
+    found, violated = (
+        {r.name for r in o.results if r.verdict in VIOLATED} for o in (sampled, searched)
+    )
+    assert found == violated, seed
+    return len(found)
+
+
+@pytest.mark.parametrize("seeds", nightly_after(1, [range(2), range(2, 30)]))
+def test_random_runs_find_the_same_violations(seeds):
+    assert sum(map(found_by_runs, seeds))
 
 
 def tally(seeds):

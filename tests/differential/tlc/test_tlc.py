@@ -10,6 +10,7 @@ import pytest
 from modelcheck.engines.tla import build, export, syntax
 from tests import corpus, declared
 from tests.command import run
+from tests.differential.liveness.test_encodings import random_check
 from tests.loading import load_once
 
 from .__main__ import main
@@ -40,6 +41,13 @@ def test_the_export_avoids_a_pitfall(path: Path, tmp_path: Path) -> None:
         check = load_once(path)[name]
         compared = compare(check, tmp_path, states=10_000, seconds=SECONDS, keep_going=True)
         assert compared.end is ComparisonEnd.AGREED
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_tlc_agrees_on_finite_faults_assumptions_and_exists(seed: int, tmp_path: Path) -> None:
+    check = random_check(seed, lines=4)
+    compared = compare(check, tmp_path, states=10_000, seconds=SECONDS, keep_going=True)
+    assert compared.end is ComparisonEnd.AGREED
 
 
 @pytest.mark.parametrize("name", ["fenced", "read_before_fence"])

@@ -41,12 +41,12 @@ def proposed(output: str) -> list[str]:
 )
 def test_a_starter_checks_at_once_and_what_it_proposes_works(starter: str) -> None:
     code, output = typed(f"new {starter} 'my designs/first try'")
-    bugs = 2 if starter == "election" else 1  # a hang and a split brain
-    assert code == 0 and f"\n1 passed, {bugs} failed as expected in " in output
+    passes, bugs = (2, 3) if starter == "election" else (1, 1)
+    assert code == 0 and f"\n{passes} passed, {bugs} failed as expected in " in output
     assert "warning" not in output
     report = output[output.index("PASS ") : output.index(" as expected in ")]
     lines = [line for line in report.splitlines() if "note: too large to try" not in line]
-    assert len(lines) <= (12 if starter == "pipeline" else 5)
+    assert len(lines) <= (12 if starter in ("pipeline", "election") else 5)
     most_steps = 12 if starter == "pipeline" else 8  # each of its stages runs to its end
     trace, without, browse = proposed(output)
     code, output = typed(trace)

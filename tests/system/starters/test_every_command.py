@@ -62,8 +62,10 @@ def starter(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFac
     folder = tmp_path_factory.mktemp(request.param)
     ran = run("new", request.param, cwd=folder)
     (path,) = folder.glob("*.model")
-    bugs = 2 if request.param == "election" else 1  # a hang and a split brain
-    assert ran.code == 0 and f"1 passed, {bugs} failed as expected" in ran.out, "`new` runs `check`"
+    passes, bugs = (2, 3) if request.param == "election" else (1, 1)
+    assert ran.code == 0 and f"{passes} passed, {bugs} failed as expected" in ran.out, (
+        "`new` runs `check`"
+    )
     return Starter(request.param, path, modelcheck.load(path))
 
 

@@ -12,6 +12,7 @@ again here, without symmetry reduction.
 from __future__ import annotations
 
 import ctypes
+import time
 from collections.abc import Sequence
 from typing import NamedTuple
 
@@ -42,6 +43,9 @@ _KEPT_BYTES = 1 << 26
 """A graph up to this size is kept for the next loop, and grows without a check of free memory."""
 
 _STATES_PER_CALL = 256
+_SECONDS_PER_CALL = 0.01
+"""A call expands more states than that while it takes less than this."""
+
 _WORD_BYTES = 8
 
 
@@ -240,11 +244,15 @@ class UnreducedGraph:
         """
         function = stoppable(self._kernel(name, 1 + len(arguments)), polls=self._polls)
         tier_up = TierUp(self._memory, [self._stepper.tiers])
+        fuel = _STATES_PER_CALL
         while True:
             self._monitor.check()
             self.c.list_steps = self._stepper.tiers.native.address("list_steps_of")
-            self.c.fuel = _STATES_PER_CALL
+            self.c.fuel = fuel
+            began = time.monotonic()
             status = function(self.c.address, *arguments)
+            if not self.c.fuel and time.monotonic() - began < _SECONDS_PER_CALL:
+                fuel *= 2
             self._stepper.raise_if_broken()
             tier_up.tick()
             if status == KernelStatus.DONE:

@@ -101,7 +101,8 @@ class RunGraph:
 
     def meets(self, visit: int, state: int) -> bool:
         """Return true if a state is one that an entry of `BoundObligation.visits` asks for."""
-        return self.truths(self.packed(state))[visit // 2] == (C.IS_FALSE, C.IS_TRUE)[visit % 2]
+        wanted: int = C.IS_TRUE if visit % 2 else C.IS_FALSE
+        return self.truths(self.packed(state))[visit // 2] == wanted
 
     def enabled_in(self, state: int) -> frozenset[int]:
         """Return the numbers of the fairness instances that are enabled in a state."""
