@@ -40,7 +40,8 @@ OBSERVER = """  o
     left: bool = false
     armed: bool = false
 """
-GUARDS = ["true", "n.on", "not n.on", "s.turn == n", "s.turn != n", "s.turn == none", "s.level > 0"]
+AT_FIRST = ["true", "not n.on", "s.turn != n", "s.turn == none"]
+GUARDS = [*AT_FIRST, "n.on", "s.turn == n", "s.level > 0"]
 UPDATES = [
     *("n.on := true", "n.on := false", "n.on := not n.on", "s.turn := n", "s.turn := n"),
     *("s.turn := none", "s.level := (s.level + 1) mod 3", "s.level := min(2, s.level + 1)"),
@@ -107,7 +108,7 @@ def random_design(random):
             lines.append(f"fault a{number}(n in N) finitely often")
         else:
             lines.append(f"{random.choice(FAIRNESS)}action a{number}(n in N)")
-        lines.append(f"  when {random.choice(GUARDS)}")
+        lines.append(f"  when {random.choice(GUARDS if number else AT_FIRST)}")
         if number and random.random() < 0.25:
             lines += ["  when s.used < 3", "  limit s.used < 1", "  s.used += 1"]
         lines += [
