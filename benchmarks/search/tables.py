@@ -14,6 +14,7 @@ from benchmarks.search.tools import (
     all_checks,
     check,
     failing_check,
+    fair_spin,
     has_promela,
     peers,
     pipeline_audit,
@@ -99,6 +100,14 @@ def against_partial_order(protocol: str, parameter: str, size: int) -> Case:
     source = PEERS / "partial_order" / protocol
     ours = check(source.with_suffix(".model"), f"-D {parameter}={size}")
     theirs = reducing_spin(source.with_suffix(".pml"), f"-DN={size}")
+    return Case(f"{protocol}-{size}", (ours, theirs), {"verdict": "holds"})
+
+
+def against_fair_spin(protocol: str, parameter: str, size: int) -> Case:
+    """Return the case in which Spin and we check a liveness property under weak fairness."""
+    source = PEERS / "fairness" / protocol
+    ours = check(source.with_suffix(".model"), f"-D {parameter}={size}")
+    theirs = fair_spin(source.with_suffix(".pml"), f"-DN={size}")
     return Case(f"{protocol}-{size}", (ours, theirs), {"verdict": "holds"})
 
 
@@ -259,6 +268,16 @@ TABLES = (
             alone("exactly_once/alternating_bit", "larger", "-D MESSAGES=12"),
             alone("exactly_once/lineage_chain", "larger", "--faults crash=12"),
             alone("detect/termination_ring", "larger", "-D LAST=8"),
+        ),
+    ),
+    Table(
+        "fairness",
+        ("stored", "search s"),
+        (
+            _quick(against_fair_spin("tickets", "N", 3)),
+            against_fair_spin("tickets", "N", 7),
+            against_fair_spin("stabilising", "N", 7),
+            against_fair_spin("rounds", "Worker", 7),
         ),
     ),
     Table(

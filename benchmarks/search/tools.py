@@ -171,17 +171,23 @@ def tuned_spin(instance: Instance) -> Program:
     # modelcheck asks the kernel for huge pages. This setting makes glibc's malloc do the same.
     huge_pages = ("env", "GLIBC_TUNABLES=glibc.malloc.hugetlb=1")
     search = (*huge_pages, "./pan", "-E", "-m2000000", slots)
-    return _spin(_promela_file(instance), macros, options.split(), search)
+    return _spin(_promela_file(instance), macros, ["-DSAFETY", *options.split()], search)
 
 
 def reducing_spin(source: Path, *macros: str) -> Program:
     """Return Spin with its partial-order reduction, which is on by default."""
-    return _spin(source, macros, (), ("./pan", "-m1000000"))
+    return _spin(source, macros, ("-DSAFETY",), ("./pan", "-m1000000"))
+
+
+def fair_spin(source: Path, *macros: str) -> Program:
+    """Return Spin on the `ltl` formula of a model, with weak fairness for each process."""
+    options = ("-march=native", "-DNFAIR=4", "-DNOBOUNDCHECK", "-DMEMLIM=16000")
+    return _spin(source, macros, options, ("./pan", "-a", "-f", "-m20000000", "-w25"))
 
 
 def _spin(source: Path, macros: Sequence[str], options: Sequence[str], search: Command) -> Program:
     generate = ("spin", "-a", *macros, str(source))
-    compile_ = ("gcc", "-O2", "-w", "-DSAFETY", "-DVECTORSZ=2048", *options, "-o", "pan", "pan.c")
+    compile_ = ("gcc", "-O2", "-w", "-DVECTORSZ=2048", *options, "-o", "pan", "pan.c")
     return Program("Spin", search, read_spin, (generate, compile_), needs=("spin", "gcc"))
 
 

@@ -32,7 +32,9 @@ LOOP_WORK = 25_000
 """The budgets of the exact and the sampled graphs, in the units of `ShapeGraph.work`."""
 
 _IF_UNDECIDED = 3
-"""They are so many times larger if the search has left the property undecided."""
+_WITH_FINITE_FAULTS = 5
+"""They are so many times larger if the search has left the property undecided. With finite faults,
+no higher limit would decide it either."""
 
 _POLLS_PER_WORK = 25
 """The allowance of the interpreter's own count. It ends a search in which single steps are huge."""
@@ -59,7 +61,8 @@ class Examination:
     def __init__(self, check: Check, name: str, holds: bool, deadline: Deadline) -> None:
         self._check = check
         self._name = name
-        self._factor = 1 if holds else _IF_UNDECIDED
+        has_finite = any(action.is_finite for action in check.model.actions)
+        self._factor = 1 if holds else _WITH_FINITE_FAULTS if has_finite else _IF_UNDECIDED
         self._deadline = deadline
         self._best: _Candidate | None = None
         self.has_met_cycle = False

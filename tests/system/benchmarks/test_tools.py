@@ -11,7 +11,7 @@ from attrs import evolve
 
 from benchmarks.cases import Case, Failed, Figures, Output
 from benchmarks.measure import Settings, measure
-from benchmarks.search.tables import against_partial_order, against_peers
+from benchmarks.search.tables import against_fair_spin, against_partial_order, against_peers
 from benchmarks.search.tools import read_check, read_rumur, read_spin, read_tlc, read_yardstick
 from tests.command import run
 
@@ -113,3 +113,12 @@ def test_a_protocol_for_partial_order_reduction_holds(
     protocol: str, parameter: str, tool: str
 ) -> None:
     has_the_expected_figures(against_partial_order(protocol, parameter, 3), tool)
+
+
+@pytest.mark.release
+@pytest.mark.parametrize("tool", ["modelcheck", "Spin"])
+@pytest.mark.parametrize(
+    ("protocol", "parameter"), [("tickets", "N"), ("stabilising", "N"), ("rounds", "Worker")]
+)
+def test_a_protocol_with_fairness_holds(protocol: str, parameter: str, tool: str) -> None:
+    has_the_expected_figures(against_fair_spin(protocol, parameter, 3), tool)

@@ -40,6 +40,7 @@ _HELP: Final = {
     "(eventually implies|if eventually then) eventually": (
         f"{_SEEN} `seen ~> reached`, where `reached` records the same of `q`"
     ),
+    r"eventually \(and\) eventually": f"{_SEEN} `eventually (seen and q)`",
     f"{_FORM}( and {_FORM})+": "put each temporal formula on its own line; all lines must hold",
     "eventually or eventually": "write `eventually (p or q)`, which means the same",
     "always eventually or always eventually": (
@@ -64,7 +65,9 @@ _HELP: Final = {
 }
 """For the outlines that match a pattern, how to say the same. The first that matches counts."""
 
-_OTHERWISE: Final = "a `ghost` variable can record what has been true, and a goal can read it"
+_OTHERWISE: Final = (
+    "to check any other formula, export the model with `check --tla`, and add it there"
+)
 
 
 def unsupported_form(s: Situation) -> Diagnostic | None:
@@ -119,6 +122,8 @@ def _outline(words: list[str]) -> str:
             kept += [] if words[at - 1 : at] == ["."] else [word]
         elif word in ("and", "or") and is_before_operator:
             kept.append(f"({word})" if depth else word)  # in parentheses it is part of a goal
+        elif word == "implies" and kept and "~>" in rest:
+            kept.append(word)
         elif word in ("implies", "not", "exists", "if", "then") and is_before_operator:
             kept.append(word)
     return " ".join(kept)

@@ -149,7 +149,7 @@ MISTAKES: Final[tuple[tuple[str, str], ...]] = (
     ("temporal-outside-liveness", "invariant P\n  a.b «~>» a.c\n"),
     ("temporal-outside-liveness", "invariant P\n  «eventually» a.b\n"),
     ("implies-before-leads-to", "liveness P\n  a «implies» b ~> c\n"),
-    ("unsupported-temporal", "liveness P\n  a.b ~> «always» a.c\n"),
+    ("unsupported-temporal", "liveness P\n  a.b ~> «eventually» a.c\n"),
     ("not-temporal", "liveness P\n  «a».b\n"),
     ("quantifier-before-temporal", "liveness P\n  «exists» n in Node: n.a ~> n.b\n"),
     ("missing-then", "let a = if b «else» c\n"),

@@ -178,7 +178,8 @@ def test_a_name_is_laid_out_alike_whatever_it_is(word: str) -> None:
         "constraint name(1)\n\n"
         "liveness L\n"
         "  forall x in name(1): always eventually name(x)\n"
-        "  b.n == 1 ~> name(1)\n"
+        "  b.n == 1 ~> always name(1)\n"
+        "  b.n == 1 ~> not name(1)\n"
     )
     text = re.sub(r"\bname\b", word, text)
     assert formatted(text) == text

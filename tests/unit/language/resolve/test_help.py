@@ -136,22 +136,20 @@ def liveness(formula: str) -> str:
 @pytest.mark.parametrize(
     ("formula", "operator", "advice"),
     [
-        ("p ~> always q", "always", "`q implies q'`"),
-        ("p ~> always (q)", "always", ""),
         ("p ~> eventually q", "eventually", "remove `eventually`"),
-        ("p ~> eventually always q", "eventually", ""),
-        ("p ~> q ~> p", "~>", ""),
-        ("(p ~> q) or (q ~> p)", "~>", ""),
-        ("eventually p ~> q", "~>", ""),
-        ("(eventually always p) implies (eventually q)", "eventually", ""),
+        ("p ~> eventually always q", "eventually", "`p ~> always q`"),
+        ("p ~> q ~> p", "~>", "`check --tla`"),
+        ("(p ~> q) or (q ~> p)", "~>", "`check --tla`"),
+        ("eventually p ~> q", "~>", "`check --tla`"),
+        ("(eventually always p) implies (eventually q)", "eventually", "`if` and `then`"),
         ("eventually p and eventually q", "eventually", "its own line"),
-        ("eventually p or eventually q", "eventually", ""),
+        ("eventually p or eventually q", "eventually", "`eventually (p or q)`"),
         ("p implies eventually q", "implies", "`p ~> q`"),
         ("not eventually p", "eventually", "`invariant`"),
         ("never p", "never", "`invariant`"),
         ("always p", "always", "`invariant Name`"),
         ("always (p implies eventually q)", "always", "`p ~> q`"),
-        ("forall n in Node: n.up ~> always n.up", "always", "`step`"),
+        ("forall n in Node: n.up ~> eventually n.up", "eventually", "remove `eventually`"),
         ("p until q", "until", "`step`"),
         ("p ~> next q", "next", "`step`"),
     ],
@@ -163,12 +161,13 @@ def test_an_unsupported_temporal_formula_is_told_the_supported_ones(
     assert error.primary is not None
     assert error.primary.span.text == operator
     assert advice in "".join(error.help)
-    assert bool(advice) == bool(error.help)
-    if operator != "implies":
-        assert error.id == "unsupported-temporal"
-        (note,) = error.notes
-        forms = [line.strip() for line in note.split("\n\n")[1].splitlines()]
-        assert forms == ["p ~> q", "eventually q", "always eventually q", "eventually always q"]
+    assert error.id == "unsupported-temporal"
+    (note,) = error.notes
+    forms = [line.strip() for line in note.split("\n\n")[1].splitlines()]
+    assert forms == [
+        *("p ~> q", "p ~> always q", "eventually q", "always eventually q", "eventually always q"),
+        "exists x in S: eventually always q",
+    ]
 
 
 def test_the_listed_temporal_formulas_are_accepted() -> None:

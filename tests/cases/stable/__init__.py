@@ -1,0 +1,1 @@
+"""Finite faults, assumptions and stable leaders, beside their encodings by hand."""
