@@ -13,6 +13,7 @@ After a complete search that has reached a limit, the first row that applies giv
     a hang at a limit                                                        undecided
     no hang                        the exact graph has a cycle               undecided
                                    a runtime error may hide a loop           undecided
+                                   a limit has stopped a finite fault        undecided
                                    the deadline ends the attempts            undecided
                                    nothing                                   holds within the limits
 
@@ -24,6 +25,7 @@ from __future__ import annotations
 from attrs import evolve
 
 from modelcheck.checking.loops.find import BeyondLimits, FoundLoop, is_open, may_loop
+from modelcheck.core.results.endless_retries import finite_faults_at_limit
 from modelcheck.core.results.expectations import matters, with_results
 from modelcheck.core.results.outcome import AtLimit, Outcome, PropertyResult, Verdict
 from modelcheck.core.results.reasons import MayFailBeyond, Reason, Stopped, UndecidedReason
@@ -31,6 +33,7 @@ from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference.blocked import is_stuck
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.support.deadline import Deadline
+from modelcheck.support.diagnostics import listing
 
 
 def with_hang_proofs(outcome: Outcome, options: SearchOptions, deadline: Deadline) -> Outcome:
@@ -80,12 +83,14 @@ def _beyond_limits(
     if isinstance(found, FoundLoop):
         return _as_violation(result, found, outcome.reached_limits)
     result = evolve(result, without_limits=found)
-    if result.verdict is not Verdict.HOLDS or not (found.may_fail or deadline.is_over()):
+    stopped = finite_faults_at_limit(outcome)
+    if result.verdict is not Verdict.HOLDS or not (found.may_fail or stopped or deadline.is_over()):
         return result
     # With more time the check might fail, and a pass must not depend on the machine.
     reason = Stopped((deadline.reason,))
     if not deadline.is_over():
-        reason = MayFailBeyond(tuple(outcome.reached_limits), found.why)
+        why = f"it stops {listing(stopped)}, and {found.why}" if stopped else found.why
+        reason = MayFailBeyond(tuple(outcome.reached_limits), why)
     return evolve(result, verdict=Verdict.UNDECIDED, reason=reason, is_pending_at_limit=False)
 
 

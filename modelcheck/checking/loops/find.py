@@ -15,7 +15,7 @@ from modelcheck.core.analysis.fingerprint import Content
 from modelcheck.core.analysis.unlimited import without_limits
 from modelcheck.core.model.model import ERROR_KINDS, Check, Liveness, Model
 from modelcheck.core.results.endless_loop import EndlessLoop
-from modelcheck.core.results.endless_retries import faults_at_limit
+from modelcheck.core.results.endless_retries import faults_at_limit, finite_faults_at_limit
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.core.results.trace import Trace
@@ -68,7 +68,7 @@ class BeyondLimits:
     ) -> None:
         self._check = outcome.check
         self._name = result.name
-        self._holds = result.verdict is Verdict.HOLDS
+        self._holds = result.verdict is Verdict.HOLDS and not finite_faults_at_limit(outcome)
         self._may_loop = may_loop(outcome, result)
         self._folder = folder if isinstance(outcome.check, LoadedCheck) else None
         self._deadline = deadline

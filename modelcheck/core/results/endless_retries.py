@@ -20,6 +20,12 @@ def faults_at_limit(outcome: Outcome) -> list[str]:
     return [fault.name for fault in faults if any(g.limit in reached for g in limits_of(fault))]
 
 
+def finite_faults_at_limit(outcome: Outcome) -> list[str]:
+    """Return those of them that are finite. The search has then not tried every number of them."""
+    finite = {action.name for action in outcome.check.model.actions if action.is_finite}
+    return [name for name in faults_at_limit(outcome) if name in finite]
+
+
 def notes_beyond_limits(outcome: Outcome) -> Iterator[str]:
     """Yield what is known beyond the limits and budgets about the liveness properties that hold."""
     limits = "the limit" if len(outcome.reached_limits) == 1 else "the limits"

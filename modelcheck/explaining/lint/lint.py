@@ -54,6 +54,8 @@ def always_disabled(
         if not (certain or any(whole)):
             continue
         where = "reachable state of any check" if certain else "state that was explored"
+        if any(r.without_limits or r.endless_loop for o in could_enable for r in o.results):
+            where += " within the limits"  # a liveness verdict also speaks of the other states
         warning = warning_at(
             "always-disabled",
             f"`{name}` is not enabled in any {where}",

@@ -24,6 +24,10 @@ _TRY_HIGHER = (
     "try a higher limit; if it is used up too, the design may retry forever; "
     "see `modelcheck explain at-limit`"
 )
+_GIVE_BUDGETS = (
+    "finite faults may use up every limit; try fewer members, or give each of them a budget; "
+    "see `modelcheck explain at-limit`"
+)
 
 
 def at_limit_notes(model: Model, result: PropertyResult) -> tuple[str, ...]:
@@ -48,7 +52,8 @@ def at_limit_notes(model: Model, result: PropertyResult) -> tuple[str, ...]:
         notes.append(f"it is not proved that the hang lasts with every limit: {at_limit.no_trap}")
     if (unproved := result.without_limits) is not None:
         notes.append(f"it is not proved that it holds without limits: {unproved.why}")
-    return (*map(visible, notes), _TRY_HIGHER)
+    has_finite = any(action.is_finite for action in model.actions)
+    return (*map(visible, notes), _GIVE_BUDGETS if has_finite else _TRY_HIGHER)
 
 
 def unreached_notes(result: PropertyResult) -> tuple[str, ...]:

@@ -118,12 +118,12 @@ def _outline(words: list[str]) -> str:
         if word == "exists" and ":" in rest:
             rest = rest[rest.index(":") + 1 :]
         is_before_operator = bool(rest) and rest[0] in TEMPORAL_WORDS
+        if word == "implies" and kept and "~>" in rest:
+            is_before_operator = True
         if word in _PREFIX_OPERATORS | _INFIX_OPERATORS:
             kept += [] if words[at - 1 : at] == ["."] else [word]
         elif word in ("and", "or") and is_before_operator:
             kept.append(f"({word})" if depth else word)  # in parentheses it is part of a goal
-        elif word == "implies" and kept and "~>" in rest:
-            kept.append(word)
         elif word in ("implies", "not", "exists", "if", "then") and is_before_operator:
             kept.append(word)
     return " ".join(kept)
