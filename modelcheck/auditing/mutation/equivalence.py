@@ -150,7 +150,7 @@ def _outside_actions(model: Model) -> object:
         for variable in model.variables
     ]
     actions = [
-        (action.name, action.at_most, action.counter, action.fairness) for action in model.actions
+        (action.name, action.budget, action.counter, action.fairness) for action in model.actions
     ]
     return variables, actions, model.initial, model.init, model.constraint
 

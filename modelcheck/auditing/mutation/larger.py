@@ -60,7 +60,7 @@ def _identity(check: Check, target: MutationTarget) -> object:
     """Return a key that is equal for instances in which the same searches would be made."""
     model = check.model
     settings = model.settings.excluding_faults().excluding_properties()
-    budgets = tuple(action.at_most for action in model.actions)
+    budgets = tuple(action.budget for action in model.actions)
     return settings, budgets, target.claims, model.init, model.constraint
 
 

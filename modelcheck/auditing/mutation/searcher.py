@@ -28,6 +28,7 @@ from modelcheck.core.model.model import ERROR_KINDS, Check, ExpectHolds, Model
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.core.results.progress import ANY_VIOLATION
+from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.engines.native.shared_code import SharedCode
 from modelcheck.language.loading import loader
 from modelcheck.language.loading.file import File
@@ -329,7 +330,12 @@ def _trial_of(
 
     outcome  None if only scenarios were run
     """
-    violated = [result for result in results if result.verdict in VIOLATED]
+    # `check` does not pass a line whose assumption no run meets, and so notices that mutant too.
+    violated = [
+        result
+        for result in results
+        if result.verdict in VIOLATED or result.reason is UndecidedReason.UNMET_ASSUMPTION
+    ]
     errors = [r.name for r in violated if r.kind in ERROR_KINDS and r.name not in target.errors]
     required = target.claims | target.scenarios
     violations = []

@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING
 from modelcheck.checking.loops.found import FoundLoop
 from modelcheck.core.analysis.fingerprint import Content
 from modelcheck.core.analysis.unlimited import without_limits
-from modelcheck.core.model.model import ERROR_KINDS, Check, Liveness, Model
+from modelcheck.core.model.model import Check, Liveness, Model
 from modelcheck.core.results.endless_loop import EndlessLoop
 from modelcheck.core.results.endless_retries import faults_at_limit, finite_faults_at_limit
-from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
+from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.core.results.trace import Trace
 from modelcheck.core.results.without_limits import WithoutLimits
@@ -35,7 +35,7 @@ def is_open(outcome: Outcome, result: PropertyResult) -> bool:
     """Return true if a liveness property may have another verdict without the limits."""
     if result.kind != "liveness" or not (outcome.complete and outcome.reached_limits):
         return False
-    if any(other.kind in ERROR_KINDS and other.verdict in VIOLATED for other in outcome.results):
+    if outcome.has_runtime_error:
         return False  # without its bounds, the design would take a step that has an error
     is_vacuous = result.reason is UndecidedReason.UNMET_ASSUMPTION
     return result.verdict is Verdict.HOLDS or result.at_limit is not None or is_vacuous

@@ -61,7 +61,7 @@ def _compared(check: LoadedCheck, parameters: dict[str, int]) -> HigherBounds:
         higher = {1: instance({name: value + 1})}
         gains = {text: n - room.get(text, n) for text, n in _room(higher[1]).items()}
         least, most = min(gains.values(), default=0), max(gains.values(), default=0)
-        if least < 0 >= most:  # in `limit now + TTL <= MAX`, the design's own TTL is no bound
+        if least < 0 and most <= 0:  # in `limit now + TTL <= MAX`, the design's own TTL is no bound
             continue
         relaxed |= {text for text, gain in gains.items() if gain > 0}
         with suppress(SpecError):
@@ -72,7 +72,7 @@ def _compared(check: LoadedCheck, parameters: dict[str, int]) -> HigherBounds:
                 changed.add(span)
                 rises = (_rises(values, other.get(span, set()), by) for by, other in others.items())
                 # A parameter that is not seen to relax a limit may be one of the design.
-                if not (least >= 0 < most and all(rises)):
+                if not (least >= 0 and most > 0 and all(rises)):
                     closed.add(span)
     is_relaxed = relaxed.issuperset(check.model.limits)
     return HigherBounds(frozenset(changed), frozenset(changed - closed), not is_relaxed)

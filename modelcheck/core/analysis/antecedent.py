@@ -124,7 +124,7 @@ def _obligation(obligation: Obligation) -> VacuityTest:
         obligation.span,
         chosen=some,
         triggered=left,
-        stronger=goal,
+        stronger=goal if obligation.unstable is None else None,  # some choice may always meet it
         condition=None if premise is None else premise.span,
     )
 

@@ -133,4 +133,6 @@ def without_fairness(model: Model) -> list[str]:
     """Return the names of the model's liveness properties if no action is fair, otherwise []."""
     if any(action.fairness for action in model.actions):
         return []
-    return [prop.name for prop in model.properties if isinstance(prop, Liveness)]
+    # An assumption may rule out the runs that stop.
+    liveness = (prop for prop in model.properties if isinstance(prop, Liveness))
+    return [prop.name for prop in liveness if not all(line.assumed for line in prop.obligations)]

@@ -30,13 +30,14 @@ def notes_beyond_limits(outcome: Outcome) -> Iterator[str]:
     """Yield what is known beyond the limits and budgets about the liveness properties that hold."""
     limits = "the limit" if len(outcome.reached_limits) == 1 else "the limits"
     finite = outcome.finite_faults
+    has_all_runs = not (outcome.reached_limits or outcome.has_runtime_error)
     proved: list[str] = []
     unproved: dict[tuple[str, bool], list[str]] = {}
     for result in outcome.results:
         if result.verdict is not Verdict.HOLDS or not matters(outcome.check, result.name):
             continue
         known = result.without_limits
-        needs_no_proof = result.kind == "liveness" and not outcome.reached_limits
+        needs_no_proof = result.kind == "liveness" and has_all_runs
         if needs_no_proof or (known is not None and known.is_proved):
             proved.append(result.name)
         elif known is not None or result.is_pending_at_limit:

@@ -94,7 +94,7 @@ def check_liveness(
         )
     if broken is not None:
         return as_reported(prop, broken)
-    if any(_is_vacuous(run, line, view) for line in prop.obligations):
+    if any(is_vacuous(run, line, view) for line in prop.obligations):
         reason = UndecidedReason.UNMET_ASSUMPTION
         return PropertyResult(prop.name, "liveness", Verdict.UNDECIDED, reason=reason)
     return PropertyResult(
@@ -106,7 +106,7 @@ def check_liveness(
     )
 
 
-def _is_vacuous(run: Exploration, line: Obligation, view: View) -> bool:
+def is_vacuous(run: Exploration, line: Obligation, view: View) -> bool:
     """Return true if a line has assumptions, and no fair run meets them for any choice."""
     if not line.assumed or not any(_claims(run, line, view)):
         return False

@@ -35,7 +35,7 @@ from modelcheck.core.results.reasons import (
     in_property,
 )
 from modelcheck.core.results.trace import Trace
-from modelcheck.engines.reference.liveness import NoValue, View, first_broken
+from modelcheck.engines.reference.liveness import NoValue, View, first_broken, is_vacuous
 from modelcheck.engines.reference.search import Exploration
 from modelcheck.engines.reference.semantics import Semantics, without_budgets
 from modelcheck.engines.reference.shortest import shortest_path, trace_of
@@ -212,6 +212,9 @@ def _check_abstract_liveness(
                 )
             if found is not None:
                 broken.append(found)
+            elif any(is_vacuous(run, line, view) for line in claimed.obligations):
+                reason = UndecidedReason.UNMET_ASSUMPTION
+                return PropertyResult(refinement.name, "refines", Verdict.UNDECIDED, reason=reason)
     result = refined_liveness_result(refinement, broken)
     if result.trace is None:
         return result

@@ -20,7 +20,7 @@ from modelcheck.checking.variants.variants import Variants, expecting_to_hold
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.check_result import Cause, Causes
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.core.results.reasons import Evaluated, Where
+from modelcheck.core.results.reasons import Evaluated, UndecidedReason, Where
 from modelcheck.explaining.explanations import search_and_explain
 from modelcheck.explaining.faults.lattice import Lattice, Point, verdicts_of
 from modelcheck.language.loading import shipped
@@ -118,6 +118,8 @@ class MinimalSets:
                 # Here HOLDS only means that these faults cause no hang within the limits.
                 is_excluded = result.at_limit is not None and result.at_limit.all_rely_on_limit
                 verdicts[result.name] = Verdict.HOLDS if is_excluded else Verdict.UNDECIDED
+            elif result.reason is UndecidedReason.UNMET_ASSUMPTION:
+                verdicts[result.name] = Verdict.HOLDS  # no run with these faults violates it
         return verdicts
 
     def _is_witness(self, result: PropertyResult) -> bool:

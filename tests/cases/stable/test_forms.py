@@ -204,3 +204,50 @@ def test_a_refused_formula_gets_a_help_with_the_same_meaning(line, advice):
     text = CALM.format(line) + "let p = network.calm\nlet q = node.leads\n"
     code, output = said(text)
     assert code == 2 and advice in output and output.count("error[") == 1
+
+
+@both_engines
+def test_an_exists_is_not_called_trivial_if_some_choice_always_meets_it(engine):
+    line = "exists b in bool: eventually always node.leads == b"
+    code, output = said(CALM.format(line), "--faults", "depose=finite", engine=engine)
+    assert code == 0 and "trivially" not in output
+
+
+def test_faults_that_a_runtime_error_ends_are_not_said_to_be_of_any_number():
+    text = TERMS.replace("  limit node.term < MAX\n", "").replace("term: int", "term: 0..2")
+    text = text.replace("eventually always", "eventually").replace("holds", "range, Stays holds")
+    code, output = said(text, "--keep-going")
+    assert code == 0 and "any finite number" not in output
+
+
+@both_engines
+def test_a_refinement_does_not_pass_if_no_run_meets_the_abstract_assumption(engine):
+    line = "if eventually always network.calm then eventually node.leads"
+    Path("calm.model").write_text(CALM.format(line), "utf-8")
+    text = (
+        'protocol Never\nimport "./calm.model" (Calm)\nstate\n  s\n    leads: bool = false\n'
+        "fair action elect\n  s.leads := true\nstops when true\n"
+        "refines Calm with (network.calm = false, node.leads = s.leads) and its liveness\n"
+        "check one\n  expect holds\n"
+    )
+    code, output = said(text, engine=engine)
+    assert code == 3 and "it is vacuous" in output
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "exists {}: eventually always true",
+        "if forall {}: always eventually true then eventually true",
+    ],
+)
+def test_a_runtime_error_in_the_domain_of_an_inner_quantifier_is_reported(line):
+    code, output = said(CALM.format(line.format("n in 0..3 where (the k in 0..3: k > n) > 0")))
+    assert code == 2 and "`the` matches" in output
+
+
+@pytest.mark.nightly
+def test_an_audit_counts_a_mutant_that_meets_no_assumption_as_noticed():
+    line = "if eventually always network.calm then eventually always node.leads"
+    output = said(CALM.format(line), "--thorough", command="audit", engine=None)[1]
+    assert "unfinished" not in output and "not searched to the end" not in output

@@ -191,7 +191,8 @@ class Obligations:
         triggered = any(
             has_states if c.premise is None else self.truths.maps[c.premise] for c in own
         )
-        return Coverage(bool(own), triggered, any(map(self._open, own)))
+        needed = any(claim.obligation.unstable or self._open(claim) for claim in own)
+        return Coverage(bool(own), triggered, needed)
 
     def _bitmap(self, bits: int, owner: ExitStack | None = None) -> Bitmap:
         """Copy a bitset to native memory, which `owner` frees, or by default `close`."""

@@ -2,8 +2,7 @@
 
 The counterexample needs one loop in a fair component. `loop_in` joins shortest paths that each meet
 a *demand*: to treat a fairness instance fairly, to visit a state that misses the goal or meets
-an assumption, or to
-return to the start. This module finds those paths.
+an assumption, or to return to the start. This module finds those paths.
 
 A loop must return to the very same state, and not to a renaming of it. So the graph is explored
 again here, without symmetry reduction.

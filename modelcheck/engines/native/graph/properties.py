@@ -312,8 +312,8 @@ class GraphChecker:
         """Check the liveness properties of the abstract model of a refinement with valid steps."""
         with self._obligations(properties, refinement) as answer:
             results = list(map(answer, properties))
-        if any(result.verdict is Verdict.UNDECIDED for result in results):
-            self._undecided(UndecidedReason.NO_VALUE, refinement)
+        if why := next((r.reason for r in results if r.verdict is Verdict.UNDECIDED), None):
+            self._undecided(why, refinement)
         else:
             violations = [result for result in results if result.verdict in VIOLATED]
             self.results[refinement.name] = refined_liveness_result(refinement, violations)
@@ -333,10 +333,10 @@ class GraphChecker:
             first = len(predicates)
             claims[prop.name] = claims_of(prop, self.model, self._choices, predicates, through)
             # A line without any choice is reported as vacuous in another way.
-            chosen = dict.fromkeys(claim.line for claim in claims[prop.name] if through is None)
+            chosen = dict.fromkeys(claim.line for claim in claims[prop.name])
             lines = (prop.obligations[line] for line in chosen)
             runs_of = evolve(prop, obligations=tuple(o.unless_vacuous for o in lines if o.assumed))
-            assumed[prop.name] = claims_of(runs_of, self.model, self._choices, predicates)
+            assumed[prop.name] = claims_of(runs_of, self.model, self._choices, predicates, through)
             where = in_property(prop.name)
             self._evaluated[(through or prop).name] += [(p, where) for p in predicates[first:]]
         name = (through or properties[0]).name

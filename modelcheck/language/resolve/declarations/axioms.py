@@ -24,7 +24,7 @@ from modelcheck.support.diagnostics import Collector, Label
 def validate_choices(
     properties: Sequence[Property], collector: Collector, most: float = inf
 ) -> None:
-    """Report each temporal `forall` whose domain cannot be evaluated without a runtime error.
+    """Report each temporal quantifier whose domain cannot be evaluated without a runtime error.
 
     This is done here because a search has no state in which to report the error.
 
@@ -32,10 +32,11 @@ def validate_choices(
     """
     for line in (o for prop in properties if isinstance(prop, Liveness) for o in prop.obligations):
         assert line.span is not None
-        sizes = (cardinality(binder.type) for binder in line.binders if is_finite(binder.type))
-        if errors_of(line.binders) and dependence(line.binders) is None and prod(sizes) <= most:
-            # Counting visits every binding. Only the errors matter, not the result.
-            evaluate(Count(line.binders, Truth(False), type=INT), collector, line.span)
+        for binders in [line.binders + inner.binders for inner in line.on_loop] or [line.binders]:
+            sizes = (cardinality(binder.type) for binder in binders if is_finite(binder.type))
+            if errors_of(binders) and dependence(binders) is None and prod(sizes) <= most:
+                # Counting visits every binding. Only the errors matter, not the result.
+                evaluate(Count(binders, Truth(False), type=INT), collector, line.span)
 
 
 def validate_axioms(
