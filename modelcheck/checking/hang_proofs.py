@@ -68,7 +68,8 @@ def _beyond_limits(
     outcome: Outcome, result: PropertyResult, options: SearchOptions, deadline: Deadline
 ) -> PropertyResult:
     """Prove a liveness property, or else look for a trap or a loop that violates it."""
-    beyond = BeyondLimits(outcome, result, options.cache, deadline)
+    is_brief = options.loops_of is not None
+    beyond = BeyondLimits(outcome, result, options.cache, deadline, is_brief=is_brief)
     if (attempt := beyond.prove()).is_proved:
         holding = PropertyResult(result.name, result.kind, Verdict.HOLDS, coverage=result.coverage)
         return evolve(holding, without_limits=attempt)

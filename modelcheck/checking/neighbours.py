@@ -73,6 +73,7 @@ def neighbours_of(
         unexpected_only=True,
         traced=None,
         caches_unfinished=True,
+        loops_of=tuple(prop.name for prop in outcome.check.model.properties),
     )
     check = outcome.check
     assert isinstance(check, LoadedCheck) and check.settings is not None

@@ -60,12 +60,20 @@ class BeyondLimits:
     Each costs a fixed budget of work in the interpreter, which is larger if the property does not
     hold within the limits. The deadline ends either as the budget would.
 
-    folder  that of the verdict cache, which remembers the work unless it has found a loop
+    folder    that of the verdict cache, which remembers the work unless it has found a loop
+    is_brief  true for a variant of a check, of which mainly a violation matters
     """
 
     def __init__(
-        self, outcome: Outcome, result: PropertyResult, folder: Path | None, deadline: Deadline
+        self,
+        outcome: Outcome,
+        result: PropertyResult,
+        folder: Path | None,
+        deadline: Deadline,
+        *,
+        is_brief: bool = False,
     ) -> None:
+        self._is_brief = is_brief
         self._check = outcome.check
         self._name = result.name
         self._holds = result.verdict is Verdict.HOLDS and not finite_faults_at_limit(outcome)
@@ -84,7 +92,7 @@ class BeyondLimits:
         """Try to prove that the property holds without the limits."""
         if self._known is not None:
             return self._known
-        result = self._examination.prove()
+        result = self._examination.prove(is_brief=self._is_brief)
         if result.is_proved:
             self._store(result)
         return result
@@ -115,7 +123,8 @@ class BeyondLimits:
     def _key(self) -> list[str]:
         # A model does not tell `MAX` from the value of `MAX`, and a reason has a place.
         texts = (source.text for source in self._sources)
-        return [code_digest(), f"{self._name} beyond limits", Content(self._check).text, *texts]
+        subject = f"{self._name} beyond limits, {'briefly' if self._is_brief else 'in full'}"
+        return [code_digest(), subject, Content(self._check).text, *texts]
 
     def _loaded(self) -> WithoutLimits | None:
         if self._folder is None or (content := load(self._folder, self._key)) is None:

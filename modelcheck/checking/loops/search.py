@@ -82,11 +82,15 @@ class Examination:
         with suppress(OutOfTime), WorkLimit(self._deadline.is_over, self._factor * polls).applied():
             yield
 
-    def prove(self) -> WithoutLimits:
-        """Try to prove the property. This ends early if it meets a loop."""
+    def prove(self, *, is_brief: bool = False) -> WithoutLimits:
+        """Try to prove the property. This ends early if it meets a loop.
+
+        is_brief  true to spend no more on it than on the search for a loop
+        """
+        work = min(PROOF_WORK, LOOP_WORK) if is_brief else self._factor * PROOF_WORK
         result = OUT_OF_WORK
         with self._limited(_POLLS_PER_WORK * LOOP_WORK):
-            absence = Absence(self.design, self._factor * PROOF_WORK, self._is_loop)
+            absence = Absence(self.design, work, self._is_loop)
             try:
                 results = map(absence.prove, goals_of(self.design))
                 result = next((found for found in results if not found.is_proved), WithoutLimits())

@@ -68,8 +68,8 @@ class SearchOptions:
                      Inferred bounds cannot be raised without these
     is_reported      false if the user does not see the verdicts, as for a mutant. The interpreter
                      then does not check the search: see `engines/search/spot_check.py`
-    loops_of         the properties that are examined beyond the limits, and only if the search has
-                     a sign of a loop; None for all that matter, also without one
+    loops_of         the properties that are examined beyond the limits, briefly and only if the
+                     search has a sign of a loop; None to examine all that matter in full
     caches_unfinished  also cache an outcome that the limit on states has stopped
     samples_states   measure which variables make a large search large, if a limit stops it
     start            for `checking/search.py`: begin at the end of this run
