@@ -73,7 +73,7 @@ TOPICS: Final = (
     Topic(
         "stable-leader",
         "How do I say that a leader stays once the faults end?",
-        "partial synchrony, failure detector, flapping",
+        "partial synchrony, flapping",
     ),
     Topic(
         "rounds",

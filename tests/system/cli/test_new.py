@@ -95,7 +95,8 @@ def test_every_starter_is_offered_and_is_short() -> None:
     assert {path.stem for path in folder.iterdir()} == set(STARTERS)
     for starter in STARTERS:
         design, _, proof = text_of(starter).partition("\n# The rest is for `modelcheck prove`")
-        assert 35 <= design.count("\n") <= 75 and proof.count("\n") <= 30
+        most = 85 if starter == "election" else 75  # it has five checks, and the others two
+        assert 35 <= design.count("\n") <= most and proof.count("\n") <= 30
         assert starter in typed("new --help")[1]
 
 

@@ -148,8 +148,8 @@ ROWS = {
         UP,
         ExactGraph,
         "_evaluate",
-        "not may_be(goal.line.goal, wanted=False)",
-        "may_be(goal.line.goal, wanted=True)",
+        "not may_be(goal.line.goal, {}, wanted=False)",
+        "may_be(goal.line.goal, {}, wanted=True)",
         "always eventually g.a - g.b != 30",
     ),
     "8: the variable of a goal goes beyond the bound": Row(
