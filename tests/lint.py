@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from typing import TypeVar
-
-Subject = TypeVar("Subject")
 
 
-def lint(subjects: Iterable[Subject], rule: Callable[[Subject], None]) -> None:
+def lint[Subject](subjects: Iterable[Subject], rule: Callable[[Subject], None]) -> None:
     """Apply `rule` to each subject, and fail with every assertion that it has raised."""
     subjects = list(subjects)
     assert subjects, "there is nothing to check"

@@ -162,5 +162,5 @@ def _commit(root: Path) -> str:
     try:
         commit = git("rev-parse", "--short", "HEAD").strip()
         return f"{commit} with changes" if git("status", "--porcelain") else commit
-    except (OSError, subprocess.CalledProcessError):
+    except OSError, subprocess.CalledProcessError:
         return "an unknown commit"

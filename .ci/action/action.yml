@@ -21,7 +21,7 @@ runs:
     - id: python
       uses: actions/setup-python@v7
       with:
-        python-version: "3.12"
+        python-version: "3.14"
         update-environment: false
 
     # Inputs reach the shell as variables, never as a part of its script.

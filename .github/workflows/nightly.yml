@@ -17,7 +17,7 @@ jobs:
     timeout-minutes: 180
     # The container and the steps are those of ci.yml, which explains them.
     container:
-      image: python:3.11-bookworm
+      image: python:3.14-bookworm
       options: --init --shm-size=2g --security-opt seccomp=unconfined
     steps:
       - uses: actions/checkout@v7
@@ -26,7 +26,7 @@ jobs:
       - run: git config --global --add safe.directory '*'
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
@@ -41,7 +41,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v7
         with:
-          python-version: "3.11"
+          python-version: "3.14"
       - run: python -m pip install --constraint .ci/constraints.txt -e '.[test]'
       - run: python -m tests.fuzz --minutes 60
 
@@ -54,7 +54,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v7
         with:
-          python-version: "3.11"
+          python-version: "3.14"
       - run: python -m pip install --constraint .ci/constraints.txt -e '.[test]'
       # On macOS, the path of the temporary directory has a symbolic link.
       - run: mkdir "$RUNNER_TEMP/real" && ln -s real "$RUNNER_TEMP/link"

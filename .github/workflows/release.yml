@@ -20,7 +20,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v7
         with:
-          python-version: "3.11"
+          python-version: "3.14"
       - name: Compare the tag with the version and the changelog
         run: |
           version="${GITHUB_REF_NAME#v}"

@@ -18,7 +18,7 @@ class Attempt:
     is_hit             whether the test has injected a fault that may end it
     """
 
-    subtask: "Subtask"
+    subtask: Subtask
     number: int
     next_checkpoint: int
     call: Call | None = None

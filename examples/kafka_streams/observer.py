@@ -43,7 +43,7 @@ class Contents:
     output: Partition
     changelog: Partition
 
-    def variables(self, last_commit: "Contents") -> dict[str, object]:
+    def variables(self, last_commit: Contents) -> dict[str, object]:
         """Return the values of the model's variables, given the contents after the last commit.
 
         A zombie's open transaction can hold a consumer back from records that were committed

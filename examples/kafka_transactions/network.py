@@ -28,7 +28,7 @@ class Request:
     is_late: bool = False
 
     @classmethod
-    def of(cls, call: Call, observer: Observer) -> "Request":
+    def of(cls, call: Call, observer: Observer) -> Request:
         """Decode a call of Proxy.java."""
         api, client, _version, body = map(str, call.arguments)
         return cls(observer, call, api, client, _DECODERS[api](json.loads(body), observer))
@@ -44,7 +44,7 @@ class Request:
         self.call = self.observer.cluster.take(lambda call: call.name == "delayed")
         self.is_late = True
 
-    def deliver(self, on_verification: Callable[["Request"], None] | None = None) -> "Response":
+    def deliver(self, on_verification: Callable[[Request], None] | None = None) -> Response:
         """Pass the request to the broker, and return the response before the sender gets it.
 
         To verify a batch, the broker sends AddPartitionsToTxn to itself. That is a request like

@@ -4,8 +4,7 @@ from examples.support.studies import Finding, Subject
 
 
 def _subject(version, adapter):
-    # Before Python 3.11.3, redis.asyncio needs async-timeout.
-    releases = (f"redis=={version}", "async-timeout==5.0.1")
+    releases = (f"redis=={version}",)
     return Subject(releases, f"examples.redis_lock.adapters.{adapter}")
 
 

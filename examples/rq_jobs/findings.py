@@ -5,7 +5,7 @@ from examples.support.studies import Finding, Subject
 
 def _subject(version, adapter):
     # rq's other dependencies serve only its command line and its cron scheduler.
-    releases = (f"rq=={version}", "redis==7.1.0", "async-timeout==5.0.1")
+    releases = (f"rq=={version}", "redis==7.1.0")
     return Subject(releases, f"examples.rq_jobs.{adapter}")
 
 

@@ -63,7 +63,7 @@ class Process:
         try:
             self._connection.send(request)
             result, traceback = self._connection.recv()
-        except (EOFError, ConnectionError):
+        except EOFError, ConnectionError:
             raise ProcessDied(f"process {self._process.pid} has ended") from None
         if traceback:
             raise RuntimeError(f"{result}\n\nin process {self._process.pid}:\n{traceback}")

@@ -3,7 +3,7 @@
 from examples.support.studies import Finding, Subject
 
 _DJANGO = ("Django==5.2.20", "asgiref==3.14.0", "sqlparse==0.6.1")
-_REDIS = ("redis==7.1.0", "async-timeout==5.0.1")
+_REDIS = ("redis==7.1.0",)
 _SAQ = ("saq==0.26.4", "croniter==8.0.1", "python-dateutil==2.9.0.post0", "six==1.17.0", *_REDIS)
 
 

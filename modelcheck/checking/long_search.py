@@ -179,7 +179,7 @@ class KeptMessagesAttempt:
                 if self._options.limits.seconds is not None and not self._could_give_verdict:
                     return
                 self._search(first, options, searches.run)
-        except (OutOfTime, MemoryError):
+        except OutOfTime, MemoryError:
             return
         except Exception as error:  # it must not end the search, or change the exit code
             message = f"a bug in modelcheck has ended the search with kept messages: {error!r}"

@@ -7,7 +7,6 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext, suppress
 from enum import Enum, auto
-from typing import Generic, TypeVar
 
 from attrs import Factory
 
@@ -20,10 +19,6 @@ from modelcheck.support.stopping import (
     OutOfTime,
     stopping_when,
 )
-
-_Subject = TypeVar("_Subject")
-_Read = TypeVar("_Read", contravariant=True)
-_Value = TypeVar("_Value")
 
 
 class AdviceMonitor(SearchMonitor):
@@ -65,7 +60,7 @@ class Work(Enum):
 
 
 @frozen
-class Adviser(Generic[_Read, _Value]):
+class Adviser[Read, Value]:
     """A function from verdicts to a value of its own.
 
     name        in error messages and in `USAGE`
@@ -75,8 +70,8 @@ class Adviser(Generic[_Read, _Value]):
     """
 
     name: str
-    advise: Callable[[_Read, Deadline], _Value | None]
-    applies: Callable[[_Read], object] | None = None
+    advise: Callable[[Read, Deadline], Value | None]
+    applies: Callable[[Read], object] | None = None
     work: Work = Work.READING
     can_object: bool = False
 
@@ -113,12 +108,12 @@ USAGE = defaultdict[str, Usage](Usage)
 """By the name of the adviser, for this process. The benchmarks read it."""
 
 
-def consult(
-    advisers: Iterable[Adviser[_Subject, _Value]],
-    subject: _Subject,
-    join: Callable[[_Subject, _Value], _Subject],
+def consult[Subject, Value](
+    advisers: Iterable[Adviser[Subject, Value]],
+    subject: Subject,
+    join: Callable[[Subject, Value], Subject],
     occasion: Occasion,
-) -> _Subject:
+) -> Subject:
     """Run advisers in order, and return the subject with their values. Each sees the earlier ones.
 
     join  puts a value beside the verdicts of the subject
@@ -140,8 +135,8 @@ def consult(
     return subject
 
 
-def _guard_errors(
-    guards: ExitStack, adviser: Adviser[_Subject, _Value], occasion: Occasion
+def _guard_errors[Subject, Value](
+    guards: ExitStack, adviser: Adviser[Subject, Value], occasion: Occasion
 ) -> None:
     """Hand the errors of an adviser to the monitor."""
     stage = " of ".join(filter(None, (adviser.name, occasion.name, occasion.path)))
@@ -152,8 +147,8 @@ def _guard_errors(
         guards.enter_context(suppress(OutOfTime))  # it must not change the exit code
 
 
-def _guard_time(
-    guards: ExitStack, adviser: Adviser[_Subject, _Value], occasion: Occasion
+def _guard_time[Subject, Value](
+    guards: ExitStack, adviser: Adviser[Subject, Value], occasion: Occasion
 ) -> Deadline:
     """Stop an adviser at its deadline or an interruption, and return that deadline."""
     monitor = occasion.monitor

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from typing import cast
+
 from modelcheck.checking.variants.variants import Variants
 from modelcheck.core.model.model import Check
-from modelcheck.core.results.advice import Advice, AnyOutcome, with_advice
+from modelcheck.core.results.advice import Advice, with_advice
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.engines.search.limit_marks import stopped_actions
 from modelcheck.explaining.consultation import Adviser, Occasion, consult
@@ -84,12 +86,16 @@ OF_SHOWN_RUNS: tuple[Adviser[Outcome, Advice], ...] = (
 )
 
 
-def explained(outcome: AnyOutcome, deadline: Deadline | None = None) -> AnyOutcome:
+def explained[AnyOutcome: Outcome](
+    outcome: AnyOutcome, deadline: Deadline | None = None
+) -> AnyOutcome:
     """Add the notes that qualify the verdict, and why each livelock is fair. Raises UnfairLoop."""
     return _advised(outcome, OF_ANY_SEARCH, deadline)
 
 
-def for_readers(outcome: AnyOutcome, deadline: Deadline | None = None) -> AnyOutcome:
+def for_readers[AnyOutcome: Outcome](
+    outcome: AnyOutcome, deadline: Deadline | None = None
+) -> AnyOutcome:
     """Explain an outcome whose traces a user will read.
 
     Each blocked trace is continued to its end, and names the action that a `limit` stops there, or
@@ -103,8 +109,9 @@ def search_and_explain(variants: Variants, check: Check) -> Outcome:
     return for_readers(variants.search_fully(check), variants.deadline)
 
 
-def _advised(
+def _advised[AnyOutcome: Outcome](
     outcome: AnyOutcome, advisers: tuple[Adviser[Outcome, Advice], ...], deadline: Deadline | None
 ) -> AnyOutcome:
     occasion = Occasion(outcome.check.name, "", deadline or Deadline())
-    return consult(advisers, outcome, with_advice, occasion)
+    advised: Outcome = consult(advisers, outcome, with_advice, occasion)
+    return cast("AnyOutcome", advised)  # `with_advice` keeps the class

@@ -56,7 +56,11 @@ def grow(
         else:
             held[sizes] = outcome.stats.distinct
             for larger in _neighbours(sizes, 1):
-                below = [sizes for sizes in _neighbours(larger, -1) if all(map(ge, sizes, start))]
+                below = [
+                    sizes
+                    for sizes in _neighbours(larger, -1)
+                    if all(map(ge, sizes, start, strict=False))
+                ]
                 if all(sizes in held for sizes in below):
                     heapq.heappush(waiting, (sum(larger), max(held[s] for s in below), larger))
     top = (s for s in held if s != start and held.keys().isdisjoint(_neighbours(s, 1)))

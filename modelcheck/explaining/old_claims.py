@@ -143,7 +143,7 @@ class _Trial:
             self._compare(name, changes)
         except SpecError:
             self.rejected.append(name)
-        except (OutOfTime, MemoryError):
+        except OutOfTime, MemoryError:
             self.undecided.append(name)
 
     def _changes_for(self, name: str) -> Iterator[ChangedClaim]:

@@ -68,7 +68,7 @@ def _run(arguments: list[str] | None) -> int:
     except click.ClickException as error:
         error.show()
         return INVALID_INPUT
-    except (click.Abort, KeyboardInterrupt):
+    except click.Abort, KeyboardInterrupt:
         complain(interruption.name)
         return interruption.code
     except OutputClosed:

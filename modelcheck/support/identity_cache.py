@@ -5,13 +5,9 @@ from __future__ import annotations
 import weakref
 from collections.abc import Callable
 from functools import wraps
-from typing import TypeVar
-
-Node = TypeVar("Node")
-Result = TypeVar("Result")
 
 
-def cached_by_identity(analyse: Callable[[Node], Result]) -> Callable[[Node], Result]:
+def cached_by_identity[Node, Result](analyse: Callable[[Node], Result]) -> Callable[[Node], Result]:
     """Decorate a function of one node. Its result must not refer to that node.
 
     `functools.cache` would compare nodes, which traverses both, and would keep them alive.

@@ -1,8 +1,7 @@
 """Raises Python's recursion limit while our code runs, and gives the user's code its own limit.
 
 Expressions can nest more deeply than the default limit allows. But under a high limit, an endless
-recursion through C code, such as a faulty `__getattr__`, crashes Python 3.11 instead of raising
-RecursionError.
+recursion in the user's code takes longer, and far more memory, to raise RecursionError.
 
 All threads share one limit, and lowering it under a thread that is deep in a recursion can abort
 the process. So the limit is high exactly while some thread needs it. A thread of ours that works on

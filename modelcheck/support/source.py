@@ -30,7 +30,7 @@ def real_path(path: str | os.PathLike[str]) -> str:
     """Return what identifies a file: its absolute path without symbolic links and `..`."""
     try:
         return os.path.realpath(path)
-    except (OSError, ValueError):  # the working directory is gone, or no file can have this name
+    except OSError, ValueError:  # the working directory is gone, or no file can have this name
         return os.fspath(path)
 
 

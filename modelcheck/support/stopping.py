@@ -15,9 +15,6 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
-from typing import TypeVar
-
-T = TypeVar("T")
 
 _BETWEEN_CHECKS_SECONDS = 0.05
 
@@ -156,7 +153,7 @@ def is_time_up() -> bool:
     return condition is not None and bool(condition.is_over())
 
 
-def if_time_allows(work: Callable[[], T], grace: float | None = None) -> T | None:
+def if_time_allows[T](work: Callable[[], T], grace: float | None = None) -> T | None:
     """Run optional work for a report and return its result, or None if time runs out.
 
     It ends `grace` seconds after the enclosing block's time is up, whatever grace that block has.
@@ -171,7 +168,7 @@ def if_time_allows(work: Callable[[], T], grace: float | None = None) -> T | Non
     return None
 
 
-def polling(items: Iterable[T]) -> Iterator[T]:
+def polling[T](items: Iterable[T]) -> Iterator[T]:
     """Yield the items, calling `poll` before each so that the loop can be cancelled."""
     for item in items:
         poll()

@@ -12,10 +12,7 @@ import signal
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future, ProcessPoolExecutor
-from typing import Any, Generic, TypeVar
-
-S = TypeVar("S")
-T = TypeVar("T")
+from typing import Any
 
 _POLL_SECONDS = 0.05
 
@@ -28,7 +25,7 @@ _is_working = False
 _working_lock = threading.Lock()
 
 
-class WorkerPool(Generic[S]):
+class WorkerPool[S]:
     """Runs functions in `count` processes, which leave signals to their parent and end with it.
 
     Create it only if `can_fork()`, and so before the first search. Raises OSError if the system
@@ -54,7 +51,7 @@ class WorkerPool(Generic[S]):
                     process.kill()
             raise
 
-    def submit(self, work: Callable[..., T], *arguments: object) -> Future[T]:
+    def submit[T](self, work: Callable[..., T], *arguments: object) -> Future[T]:
         """Start `work(shared, *arguments)` when a worker is free. Tasks start in this order.
 
         If a worker dies, this method and every unfinished future raise BrokenProcessPool.
@@ -67,7 +64,7 @@ class WorkerPool(Generic[S]):
         self._executor.shutdown(cancel_futures=True)
 
 
-def _start(shared: S, prepare: Callable[[S], None], is_closed: Any) -> None:
+def _start[S](shared: S, prepare: Callable[[S], None], is_closed: Any) -> None:
     global _shared
     _shared = shared
     signal.signal(signal.SIGINT, signal.SIG_IGN)
@@ -90,7 +87,7 @@ def _exit_when_unwanted(is_closed: Any) -> None:
     os._exit(1)
 
 
-def _run(work: Callable[..., T], arguments: tuple[object, ...]) -> T:
+def _run[T](work: Callable[..., T], arguments: tuple[object, ...]) -> T:
     global _is_working
     _is_working = True
     try:

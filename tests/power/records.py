@@ -4,13 +4,10 @@ from __future__ import annotations
 
 import json
 from pathlib import Path
-from typing import Generic, TypeVar
 
 from attrs import asdict, frozen
 
 from .mistakes import Mistake
-
-Record = TypeVar("Record")
 
 
 @frozen
@@ -37,7 +34,7 @@ class Outcome:
 
 
 @frozen
-class RecordFile(Generic[Record]):
+class RecordFile[Record]:
     """A file of JSON lines, to which several processes may append."""
 
     path: Path

@@ -120,12 +120,6 @@ def test_only_the_front_ends_import_a_module_by_a_string() -> None:
     assert importers == {"__init__", "frontends"}
 
 
-def test_no_member_of_an_enum_has_the_empty_tuple_as_its_value() -> None:
-    """Python 3.11.2, which Debian 12 ships, gives such a member a plain `object` instead."""
-    member = re.compile(r"^    [A-Z_]+ = \(\)", re.MULTILINE)
-    assert not [name for name, path in modules().items() if member.search(path.read_text("utf-8"))]
-
-
 # --- writing files -------------------------------------------------------------------
 
 _WRITING_CALL = re.compile(

@@ -83,7 +83,7 @@ def hidden_deadlock(variants: Variants, audit: Audit) -> tuple[list[Diagnostic],
                 result = _deadlock(variants, file, name)
         except SpecError:
             continue
-        except (OutOfTime, MemoryError):
+        except OutOfTime, MemoryError:
             is_undecided = True
             continue
         if result.trace is None:

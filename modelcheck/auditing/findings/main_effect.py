@@ -230,7 +230,7 @@ def _reached(searcher: MutantSearcher, target: MutationTarget, goals: Sequence[s
     """Those of the named goals that the protocol is seen to reach in a check."""
     try:
         outcome = decide(searcher.variants, searcher.check_of(None, target), goals)
-    except (SpecError, OutOfTime, MemoryError):
+    except SpecError, OutOfTime, MemoryError:
         return []
     return [name for name in goals if outcome[name].verdict is Verdict.HOLDS]
 

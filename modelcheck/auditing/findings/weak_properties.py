@@ -223,7 +223,7 @@ def _hold_in(
         outcome = decide(variants, check, [copy.name for copy in copies])
     except SpecError:
         return dict.fromkeys(copies, False)
-    except (OutOfTime, MemoryError):
+    except OutOfTime, MemoryError:
         return dict.fromkeys(copies)
     answers = {
         result.name: None
@@ -282,7 +282,9 @@ def _as_invariant(copy: _Stronger) -> tree.Invariant | None:
         case _, tree.Invariant() as stronger:
             return stronger
         case tree.Liveness(body=old), tree.Liveness(name, new):
-            return tree.Invariant(name, tuple(map(_implication, old, new)), span=name.span)
+            return tree.Invariant(
+                name, tuple(map(_implication, old, new, strict=False)), span=name.span
+            )
         case _:
             return None
 

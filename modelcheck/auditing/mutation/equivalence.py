@@ -49,7 +49,7 @@ def reachable_states(check: Check, deadline: Deadline) -> PackedStates:
     """
     try:
         return _stored_states(check, deadline, symmetry=True)
-    except (OrderMatters, Unsupported):
+    except OrderMatters, Unsupported:
         return _stored_states(check, deadline, symmetry=False)
 
 

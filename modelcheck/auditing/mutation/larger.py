@@ -90,7 +90,7 @@ def search_protocol(
     try:
         check = searcher.file.instance(target.check, target.sizes)
         outcome = decide_all(searcher.variants, recording(check, bounds), most)
-    except (SpecError, OutOfTime, MemoryError):
+    except SpecError, OutOfTime, MemoryError:
         return skipped, None, states + COMPILING
     found = _instance_of(target, outcome)
     holding = (r for r in outcome.results if r.verdict is Verdict.HOLDS and r.kind != "reachable")
@@ -125,7 +125,7 @@ def sample_protocol(
     try:
         check = searcher.file.instance(target.check, target.sizes)
         sample = simulate(check, options, searcher.deadline)
-    except (SpecError, Unsupported, OutOfMemory, MemoryError):
+    except SpecError, Unsupported, OutOfMemory, MemoryError:
         return None
     if sample.interrupted:
         raise KeyboardInterrupt

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
 from functools import lru_cache, partial
-from typing import TypeAlias, TypeVar
+from typing import TypeAlias
 
 from attrs import evolve
 
@@ -44,8 +44,7 @@ _SHORT_SEARCH = 30_000
 Group: TypeAlias = tuple[int, ...]
 """The indexes of mutants that are compiled together."""
 
-T = TypeVar("T")
-_Work: TypeAlias = Callable[[Check, SharedCode | None], T]
+type _Work[T] = Callable[[Check, SharedCode | None], T]
 
 
 class MutantSearcher:
@@ -128,7 +127,7 @@ class MutantSearcher:
         except SpecError:  # one of the mutants is rejected at these sizes
             return None
 
-    def _searched(self, index: int, target: MutationTarget, group: Group, work: _Work[T]) -> T:
+    def _searched[T](self, index: int, target: MutationTarget, group: Group, work: _Work[T]) -> T:
         """Apply `work` to the check of a mutant, with the code of its group if possible."""
         if index in group and len(group) > 1:
             switched = self._switched(group, target.check, target.sizes)
@@ -179,7 +178,7 @@ class MutantSearcher:
                 return self._searched(index, target, group, partial(self._trial, target, effort))
         except SpecError as rejected:
             return evolve(unfinished, errors=(rejected.diagnostics[0].id,), work=COMPILING)
-        except (OutOfTime, MemoryError):
+        except OutOfTime, MemoryError:
             return unfinished
 
     def _trial(
@@ -244,7 +243,7 @@ class MutantSearcher:
                 outcome = self._searched(index, control, group, search_for_failures)
         except SpecError:
             return []
-        except (OutOfTime, MemoryError):
+        except OutOfTime, MemoryError:
             return None
         expected = [result for result in outcome.results if result.name in control.claims]
         lost = [CheckViolation.of(r, control.check) for r in expected if r.verdict is Verdict.HOLDS]
@@ -286,7 +285,7 @@ class MutantSearcher:
             return False
         try:
             return all(self.is_equivalent(index, target) for target in compared)
-        except (OutOfTime, MemoryError):
+        except OutOfTime, MemoryError:
             return None
         except SpecError:
             return False

@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import wait
 from concurrent.futures.process import BrokenProcessPool
 from contextlib import suppress
-from typing import Any, TypeVar
+from typing import Any
 
 from attrs import evolve
 
@@ -21,8 +21,6 @@ from modelcheck.engines.native.process_count import process_count
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.forking import can_fork
 from modelcheck.support.worker_pool import WorkerPool
-
-T = TypeVar("T")
 
 
 class Workers:
@@ -47,7 +45,7 @@ class Workers:
         deadline = Deadline().interrupted_by(lambda: self._must_stop.value)
         searcher.variants = evolve(searcher.variants, deadline=deadline)
 
-    def map(
+    def map[T](
         self,
         stage: str,
         work: Callable[..., T],

@@ -231,7 +231,9 @@ def loop_fairness(semantics: Semantics, run: Trace) -> list[LoopFairness]:
 
 def outline(action: Action, arguments: Sequence[Any]) -> tuple[Any, ...]:
     """Return the arguments of a step without their numbers and collections."""
-    return tuple(map(_without_numbers, (binder.type for binder in action.binders), arguments))
+    return tuple(
+        map(_without_numbers, (binder.type for binder in action.binders), arguments, strict=False)
+    )
 
 
 def _without_numbers(type_: Type, value: Any) -> Any:
@@ -242,5 +244,5 @@ def _without_numbers(type_: Type, value: Any) -> Any:
             return tuple(_without_numbers(item, part) for part in value)
         case Union(_, variants):
             types = (field.type for field in variants[value[0]].fields)
-            return value[0], *map(_without_numbers, types, value[1:])
+            return value[0], *map(_without_numbers, types, value[1:], strict=False)
     return value

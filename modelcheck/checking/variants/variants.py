@@ -149,7 +149,7 @@ class Variants:
         """Return None if a variant is rejected or lacks time or memory, and charge for that too."""
         try:
             return build_and_search()
-        except (SpecError, OutOfTime, MemoryError):  # a number may keep growing with more faults
+        except SpecError, OutOfTime, MemoryError:  # a number may keep growing with more faults
             self.allowance.spend(COMPILING)
             return None
 

@@ -280,7 +280,7 @@ def _differ(one: object, other: object) -> bool:
         keys = one.known.keys() & other.known.keys()
         return any(_differ(one.known[key], other.known[key]) for key in keys)
     if isinstance(one, tuple) and isinstance(other, tuple):
-        return len(one) != len(other) or any(map(_differ, one, other))
+        return len(one) != len(other) or any(map(_differ, one, other, strict=False))
     if isinstance(one, Entries) or isinstance(other, Entries):
         return False  # the other one is unknown
     return one != other

@@ -98,7 +98,7 @@ def tried_lines(tried: Tried) -> Iterator[str]:
     rows = [_cells(operation) for operation in tried.operations]
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     for row in rows:
-        yield "  ".join(map(str.ljust, row, widths)).rstrip()
+        yield "  ".join(map(str.ljust, row, widths, strict=False)).rstrip()
     for title, phrases in ("tried", tried.scope), ("not tried", tried.not_tried):
         if phrases:
             yield f"{title}: {'; '.join(phrases)}"

@@ -179,7 +179,7 @@ class Hints:
             attempt = self._searcher.attempt(
                 instance, self._run, events, for_hint=True, most_visits=self._budget
             )
-        except (EventBeyondBounds, SpecError):
+        except EventBeyondBounds, SpecError:
             return None
         self._budget -= attempt.search.visited
         return attempt

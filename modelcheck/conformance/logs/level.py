@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Hashable
-from typing import Generic, TypeVar
-
-T = TypeVar("T")
 
 _MOST_COMPARED = 16
 """A level with more nodes than this is a hash table."""
 
 
-class Level(Generic[T]):
+class Level[T]:
     """A list of nodes, each with a different key.
 
     A key contains a state, whose collections may grow with the log. Python hashes a tuple anew each

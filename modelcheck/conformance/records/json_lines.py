@@ -212,7 +212,7 @@ class JsonLines:
                 raise self._invalid(headline, number, text, len(text) - 1) from None
             reason = error.msg[0].lower() + error.msg[1:].removesuffix(" at")
             raise self._invalid(f"invalid JSON: {reason}", number, text, error.pos) from None
-        except (RecursionError, ValueError):
+        except RecursionError, ValueError:
             headline = "the line is nested too deeply, or has too long a number"
             raise self._invalid(headline, number, text, 0) from None
         if end < len(text):

@@ -50,7 +50,7 @@ def wants_path(function: MappingFunction) -> bool:
     """Return true if a function has a further parameter `path`."""
     try:
         return "path" in list(inspect.signature(function).parameters)[1:]
-    except (TypeError, ValueError):  # a built-in function may have no signature
+    except TypeError, ValueError:  # a built-in function may have no signature
         return False
 
 
@@ -95,7 +95,7 @@ def _reporting(subject: str, line: JsonLine | None) -> Iterator[None]:
     try:
         with redirect_stdout(sys.stderr), users_recursion_limit():
             yield
-    except (OutOfTime, SpecError):
+    except OutOfTime, SpecError:
         raise
     except (Exception, SystemExit) as error:
         what = traceback.format_exception_only(error)[-1].strip()

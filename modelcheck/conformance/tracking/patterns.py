@@ -201,7 +201,9 @@ def show_pattern(type_: Type, pattern: Pattern) -> str:
             return f"{variant.name} ({', '.join(shown)})"
         case types.Union(_, variants) if variants[pattern[0]].fields:
             variant = variants[pattern[0]]
-            fields = map(show_pattern, (field.type for field in variant.fields), pattern[1:])
+            fields = map(
+                show_pattern, (field.type for field in variant.fields), pattern[1:], strict=False
+            )
             return f"{variant.name}({', '.join(fields)})"
         case types.Option(item) if pattern:
             return show_pattern(item, pattern[0])
@@ -323,7 +325,7 @@ class ValuePatterns:
             if data == "null" or data.startswith("{"):
                 try:
                     data = json.loads(data)
-                except (ValueError, RecursionError):
+                except ValueError, RecursionError:
                     raise _mismatch(data, "a key written as JSON") from None
         value = _complete(self.pattern(key, data), data)
         if value not in key_positions(key):
@@ -572,7 +574,14 @@ def is_known(type_: Type, pattern: Pattern) -> bool:
     if isinstance(type_, types.Map):
         return any(is_known(type_.value, part) for part in pattern.known.values())
     if isinstance(type_, types.Union) and len(type_.variants) == 1 and type_.variants[0].fields:
-        return any(map(is_known, (field.type for field in type_.variants[0].fields), pattern[1:]))
+        return any(
+            map(
+                is_known,
+                (field.type for field in type_.variants[0].fields),
+                pattern[1:],
+                strict=False,
+            )
+        )
     return True
 
 
@@ -603,7 +612,7 @@ def _unknown(data: object, expected: str) -> Pattern:
 def _mismatch(data: object, expected: str) -> BadValue:
     try:
         text = json.dumps(data, ensure_ascii=False)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         text = repr(data)
     if len(text) > 40:
         text = f"{text[:37]}..."

@@ -132,7 +132,7 @@ class Stepper:
     def _bind(self, statement: Bind, frame: Frame) -> None:
         try:
             frame.names[statement.name] = self.semantics.evaluators.of(statement.value)(frame)
-        except (Failed, KeyError):
+        except Failed, KeyError:
             frame.names.pop(statement.name, None)
 
     def _truths(self, condition: Term, frame: Frame) -> Iterator[bool | None]:
@@ -141,7 +141,7 @@ class Stepper:
             scratch = Frame(frame.state, dict(frame.names))
             try:
                 yield bool(self.semantics.evaluators.of(conjunct)(scratch))
-            except (Failed, KeyError):  # KeyError: it reads a name of a pattern that did not match
+            except Failed, KeyError:  # KeyError: it reads a name of a pattern that did not match
                 yield None
 
 

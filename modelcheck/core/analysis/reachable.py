@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable
-from typing import TypeVar
-
-_Node = TypeVar("_Node", bound=Hashable)
 
 
-def reachable(
-    starts: Iterable[_Node], following: Callable[[_Node], Iterable[_Node]]
-) -> dict[_Node, None]:
+def reachable[Node: Hashable](
+    starts: Iterable[Node], following: Callable[[Node], Iterable[Node]]
+) -> dict[Node, None]:
     """Return the starts and all nodes that they lead to, nearest first, as an ordered set."""
     found = dict.fromkeys(starts)
     queue = list(found)

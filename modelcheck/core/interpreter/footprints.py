@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable
 from operator import itemgetter
-from typing import Generic, Protocol, Self, TypeVar
+from typing import Protocol, Self
 
 from modelcheck.core.analysis.dependencies import positions_read, written_by
 from modelcheck.core.model.model import Action, Model
@@ -56,18 +56,15 @@ class _Successor(Protocol):
     def _replace(self, *, after: State | None) -> Self: ...
 
 
-_Step = TypeVar("_Step", bound=_Successor)
-
-
-class StepTable(Generic[_Step]):
+class StepTable[Step: _Successor]:
     """The steps of one action, by the key of its footprint. No entry is ever removed."""
 
     def __init__(self, model: Model, action: Action) -> None:
         self.footprint = Footprint(model, [action])
         self._action = action.name
-        self._known: dict[Hashable, list[_Step]] = {}
+        self._known: dict[Hashable, list[Step]] = {}
 
-    def steps(self, state: State, compute: Callable[[str, State], Iterable[_Step]]) -> list[_Step]:
+    def steps(self, state: State, compute: Callable[[str, State], Iterable[Step]]) -> list[Step]:
         """Return the steps from a state. The caller must not change the list.
 
         compute  is called with the action's name and the state, if no state had this key before

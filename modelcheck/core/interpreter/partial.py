@@ -77,7 +77,7 @@ class PartialEvaluator:
             return None
         try:
             value: Value = self._evaluators.of(term)(Frame(cast(State, self._values), known))
-        except (_Unknown, Failed):
+        except _Unknown, Failed:
             return None
         return value
 

@@ -27,7 +27,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache, partial
-from typing import NamedTuple, TypeAlias, TypeVar
+from typing import NamedTuple, TypeAlias
 
 from modelcheck.core.analysis.members import Member, renamed
 from modelcheck.core.analysis.reachable import reachable
@@ -37,8 +37,6 @@ from modelcheck.core.model.model import Claim, Linearizable
 from modelcheck.core.model.subtypes import agree
 from modelcheck.core.model.types import Bag, Option, Set, Type
 from modelcheck.core.model.values import State, Value
-
-T = TypeVar("T")
 
 _NO_ANSWER: Answer = (0, 0)
 """A result that no operation can return."""
@@ -235,7 +233,9 @@ class Orders:
         value = cache(partial(renamed, name=name))
 
         def arguments(operation: int, given: tuple[Value, ...]) -> tuple[Value, ...]:
-            return tuple(map(value, (t for _, t in operations[operation].parameters), given))
+            return tuple(
+                map(value, (t for _, t in operations[operation].parameters), given, strict=False)
+            )
 
         def answer(call: QueuedCall, given: Answer) -> Answer:
             result = operations[call.operation].result
@@ -259,7 +259,12 @@ class Orders:
             progress = ((new.queue, old_configuration.progress[at]) for new, at in lanes)
             return Configuration(
                 tuple(
-                    map(value, (variable.type for variable in variables), old_configuration.state)
+                    map(
+                        value,
+                        (variable.type for variable in variables),
+                        old_configuration.state,
+                        strict=False,
+                    )
                 ),
                 tuple(p if isinstance(p, int) else answer(queue[-1], p) for queue, p in progress),
                 tuple(
@@ -394,7 +399,7 @@ def _explains(lanes: tuple[Lane, ...], here: Configuration) -> bool:
     return True
 
 
-def _without(items: tuple[T, ...], at: int) -> tuple[T, ...]:
+def _without[T](items: tuple[T, ...], at: int) -> tuple[T, ...]:
     return (*items[:at], *items[at + 1 :])
 
 

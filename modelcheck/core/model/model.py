@@ -135,7 +135,9 @@ class Action(Documented, _Guarded):
 
     def call(self, arguments: Sequence[Value]) -> str:
         """Format the action with the arguments chosen so far: `accept(Write(n1, 1, 1))`."""
-        shown = ", ".join(map(show, (binder.type for binder in self.binders), arguments))
+        shown = ", ".join(
+            map(show, (binder.type for binder in self.binders), arguments, strict=False)
+        )
         return f"{self.name}({shown})" if shown else self.name
 
 

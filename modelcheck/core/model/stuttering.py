@@ -19,15 +19,13 @@ them is not a stuttering step.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from modelcheck.core.model.model import Action, Model
 from modelcheck.core.model.statements import AbandonOperation, CallOperation, ReturnOperation
 from modelcheck.core.model.values import State
 from modelcheck.core.model.variables import Variable
 from modelcheck.core.model.visit import walk
-
-_Entry = TypeVar("_Entry")
 
 
 def _without_ghost_locals(variable: Variable, value: Any) -> Any:
@@ -39,11 +37,11 @@ def _without_ghost_locals(variable: Variable, value: Any) -> Any:
     return of_process(value) if variable.owner.key is None else tuple(map(of_process, value))
 
 
-def without_ghosts(
+def without_ghosts[Entry](
     model: Model,
-    state: Sequence[_Entry],
-    without_locals: Callable[[Variable, _Entry], _Entry] = _without_ghost_locals,
-) -> list[_Entry]:
+    state: Sequence[Entry],
+    without_locals: Callable[[Variable, Entry], Entry] = _without_ghost_locals,
+) -> list[Entry]:
     """The entries of a concrete or symbolic state that a stuttering step leaves unchanged.
 
     without_locals  removes the ghost locals from the value of a process; by default a concrete one

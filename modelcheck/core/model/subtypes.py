@@ -140,7 +140,9 @@ def agree(left: Type, right: Type) -> bool:
         case Union(_, variants) as one, Union(_, others) as other_union:
             if one.origin != other_union.origin and one.is_fresh:
                 return False  # each fresh type numbers its values by itself
-            return len(variants) == len(others) and all(map(_variants_agree, variants, others))
+            return len(variants) == len(others) and all(
+                map(_variants_agree, variants, others, strict=False)
+            )
         case (Option(a), Option(b)) | (Set(a), Set(b)) | (Bag(a), Bag(b)) | (Seq(a), Seq(b)):
             return agree(a, b)
         case Map(key, a), Map(other_key, b) if not _equal_only_for_some_sizes(key, other_key):
@@ -259,7 +261,9 @@ def _joined(left: Type, right: Type, in_field: bool) -> Type:
         case Map(key, a), Map(_, b):
             return Map(key, join(a, b, in_field=in_field) or a)
         case Union(name, variants, origin=origin), Union(_, others) if left != right:
-            return Union(name, tuple(map(_joined_variant, variants, others)), origin=origin)
+            return Union(
+                name, tuple(map(_joined_variant, variants, others, strict=False)), origin=origin
+            )
         case _:
             return left
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, NamedTuple
 
 from attrs import evolve, field
 
@@ -23,8 +23,6 @@ from modelcheck.support.lazy_attrs import frozen
 
 if TYPE_CHECKING:
     from modelcheck.core.results.runs.explained import Edits, ExplainedRun
-
-AnyOutcome = TypeVar("AnyOutcome", bound=Outcome)
 
 
 class ShownRun(NamedTuple):
@@ -76,7 +74,7 @@ class Advice:
     shown_larger: Outcome | None = None
 
 
-def with_advice(outcome: AnyOutcome, advice: Advice) -> AnyOutcome:
+def with_advice[AnyOutcome: Outcome](outcome: AnyOutcome, advice: Advice) -> AnyOutcome:
     """Return an outcome with advice beside its verdicts. This is the only way in for advice.
 
     The verdicts, `as_expected`, `complete` and the gaps stay as they were decided. A bare `Outcome`

@@ -18,7 +18,7 @@ in 1, that is starved now, and a third round builds a loop that takes it too.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Protocol, TypeAlias, TypeVar
+from typing import Protocol, TypeAlias
 
 from modelcheck.core.model.values import Value
 from modelcheck.core.results.graph import Edge
@@ -73,10 +73,6 @@ class Arrow(Protocol):
         """The state to which the edge leads."""
 
 
-E = TypeVar("E", bound=Arrow)
-E_co = TypeVar("E_co", bound=Arrow, covariant=True)
-
-
 @frozen
 class Demands:
     """The requirements that a loop has yet to meet.
@@ -93,7 +89,7 @@ class Demands:
     state: int | None = None
 
 
-class Component(Protocol[E_co]):
+class Component[E_co: Arrow](Protocol):
     """The interface of a fair component in which a loop is wanted."""
 
     @property
@@ -127,7 +123,7 @@ def fair_loop(fair: Fair, inside: Where, entry: int, must_visit: Sequence[Where]
     return loop_in(_Subgraph(fair, inside, must_visit), entry)
 
 
-def loop_in(component: Component[E], entry: int) -> list[E]:
+def loop_in[E: Arrow](component: Component[E], entry: int) -> list[E]:
     """Return the edges of a fair loop through `entry` and the required sets, like `fair_loop`."""
     demanded = frozenset[int]()
     visits = frozenset(range(component.required))
@@ -146,7 +142,7 @@ def loop_in(component: Component[E], entry: int) -> list[E]:
         demanded |= {instance}
 
 
-def _starved_by(
+def _starved_by[E: Arrow](
     component: Component[E], entry: int, loop: Sequence[tuple[E, int | None]]
 ) -> int | None:
     """Return the first fairness instance that repeating the loop forever would starve, or None."""
@@ -164,7 +160,9 @@ def _starved_by(
     return min(starved, key=lambda number: instances[number].order, default=None)
 
 
-def _tour(component: Component[E], entry: int, demands: Demands) -> list[tuple[E, int | None]]:
+def _tour[E: Arrow](
+    component: Component[E], entry: int, demands: Demands
+) -> list[tuple[E, int | None]]:
     """Build a loop through `entry` that meets all demands, always going to the nearest open one."""
     open_ = _left_after(component, demands, entry, None)
     loop: list[tuple[E, int | None]] = []
@@ -179,7 +177,7 @@ def _tour(component: Component[E], entry: int, demands: Demands) -> list[tuple[E
     return loop
 
 
-def _left_after(
+def _left_after[E: Arrow](
     component: Component[E], demands: Demands, state: int, taken: int | None
 ) -> Demands:
     """Return the demands that are still open after a step of the instance `taken` to `state`."""

@@ -21,7 +21,7 @@ def parse_record(text: str) -> Recorded:
     """Parse the JSON text of a recorded counterexample. Raises Unreadable."""
     try:
         data = json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise Unreadable("it is not JSON") from None
     if not isinstance(data, dict) or "findings" not in data:
         raise Unreadable("it is not what `modelcheck record` writes")

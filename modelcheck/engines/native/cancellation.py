@@ -20,12 +20,9 @@ import os
 import threading
 from collections.abc import Callable
 from functools import cache
-from typing import TypeVar
 
 from modelcheck.engines.native.jit import Native, NativeFunction, link, object_code
 from modelcheck.support.stopping import OutOfTime, stopping_when
-
-T = TypeVar("T")
 
 _MOST_ARGUMENTS = 5
 _LEFT = -(1 << 63)
@@ -90,7 +87,7 @@ class Cancellation:
         """Return true if `cancel` has been called."""
         return bool(self._flag.value)
 
-    def run(self, work: Callable[[], T]) -> T:
+    def run[T](self, work: Callable[[], T]) -> T:
         """Call `work` in this thread, letting this flag cancel it. Raises OutOfTime."""
         _thread.cancellation = self
         try:

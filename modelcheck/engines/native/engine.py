@@ -17,7 +17,7 @@ from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, 
 from contextlib import ExitStack, closing, suppress
 from functools import cached_property, partial
 from pathlib import Path
-from typing import TypeAlias, TypeVar, assert_never
+from typing import TypeAlias, assert_never
 
 from attrs import evolve
 
@@ -96,8 +96,6 @@ from modelcheck.engines.native.tier_up import stop_optimising
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.limits import INTERRUPTION, Stop, StopReason
 from modelcheck.support.stopping import TRACE_GRACE_SECONDS, StopCondition, stopping_when
-
-T = TypeVar("T")
 
 MOST_STEPS = 200_000
 """The length of the longest trace that is built. A longer one would take minutes, and go unread."""
@@ -218,7 +216,7 @@ class NativeRun:
         except OutOfMemory:
             raise NotCompiled(Stop(StopReason.MEMORY, memory)) from None
 
-    def compiled(self, what: Hashable, make: Callable[[Model], T]) -> T:
+    def compiled[T](self, what: Hashable, make: Callable[[Model], T]) -> T:
         """Return the code that `make` compiles for the model, or an earlier search's, if shared.
 
         what  identifies `make` and everything else that it depends on
@@ -616,7 +614,7 @@ class NativeRun:
             self._steppers[lists_errors] = made
         return self._steppers[lists_errors]
 
-    def in_time(self, work: Callable[[], T]) -> T | None:
+    def in_time[T](self, work: Callable[[], T]) -> T | None:
         """Run `work` for a trace and return its result, or None if the time limit ends it.
 
         After the limit, all such work together may take a little longer than the search has.

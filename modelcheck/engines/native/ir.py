@@ -15,7 +15,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from hashlib import sha256
-from typing import NamedTuple, TypeAlias, TypeVar
+from typing import NamedTuple, TypeAlias
 
 from modelcheck.engines.native.budget import current_budget
 from modelcheck.engines.native.layout import Unsupported
@@ -29,7 +29,6 @@ Flag: TypeAlias = bool | str
 Definitions: TypeAlias = dict[str, tuple[str, int]]
 """The text of each function, constant and declaration by name, and the words of its stack frame."""
 
-T = TypeVar("T")
 
 WORD = 64
 MASK = (1 << WORD) - 1
@@ -269,7 +268,7 @@ class FunctionBuilder:
         self.branch(condition, further, label)
         self.begin(further)
 
-    def leave_with(self, value: T, arms: list[tuple[T, str]], label: str) -> None:
+    def leave_with[T](self, value: T, arms: list[tuple[T, str]], label: str) -> None:
         """Jump to `label`, and add the current block's value to the arms of a phi node there."""
         if self.reachable:
             arms.append((value, self.block))

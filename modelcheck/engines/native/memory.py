@@ -36,8 +36,7 @@ _PAGE = mmap.PAGESIZE
 _LINE_PAIR = 128
 _MAPPED_FROM = 1 << 16
 _HUGE_PAGE = 1 << 21
-# Not in `mmap` before Python 3.13.
-_NO_RESERVE = 0x4000 if sys.platform == "linux" else 0
+_NO_RESERVE = mmap.MAP_NORESERVE if sys.platform == "linux" else 0
 
 _reclaimable: Callable[[], int] | None = None
 _available_at_fork = 0

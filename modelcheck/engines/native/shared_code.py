@@ -7,7 +7,7 @@ much longer than most of these searches, so it is done once, for all values of t
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable
-from typing import Any, TypeVar
+from typing import Any
 
 from attrs import evolve
 
@@ -15,8 +15,6 @@ from modelcheck.core.model.model import Initial, Model
 from modelcheck.core.model.terms import Number
 from modelcheck.engines.native.layout import StateLayout
 from modelcheck.engines.native.search.initial import Combinations
-
-T = TypeVar("T")
 
 
 class SharedCode:
@@ -39,7 +37,7 @@ class SharedCode:
         number = Number(value, type=general.variables[self._position].type)
         return self._starting(general, Initial(value=number))
 
-    def compiled(self, model: Model, what: Hashable, make: Callable[[Model], T]) -> T:
+    def compiled[T](self, model: Model, what: Hashable, make: Callable[[Model], T]) -> T:
         """Return what `make` builds from the general model of `model`, building it only once.
 
         what  identifies `make` and everything else that it depends on

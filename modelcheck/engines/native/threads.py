@@ -8,7 +8,6 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from contextlib import closing
 from functools import partial
-from typing import TypeVar
 
 from modelcheck.engines.native.cancellation import Cancellation, current_cancellation
 from modelcheck.engines.native.jit import NativeFunction
@@ -16,9 +15,6 @@ from modelcheck.engines.native.kernel.abi import KernelStatus
 from modelcheck.engines.native.memory import share_one_heap
 from modelcheck.support.callbacks import do_nothing
 from modelcheck.support.stopping import poll
-
-T = TypeVar("T")
-R = TypeVar("R")
 
 _TICK_SECONDS = 0.05
 _STACK_BYTES = 1 << 22
@@ -84,7 +80,7 @@ class ThreadPool:
         """
         return list(map(KernelStatus, self.results(calls)))
 
-    def results(self, calls: Sequence[Callable[[], R]]) -> list[R]:
+    def results[R](self, calls: Sequence[Callable[[], R]]) -> list[R]:
         """Run calls in parallel, one per thread, and return their results. Raises as `run`."""
         futures: list[Future[R]] = []
         try:
@@ -104,7 +100,7 @@ class ThreadPool:
             raise
         return [future.result() for future in futures]
 
-    def map(self, function: Callable[[T], R], items: Iterable[T]) -> Iterator[R]:
+    def map[T, R](self, function: Callable[[T], R], items: Iterable[T]) -> Iterator[R]:
         """Yield `function(item)` for each item in order. The threads work a few items ahead."""
         futures = deque[Future[R]]()
         try:
@@ -122,7 +118,7 @@ class ThreadPool:
         finally:
             wait(futures)
 
-    def _next(self, futures: deque[Future[R]]) -> R:
+    def _next[R](self, futures: deque[Future[R]]) -> R:
         while wait([futures[0]], _TICK_SECONDS).not_done:
             self._tick()
         self._tick()
@@ -133,7 +129,7 @@ class ThreadPool:
         self._pool.shutdown()
 
 
-def in_cancellable_thread(work: Callable[[], R]) -> R:
+def in_cancellable_thread[R](work: Callable[[], R]) -> R:
     """Call `work` in a thread that this thread's `poll` or Ctrl-C cancels. Raises OutOfTime.
 
     Wrap work that makes many `stoppable` calls in this, so that they need no threads of their own.

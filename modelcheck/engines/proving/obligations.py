@@ -91,7 +91,7 @@ class Obligations:
 
     def ask(
         self, queries: Iterable[Query], options: ProofOptions
-    ) -> Generator[tuple[Query, Answer], None, None]:
+    ) -> Generator[tuple[Query, Answer]]:
         """Ask `queries` or `consequences`. Yield each that was still needed, with its answer."""
         with closing(ask_all(queries, options)) as answers:
             for query, answer in answers:

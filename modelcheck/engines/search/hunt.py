@@ -202,7 +202,7 @@ class Hunt:
 
         try:
             self._simulate()
-        except (OutOfTime, OutOfMemory, MemoryError, SpecError, Unsupported):
+        except OutOfTime, OutOfMemory, MemoryError, SpecError, Unsupported:
             pass  # the search does not need the hunt
         except NotConfirmed as disagreement:  # the code of the search may have the same bug
             self._disagreement = disagreement

@@ -38,7 +38,7 @@ def with_limit_marks(outcome: Outcome) -> Outcome:
         return _marked(result, outcome.check.model, outcome.reached_limits)
 
     results = tuple(map(of_result, outcome.results))
-    is_changed = any(map(is_not, results, outcome.results))
+    is_changed = any(map(is_not, results, outcome.results, strict=False))
     return with_results(outcome, results) if is_changed else outcome
 
 

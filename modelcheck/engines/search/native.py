@@ -77,7 +77,7 @@ def native(
     deadline = deadline or Deadline(options.limits.seconds)
     try:
         return _freed(_search(check, options, progress, deadline))
-    except (OrderMatters, Unsupported):  # perhaps only symmetry reduction is unsupported
+    except OrderMatters, Unsupported:  # perhaps only symmetry reduction is unsupported
         if not (options.symmetry and symmetry_of(check.model)):
             raise
     # A member's position can decide which of two runtime errors a step meets first, so one state

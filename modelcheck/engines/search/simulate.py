@@ -89,7 +89,7 @@ class Sampler:
         self._largest: frozenset[Inferred] = frozenset()
         try:
             self._start({bound: AMPLE[bound.kind] for bound in inferred})
-        except (SpecError, Unsupported):
+        except SpecError, Unsupported:
             if not inferred:
                 raise
             self._start({bound: SIZES[bound.kind][0] for bound in inferred})
@@ -131,7 +131,7 @@ class Sampler:
             if any(size > sizes[bound] for bound, size in larger.items()):
                 try:
                     return self._start(sizes | larger)
-                except (SpecError, Unsupported):  # too wide for the arithmetic, or for a state
+                except SpecError, Unsupported:  # too wide for the arithmetic, or for a state
                     continue
         self._largest |= frozenset(small)
         return self._begin(self.simulation.check, self.simulation.walks)

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from contextlib import nullcontext
-from typing import Any, TypeVar
+from typing import Any
 
 import z3
 from attrs import Factory, evolve
@@ -42,8 +42,6 @@ from modelcheck.engines.solver.instances import allowed_state
 from modelcheck.engines.solver.memory import Memory
 from modelcheck.engines.solver.query import Hypothesis, Query, build_query
 from modelcheck.support.lazy_attrs import define, frozen
-
-_T = TypeVar("_T")
 
 
 @frozen(eq=False)
@@ -106,9 +104,9 @@ class Encoding:
             self._reads[id(conjunct)] = positions_read(conjunct), conjunct
         return self._reads[id(conjunct)][0]
 
-    def piece(
-        self, label: str, code: Hashable, build: Callable[[System], _T]
-    ) -> tuple[_T, FiniteSets]:
+    def piece[T](
+        self, label: str, code: Hashable, build: Callable[[System], T]
+    ) -> tuple[T, FiniteSets]:
         """Return what `build` gives, with its axioms. It is called only for a new piece.
 
         label  distinguishes the piece from the others in a query
@@ -163,7 +161,7 @@ class Encoder:
         assertions = [*self._assertions, *facts_of(self._sets), violation]
         return evolve(build_query(about, name, conjunct, assertions), hypotheses=self.hypotheses)
 
-    def _piece(self, label: str, code: Hashable, build: Callable[[System], _T]) -> _T:
+    def _piece[T](self, label: str, code: Hashable, build: Callable[[System], T]) -> T:
         value, sets = self.encoding.piece(label, code, build)
         self._sets[sets] = None
         return value

@@ -13,14 +13,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from copy import copy
-from typing import Any, Literal, NamedTuple, TypeVar
+from typing import Any, Literal, NamedTuple
 
 from attrs import field
 
 from modelcheck.engines.solver.positional import PositionalNames
 from modelcheck.support.lazy_attrs import define
-
-_T = TypeVar("_T")
 
 
 class FailedAttempt(NamedTuple):
@@ -94,9 +92,9 @@ class Memory:
         """Record a failed attempt that no deadline has ended."""
         self._failures[assertions, attempt] = failure
 
-    def latest(self, purpose: Hashable, version: object, make: Callable[[], _T]) -> _T:
+    def latest[T](self, purpose: Hashable, version: object, make: Callable[[], T]) -> T:
         """Return the object that is kept for a purpose; `make` replaces one of another version."""
         if purpose not in self._latest or self._latest[purpose][0] != version:
             self._latest[purpose] = version, make()
-        kept: _T = self._latest[purpose][1]
+        kept: T = self._latest[purpose][1]
         return kept

@@ -60,7 +60,7 @@ class SolverEffort(Enum):
         return [strategy for group in _GROUPS_OF[self] for strategy in GROUPS[group]]
 
 
-# These are not the values of the members, because Python 3.11.2 replaces a value `()` by an object.
+# These are not the values of the members, because members with equal values would be one.
 _GROUPS_OF: dict[SolverEffort, tuple[str, ...]] = {
     SolverEffort.LEAST: (),
     SolverEffort.LITTLE: ("quick",),

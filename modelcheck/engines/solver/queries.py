@@ -296,9 +296,7 @@ def _are_enough(failures: Sequence[FailedAttempt], options: ProofOptions) -> boo
     return options.seconds is None and stalls >= _MOST_STALLS
 
 
-def ask_all(
-    queries: Iterable[Query], options: ProofOptions
-) -> Generator[tuple[Query, Answer], None, None]:
+def ask_all(queries: Iterable[Query], options: ProofOptions) -> Generator[tuple[Query, Answer]]:
     """Solve queries in parallel, and yield each with its answer in the original order.
 
     Only a few queries are started ahead; closing the generator cancels them. The caller may create

@@ -64,7 +64,7 @@ class StepEncoding:
         space.ranges = ranges_in(model, self.before) | ranges_in(model, self.after)
         self.is_nonlinear = any(map(_is_nonlinear, walk((model.actions, model.properties))))
         self.formulas: dict[int, tuple[Invariant, Expr]] = {}
-        self._kept = list(map(stored, self.before, self.before, self.after))
+        self._kept = list(map(stored, self.before, self.before, self.after, strict=False))
         self._steps: dict[str, list[tuple[Transition, Expr]]] = {}
 
     def steps_of(self, action: Action, options: ProofOptions) -> list[tuple[Transition, Expr]]:

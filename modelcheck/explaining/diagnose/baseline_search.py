@@ -80,7 +80,7 @@ def _search(baseline: Check) -> BaselineVerdicts:
     search = partial(dispatch.search, baseline, deadline=deadline)
     try:
         outcome = interpreted_if_small(search, options, MOST_INTERPRETED)
-    except (SpecError, MemoryError):
+    except SpecError, MemoryError:
         return _UNDECIDED
     passes = outcome.as_expected
     if passes is None and outcome.complete:  # an engine does not run the scenarios

@@ -411,7 +411,7 @@ def _recorded_choices(semantics: Semantics, entry: Entry) -> list[int]:
         if member is not None:
             try:
                 wanted = wanted["#map"][member][1]
-            except (LookupError, TypeError):  # the variable or its group has changed
+            except LookupError, TypeError:  # the variable or its group has changed
                 wanted = None
         found = (n for n, value in enumerate(values) if encode(variable.type, value) == wanted)
         chosen.append(next(found, 0))

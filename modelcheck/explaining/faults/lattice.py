@@ -41,8 +41,16 @@ class Lattice:
 
     def record(self, point: Point, verdicts: Mapping[str, Verdict]) -> None:
         """Enter the verdicts at a point, and all that follow from them."""
-        below = {other_point for other_point in self._points if all(map(le, other_point, point))}
-        above = {other_point for other_point in self._points if all(map(le, point, other_point))}
+        below = {
+            other_point
+            for other_point in self._points
+            if all(map(le, other_point, point, strict=False))
+        }
+        above = {
+            other_point
+            for other_point in self._points
+            if all(map(le, point, other_point, strict=False))
+        }
         for name in verdicts.keys() & set(self.names):
             if verdicts[name] is Verdict.HOLDS:
                 self._holds[name] |= below

@@ -121,7 +121,7 @@ def _is_false(guard: Guard) -> bool:
         return False
     try:
         return not Evaluators().of(guard.condition)(Frame((), {}))
-    except (Failed, LookupError):  # it reads the state, which is empty here, or a name
+    except Failed, LookupError:  # it reads the state, which is empty here, or a name
         return False
 
 

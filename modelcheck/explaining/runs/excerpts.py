@@ -183,7 +183,7 @@ def _with_values(
             of = Evaluators().of
             part = next(part for part in parts if not of(part)(frame))
         why = blame(part, frame)
-    except (Failed, StopIteration):
+    except Failed, StopIteration:
         return _plain(headline, _span_of(parts, whole))
     return blamed_excerpt(headline, why, whole)
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeAlias, cast
 
 from attrs import evolve
 
@@ -28,12 +28,10 @@ if TYPE_CHECKING:
     from modelcheck.core.results.runs.explained import Edits
     from modelcheck.explaining.diagnose.baseline_search import SearchedBaselines
 
-_Outcome = TypeVar("_Outcome", bound=Outcome)
-_Value = TypeVar("_Value")
 _Explain: TypeAlias = Callable[[Check, PropertyResult], PropertyResult]
 
 
-def explain_runs(outcome: _Outcome, wanted: Wanted) -> _Outcome:
+def explain_runs[AnyOutcome: Outcome](outcome: AnyOutcome, wanted: Wanted) -> AnyOutcome:
     """Return an outcome in which the `wanted` runs are explained. It may read Git."""
     searched: SearchedBaselines = []
     explain = partial(_explained, searched=searched)
@@ -56,7 +54,7 @@ def explain_runs(outcome: _Outcome, wanted: Wanted) -> _Outcome:
     return _with_other_instances(outcome, wanted)
 
 
-def explain_leading_run(outcome: _Outcome) -> _Outcome:
+def explain_leading_run[AnyOutcome: Outcome](outcome: AnyOutcome) -> AnyOutcome:
     """Explain the run that every view shows first, even if it is expected or a witness."""
     for result in most_relevant(outcome):
         outcome = _with_preferred(outcome, result, _explained)
@@ -95,16 +93,16 @@ def _has_edits(check: Check) -> bool:
     return has_edits(check)
 
 
-def _updated(value: _Value, **fields: Any) -> _Value:
+def _updated[Value](value: Value, **fields: Any) -> Value:
     """Do as `evolve` does, but keep the object itself if nothing in it is new."""
 
     def is_same(old: object, new: object) -> bool:
         if isinstance(old, tuple) and isinstance(new, tuple):
-            return all(map(is_same, old, new))
+            return all(map(is_same, old, new, strict=False))
         return old is new
 
     is_unchanged = all(is_same(getattr(value, name), new) for name, new in fields.items())
-    return value if is_unchanged else cast(_Value, evolve(cast(Any, value), **fields))
+    return value if is_unchanged else cast(Value, evolve(cast(Any, value), **fields))
 
 
 def _attached(result: PropertyResult, explained: PropertyResult) -> PropertyResult:
@@ -112,12 +110,16 @@ def _attached(result: PropertyResult, explained: PropertyResult) -> PropertyResu
     return _updated(result, gist=explained.gist, explanation=explained.explanation)
 
 
-def _with_explanation(outcome: _Outcome, explained: PropertyResult) -> _Outcome:
+def _with_explanation[AnyOutcome: Outcome](
+    outcome: AnyOutcome, explained: PropertyResult
+) -> AnyOutcome:
     results = (_attached(r, explained) if r.name == explained.name else r for r in outcome.results)
     return _updated(outcome, results=tuple(results))
 
 
-def _with_causes(outcome: _Outcome, change: Callable[[str, Cause], Outcome]) -> _Outcome:
+def _with_causes[AnyOutcome: Outcome](
+    outcome: AnyOutcome, change: Callable[[str, Cause], Outcome]
+) -> AnyOutcome:
     """Replace the search of each cause. `change` also gets the name of the violated property."""
     if not isinstance(outcome, CheckResult) or outcome.causes is None:
         return outcome
@@ -129,7 +131,7 @@ def _with_causes(outcome: _Outcome, change: Callable[[str, Cause], Outcome]) -> 
     return _updated(outcome, causes=tuple(map(of_property, outcome.causes)))
 
 
-def _with_every(outcome: _Outcome, explain: _Explain) -> _Outcome:
+def _with_every[AnyOutcome: Outcome](outcome: AnyOutcome, explain: _Explain) -> AnyOutcome:
     """Explain each violation and witness of a check, and the run of each of its causes."""
 
     def of_cause(name: str, cause: Cause) -> Outcome:
@@ -149,7 +151,9 @@ def _with_every(outcome: _Outcome, explain: _Explain) -> _Outcome:
     return _with_causes(explained, of_cause)
 
 
-def _with_preferred(outcome: _Outcome, result: PropertyResult, explain: _Explain) -> _Outcome:
+def _with_preferred[AnyOutcome: Outcome](
+    outcome: AnyOutcome, result: PropertyResult, explain: _Explain
+) -> AnyOutcome:
     """Explain the run that is shown for a result: its own, or one that needs no fault."""
     run = preferred_run(outcome, outcome[result.name])
     explained = explain(run.outcome.check, run.result)
@@ -192,7 +196,7 @@ def _has_failed_scenario(outcome: Outcome) -> bool:
     return any(isinstance(unmet, ExpectScenario) for unmet in outcome.unmet_expectations)
 
 
-def _with_other_instances(outcome: _Outcome, wanted: Wanted) -> _Outcome:
+def _with_other_instances[AnyOutcome: Outcome](outcome: AnyOutcome, wanted: Wanted) -> AnyOutcome:
     """Explain what the searches with other sizes have found, as far as the report shows it."""
     if not isinstance(outcome, CheckResult):
         return outcome

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext
 from functools import partial
 from pathlib import Path
-from typing import Concatenate, Literal, ParamSpec, Protocol, cast, get_args, overload
+from typing import Concatenate, Literal, Protocol, cast, get_args, overload
 
 from attrs import evolve
 
@@ -37,10 +37,8 @@ from modelcheck.language.loading.long_chains import rejecting_long_chains
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import frozen
 
-P = ParamSpec("P")
 
-
-class _CheckFunction(Protocol[P]):
+class _CheckFunction[**P](Protocol):
     """The type of `check`, whose result depends on its first two arguments. `P` is its keywords."""
 
     @overload
@@ -57,7 +55,7 @@ class _CheckFunction(Protocol[P]):
     def __call__(self, file: Check, *args: P.args, **keywords: P.kwargs) -> CheckResult: ...
 
 
-def _overloaded(function: Callable[Concatenate[File, str, P], object]) -> _CheckFunction[P]:
+def _overloaded[**P](function: Callable[Concatenate[File, str, P], object]) -> _CheckFunction[P]:
     """Give `check` its type. Ordinary overloads would each have to repeat all its keywords."""
     return cast("_CheckFunction[P]", function)
 

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Sequence
 from contextlib import closing, suppress
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from attrs import evolve, field
 
@@ -41,8 +41,6 @@ from modelcheck.support.text import visible
 
 if TYPE_CHECKING:
     from modelcheck.frontends.commands.file_cache import CachedFile, FileCache
-
-T = TypeVar("T")
 
 
 @define
@@ -205,7 +203,7 @@ class Checking:
                 self.out.printer.show(text_of(model) if what == "ir" else layout_of(model).table())
 
 
-def check_tasks(
+def check_tasks[T](
     file: File, names: Sequence[str], run: Callable[[str, Console], T | None], out: Console
 ) -> list[Task[T]]:
     """Return a task for each named check, which calls `run` with the name and its own console."""

@@ -288,7 +288,7 @@ class Console:
         except MemoryError:
             self.emit(ExitCode(NOT_DECIDED))
             complain(f"out of memory: {visible(stage)}")
-        except (OutputClosed, OutputLost):
+        except OutputClosed, OutputLost:
             raise
         except Exception as error:
             if "KeyboardInterrupt" in repr(error):  # ctypes wraps one that meets a native call
@@ -299,7 +299,7 @@ class Console:
         from modelcheck.core.results.disagreement import EnginesDisagree
         from modelcheck.engines.native.memory import address_space_is_nearly_full
 
-        # Not every failed allocation is a MemoryError. Python 3.11 raises SystemError if it has
+        # Not every failed allocation is a MemoryError. Python may raise SystemError if it has
         # no room for a frame, and Z3 says that its library was not found. A failed assertion,
         # such as a disagreement of the engines, is a bug however little memory is left.
         if address_space_is_nearly_full() and not isinstance(error, AssertionError):

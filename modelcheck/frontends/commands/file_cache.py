@@ -76,7 +76,7 @@ class FileCache:
             sources = [decode(found.as_posix(), data) for found, data in with_imports([path])]
             if not sources or not self._is_as_at_base(sources):
                 return None
-        except (SpecError, GitError):  # loading the file reports these
+        except SpecError, GitError:  # loading the file reports these
             return None
         key = self._key(sources)
         content = load(self._folder, key)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from time import monotonic
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from modelcheck.core.results.result import Status
 from modelcheck.frontends.commands.events import (
@@ -35,8 +35,6 @@ from modelcheck.report.reports import Report, diagnostic_report
 from modelcheck.report.status import summary_line
 from modelcheck.support.diagnostics import Severity
 
-E = TypeVar("E")
-
 EXIT_CODES = {Status.PASS: AS_EXPECTED, Status.FAIL: NOT_AS_EXPECTED, Status.UNDECIDED: NOT_DECIDED}
 
 
@@ -61,7 +59,7 @@ class Ledger:
         """Return the events that were entered after the ledger had this length."""
         return self._events[length:]
 
-    def _all(self, kind: type[E]) -> list[E]:
+    def _all[E](self, kind: type[E]) -> list[E]:
         return [event for event in self._events if isinstance(event, kind)]
 
     # --- the exit code ---

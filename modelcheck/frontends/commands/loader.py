@@ -6,7 +6,7 @@ import os
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 import click
 from attrs import Factory
@@ -29,7 +29,6 @@ from modelcheck.support.source import Span, real_path
 if TYPE_CHECKING:
     from modelcheck.frontends.commands.file_cache import CachedFile, FileCache
 
-AnyFile = TypeVar("AnyFile", bound="File | CachedFile")
 
 _CHECK = re.compile(r"[a-z][a-z0-9_]*")
 _PROOF = re.compile(r"[A-Z][A-Za-z0-9_]*")
@@ -119,7 +118,7 @@ class Loader:
             self.out.skip(unmatched, f"no {kind} of a selected name")
         return [(file, names) for file, names in selected if names or not words]
 
-    def _announced(
+    def _announced[AnyFile: File | CachedFile](
         self, selected: list[tuple[AnyFile, list[str]]]
     ) -> list[tuple[AnyFile, list[str]]]:
         counts = {file.path: len(names or self._names(file)) for file, names in selected}
@@ -153,7 +152,7 @@ class Loader:
             selected = [(file, []) for file in self._in_order]
         return self._announced(self._without_libraries(selected))
 
-    def _without_libraries(
+    def _without_libraries[AnyFile: File | CachedFile](
         self, selected: list[tuple[AnyFile, list[str]]]
     ) -> list[tuple[AnyFile, list[str]]]:
         return [

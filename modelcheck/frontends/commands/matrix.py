@@ -7,7 +7,6 @@ from contextlib import closing
 from functools import partial
 from itertools import product
 from pathlib import Path
-from typing import TypeVar
 
 from attrs import evolve
 
@@ -64,8 +63,6 @@ from modelcheck.support.callbacks import no_items
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import define, frozen
 from modelcheck.support.text import visible
-
-T = TypeVar("T")
 
 
 @frozen
@@ -137,7 +134,7 @@ class MatrixSearch:
                 matrix = Matrix.of(axes, cells, others, self.waivers)
                 self._show(file, name, evolve(matrix, lost=tuple(lost)), searched)
 
-    def _run(self, tasks: Sequence[Task[T]], on_result: Callable[[T], object]) -> None:
+    def _run[T](self, tasks: Sequence[Task[T]], on_result: Callable[[T], object]) -> None:
         """Run tasks in parallel, and pass on their results in order."""
         with closing(Schedule(tasks, self.options, self.out)) as schedule:
             for result in schedule.results(tasks):

@@ -241,7 +241,7 @@ def known(directory: Path) -> list[tuple[Path, Recorded]]:
     for path in sorted(directory.rglob("*.json")):
         try:
             found.append((path, parse_record(_read(path))))
-        except (Unreadable, OSError):
+        except Unreadable, OSError:
             continue
     return found
 

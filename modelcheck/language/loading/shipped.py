@@ -114,7 +114,7 @@ def shown(path: Path) -> Path:
         return path
     try:
         return path.relative_to(Path.cwd())
-    except (ValueError, FileNotFoundError):  # it lies elsewhere, or the directory is gone
+    except ValueError, FileNotFoundError:  # it lies elsewhere, or the directory is gone
         return path
 
 
@@ -267,7 +267,7 @@ def siblings(path: str) -> list[str]:
             (sibling if path.endswith(SUFFIX) else sibling.with_suffix("")).as_posix()
             for sibling in beside
         ]
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return []
 
 

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypeAlias, TypeVar
+from typing import Any, TypeAlias
 
 from attrs import evolve, fields
 
 from modelcheck.language.parse import tree
-
-T = TypeVar("T")
 
 Edit: TypeAlias = Callable[[tree.Node, Any], tree.Node | None]
 """Given a node and its copy with rewritten children, returns what replaces it.
@@ -18,7 +16,7 @@ None removes a statement from its block, and empties an optional field.
 """
 
 
-def rewritten(part: T, edit: Edit) -> T:
+def rewritten[T](part: T, edit: Edit) -> T:
     """Apply `edit` to every node of a tree, children first. Unchanged subtrees are not copied."""
     result: T = _rewritten(part, edit)
     return result

@@ -197,4 +197,4 @@ def _thinned(rows: list[list[str]], most: int) -> list[list[str]]:
 
 def _aligned(rows: list[list[str]]) -> list[str]:
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    return [_GAP.join(map(str.ljust, row, widths)).rstrip() for row in rows]
+    return [_GAP.join(map(str.ljust, row, widths, strict=False)).rstrip() for row in rows]

@@ -231,7 +231,7 @@ def _table(text: str, width: int) -> str:
     widths = [max(map(len, column)) + 2 for column in zip(head, *body, strict=True)]
     lines = []
     for *cells, last in (head, ["-" * len(cell) for cell in head], *body):
-        left = "".join(map(str.ljust, cells, widths))
+        left = "".join(map(str.ljust, cells, widths, strict=False))
         right = _prose(last, max(width - len(left), 20))
         lines.append(left + right.replace("\n", "\n" + " " * len(left)))
     return "\n".join(lines)

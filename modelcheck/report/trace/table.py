@@ -356,7 +356,10 @@ def _tabled(
         in_row[0] = (*_wrapped((text,), most), *_calls(row, most))
     widths = [width + gap for width in _widths(cells)]
     blocks = [
-        ["".join(map(str.ljust, line, widths)) for line in zip_longest(*row, fillvalue="")]
+        [
+            "".join(map(str.ljust, line, widths, strict=False))
+            for line in zip_longest(*row, fillvalue="")
+        ]
         for row in cells
     ]
     if most < max(natural) and sum(map(len, blocks[1:])) > _TALLEST * sum(map(len, listed)):

@@ -114,7 +114,7 @@ def all_listed(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def is_state(made: Model, symbols: list[Sym], state: State) -> Expr:
-    return every(map(same, symbols, known_state(made, state)))
+    return every(map(same, symbols, known_state(made, state), strict=False))
 
 
 def solver_for(encoding: StepEncoding, action: Action) -> Any:

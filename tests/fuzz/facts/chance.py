@@ -6,11 +6,8 @@ from collections.abc import Sequence
 from enum import Enum
 from itertools import count
 from random import Random
-from typing import TypeVar
 
 from .shapes import BOOL, GREATEST, INT, KEYS, LEAST, LEVEL, SORT, Shape, Value, Variant, replaced
-
-T = TypeVar("T")
 
 
 class Profile(Enum):
@@ -50,7 +47,7 @@ class Chance:
             high = low + 2**width - 1
             self.numbers = (low, low, low + 1, high - 1, high, high)
 
-    def pick(self, *choices: T) -> T:
+    def pick[T](self, *choices: T) -> T:
         """Return one of the arguments."""
         return self.random.choice(choices)
 
@@ -58,7 +55,7 @@ class Chance:
         """Return true with this probability."""
         return self.random.random() < probability
 
-    def shuffled(self, items: Sequence[T]) -> tuple[T, ...]:
+    def shuffled[T](self, items: Sequence[T]) -> tuple[T, ...]:
         """Return the items in a random order."""
         return tuple(self.random.sample(items, len(items)))
 

@@ -5,12 +5,10 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from random import Random
-from typing import TypeAlias, TypeVar
 
 from attrs import Factory, define, field
 
-T = TypeVar("T")
-Options: TypeAlias = Mapping[str, tuple[float, Callable[[], T]]]
+type Options[T] = Mapping[str, tuple[float, Callable[[], T]]]
 """What may be made: by name, how often, and the maker."""
 
 _MUCH = 6.0
@@ -50,13 +48,13 @@ class Chance:
         """A number from `low` to `high`, both included."""
         return self.random.randint(low, high)
 
-    def pick(self, options: Sequence[T]) -> T:
+    def pick[T](self, options: Sequence[T]) -> T:
         """One of the options. Raises Stuck if there are none."""
         if not options:
             raise Stuck
         return options[self.random.randrange(len(options))]
 
-    def pick_by(self, weight: Callable[[T], float], options: Sequence[T]) -> T:
+    def pick_by[T](self, weight: Callable[[T], float], options: Sequence[T]) -> T:
         """One of the options, drawn by weight. Raises Stuck if there are none."""
         if not options:
             raise Stuck
@@ -68,11 +66,11 @@ class Chance:
         for name in names:
             self._favour[name] = _MUCH
 
-    def shuffled(self, options: Sequence[T]) -> list[T]:
+    def shuffled[T](self, options: Sequence[T]) -> list[T]:
         """The options in any order."""
         return self.random.sample(list(options), len(options))
 
-    def some(self, options: Sequence[T], low: int, high: int) -> list[T]:
+    def some[T](self, options: Sequence[T], low: int, high: int) -> list[T]:
         """From `low` to `high` of the options, as far as there are that many."""
         count = min(self.between(low, high), len(options))
         return self.random.sample(list(options), count)
@@ -91,7 +89,7 @@ class Chance:
         self._used[name] += 1
         return name
 
-    def first_of(self, options: Options[T]) -> T:
+    def first_of[T](self, options: Options[T]) -> T:
         """What one of the options makes, drawn by weight; another one is drawn if it is stuck."""
         left = dict(options)
         while left:

@@ -41,7 +41,7 @@ def draft(seed: int) -> Model | None:
         chosen = settings(d, base=True)
         claims(d)
         return fixed(_closed(d, chosen)).model
-    except (Stuck, SpecError):
+    except Stuck, SpecError:
         return None
 
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Iterator
-from typing import Any, TypeVar
+from typing import Any
 
 import pytest
 
@@ -38,14 +38,14 @@ from .program import Program, text
 MOST_STATES = 1500
 """A program for which the interpreter finds more states is skipped."""
 
-S = TypeVar("S", bound=Hashable)
-
 
 class TooLarge(Exception):
     """Raised when a program has more than `MOST_STATES` states."""
 
 
-def distances(initial: Iterable[S], successors: Callable[[S], Iterator[S]]) -> dict[S, int]:
+def distances[S: Hashable](
+    initial: Iterable[S], successors: Callable[[S], Iterator[S]]
+) -> dict[S, int]:
     """Search breadth first; return the distance of each state, in the order of discovery."""
     found = dict.fromkeys(initial, 0)
     queue = list(found)
@@ -59,7 +59,9 @@ def distances(initial: Iterable[S], successors: Callable[[S], Iterator[S]]) -> d
     return found
 
 
-def nearest(found: dict[S, int], observe: Callable[[S], Hashable]) -> dict[Hashable, int]:
+def nearest[S: Hashable](
+    found: dict[S, int], observe: Callable[[S], Hashable]
+) -> dict[Hashable, int]:
     """Return the least distance of each observation."""
     return {observe(state): distance for state, distance in reversed(found.items())}
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from itertools import count
 from random import Random
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from attrs import evolve, field, frozen
 
@@ -29,7 +29,6 @@ from .types import (
     is_enumerable,
 )
 
-T = TypeVar("T")
 _COMPARISONS = ("==", "!=", "<", "<=", ">", ">=")
 
 
@@ -71,12 +70,12 @@ class Scope:
         """Whether to leave out a guard against this runtime error."""
         return self.risk == kind and self.chance(0.6)
 
-    def pick(self, options: Sequence[T]) -> T:
+    def pick[T](self, options: Sequence[T]) -> T:
         if not options:
             raise Impossible
         return self.random.choice(options)
 
-    def one_of(self, *ways: Callable[[], T]) -> T:
+    def one_of[T](self, *ways: Callable[[], T]) -> T:
         """The result of a random one of the ways that is possible."""
         for way in self.random.sample(ways, len(ways)):
             try:

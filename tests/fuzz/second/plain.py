@@ -66,7 +66,7 @@ def misfit(kind: Kind, value: Value) -> str | None:
     if what == "map":
         return next(filter(None, (misfit(kind[2], each) for each in value.values())), None)
     if what == "forms":
-        return next(filter(None, map(misfit, kind[1 + value[0]], value[1:])), None)
+        return next(filter(None, map(misfit, kind[1 + value[0]], value[1:], strict=False)), None)
     outside = next(filter(None, (misfit(kind[1], each) for each in value)), None)
     return outside or ("capacity" if len(value) > kind[2] else None)
 

@@ -185,7 +185,7 @@ def test_an_endless_recursion_of_the_user_is_an_ordinary_error_after_a_load() ->
             return getattr(self.target, name)
 
     modelcheck.load(FILE)
-    assert sys.getrecursionlimit() == USERS_LIMIT  # under ours, Python 3.11 would crash below
+    assert sys.getrecursionlimit() == USERS_LIMIT
     with pytest.raises(RecursionError):
         _ = Proxy().size
 

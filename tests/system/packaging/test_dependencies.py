@@ -36,12 +36,10 @@ def uv(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder / "bin" / "uv"
 
 
-@pytest.mark.parametrize(
-    "platform", ["aarch64-manylinux_2_35", "x86_64-apple-darwin", "aarch64-apple-darwin", "windows"]
-)
+@pytest.mark.parametrize("platform", ["aarch64-manylinux_2_35", "aarch64-apple-darwin", "windows"])
 def test_each_dependency_has_a_release_with_a_wheel(uv: Path, platform: str) -> None:
     """The README installs with `--prefer-binary`, so pip then chooses that release."""
-    target = ["--python-version=3.11", f"--python-platform={platform}", "--only-binary=:all:"]
+    target = ["--python-version=3.14", f"--python-platform={platform}", "--only-binary=:all:"]
     subprocess.check_call([uv, "pip", "compile", ROOT / "pyproject.toml", *target])
 
 

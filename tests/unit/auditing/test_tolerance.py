@@ -27,7 +27,7 @@ from .models import DEPOSITS, VOTES, WIPED, audited
 
 
 def is_below(lower, upper) -> bool:
-    return all(map(le, lower, upper))
+    return all(map(le, lower, upper, strict=False))
 
 
 @pytest.mark.parametrize("limited", [False, True])

@@ -83,7 +83,7 @@ def _followed(instance: Instance, arrow: Arrow) -> Instance | None:
 
     try:
         return Instance(instance.action, moved(instance.arguments))
-    except (LookupError, ValueError):
+    except LookupError, ValueError:
         return None
 
 

@@ -11,13 +11,11 @@ no analysis of the design's arithmetic has to be trusted.
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
-from typing import Any, NamedTuple, TypeAlias, TypeVar
+from typing import Any, NamedTuple, TypeAlias
 
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.source import Span
 from modelcheck.support.stopping import poll
-
-T = TypeVar("T")
 
 Kind: TypeAlias = tuple[int, int]
 """A class of numbers: see `classes.py`."""
@@ -126,7 +124,7 @@ class Cases:
         self.splits = 0
         self.tried = 0
 
-    def each(
+    def each[T](
         self, compute: Callable[[], T], within: GapCase = ANY_CASE
     ) -> Iterator[tuple[GapCase, T]]:
         """Yield cases that together cover `within`, each with the result in all its states."""
@@ -154,7 +152,7 @@ class Cases:
         finally:
             self.now = outer
 
-    def guess(self, question: Hashable, answers: Sequence[T]) -> T:
+    def guess[T](self, question: Hashable, answers: Sequence[T]) -> T:
         """Return the answer to a question about the state, of which there is a case for each."""
         if question not in self.now.facts:
             raise _Fork([self.now.knowing(question, answer) for answer in answers])

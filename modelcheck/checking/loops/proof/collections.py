@@ -123,7 +123,7 @@ def is_covered(value: Any, pattern: Any) -> bool:
     """Return true if all that a value stands for matches a pattern, in every round."""
     if isinstance(pattern, tuple):
         is_alike = isinstance(value, tuple) and len(value) == len(pattern)
-        return is_alike and all(map(is_covered, value, pattern))
+        return is_alike and all(map(is_covered, value, pattern, strict=False))
     if not isinstance(value, int | Moving):
         return False
     (low, high), (least, most) = ends(value), ends(pattern)

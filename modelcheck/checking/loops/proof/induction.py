@@ -130,7 +130,7 @@ def _is_instance(value: Any, general: Any) -> bool:
     match general:
         case tuple():
             is_alike = isinstance(value, tuple) and len(value) == len(general)
-            return is_alike and all(map(_is_instance, value, general))
+            return is_alike and all(map(_is_instance, value, general, strict=False))
         case Many():
             return _is_among_many(value, general)
         case Log():

@@ -148,7 +148,7 @@ class Requests:
             reply = json.loads(line, object_pairs_hook=unique_keys)
         except RepeatedKey as error:
             raise self.invalid(f"has the key `{error}` twice", "give each key once") from None
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             raise self.invalid("is not valid JSON", help) from None
         if not isinstance(reply, dict):
             raise self.invalid("is not a JSON object", help)

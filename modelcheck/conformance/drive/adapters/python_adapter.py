@@ -265,7 +265,7 @@ class PythonAdapter:
             return self._data(name, result)
         try:
             return _without_records(self._no_generator(name, result))
-        except (RepeatedKey, RecursionError):
+        except RepeatedKey, RecursionError:
             return object()  # it equals no reply, and is harmless if the model has none
 
     def _data(self, name: str, result: object) -> object:

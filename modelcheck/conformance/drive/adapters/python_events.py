@@ -67,7 +67,7 @@ class PythonEvents:
                 else step
                 for step in steps
             ]
-        except (RepeatedKey, RecursionError):
+        except RepeatedKey, RecursionError:
             headline = f"`{event}` returned an argument that repeats a key or contains itself"
             raise self._invalid(event.name, headline, "use the notation of observations") from None
 

@@ -91,21 +91,10 @@ class Work:
             _kill(self.thread)
 
 
-class _Delivered(BaseException):
-    """Raised asynchronously in the driver's own thread, where it is caught at once."""
-
-
 def _kill(thread: int) -> None:
     """Raise Killed in another thread when it next executes Python code, which may be never."""
     raise_in = ctypes.pythonapi.PyThreadState_SetAsyncExc
     raise_in(ctypes.c_ulong(thread), ctypes.py_object(Killed))
-    # Python 3.11 keeps one flag for all threads until some thread receives such an exception.
-    # While it is set, a thread that is being profiled loops for ever at its next call. Receiving
-    # one here clears the flag, and the other thread sets it again if it resumes.
-    with suppress(_Delivered):
-        raise_in(ctypes.c_ulong(threading.get_ident()), ctypes.py_object(_Delivered))
-        while True:
-            time.sleep(0)
 
 
 class _Worker:

@@ -216,7 +216,7 @@ class Mutator:
                 return StepOutcome(state, enabled=False)
             self._updates(frame, written)
             return StepOutcome(self._semantics.after(state, written), tuple(written.replies))
-        except (Failed, KeyError):  # KeyError: it reads a name that a replaced condition binds
+        except Failed, KeyError:  # KeyError: it reads a name that a replaced condition binds
             return StepOutcome(None)
 
 

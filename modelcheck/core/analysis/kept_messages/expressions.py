@@ -6,7 +6,7 @@ A *message* is given by names: one for each key that leads to its set, and one f
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from attrs import Factory, evolve
 
@@ -33,8 +33,6 @@ from modelcheck.support.lazy_attrs import define
 
 FALSE = core.Truth(False)
 
-Part = TypeVar("Part")
-
 
 @define(eq=False)
 class Narrowing:
@@ -47,7 +45,7 @@ class Narrowing:
     is_seen: Callable[[Variable, Sequence[Name]], Term]
     _functions: dict[int, core.Function] = Factory(dict)
 
-    def copy(self, part: Part) -> Part:
+    def copy[Part](self, part: Part) -> Part:
         """Return the copy of a node, or of a tuple of nodes. Cost: each function once."""
         copied: Part = self._copy(part)
         return copied

@@ -19,7 +19,7 @@ from functools import partial
 from importlib.util import find_spec
 from itertools import islice
 from math import inf
-from typing import Any, NoReturn, TypeVar
+from typing import Any, NoReturn
 
 from attrs import evolve
 
@@ -46,8 +46,6 @@ from modelcheck.engines.native.search.tally import NEVER
 from modelcheck.support.callbacks import never
 from modelcheck.support.limits import Stop, StopReason
 from modelcheck.support.stopping import current_condition, stopping_when
-
-T = TypeVar("T")
 
 MOST_LOSSES = 10
 """The number of machine losses, with no level finished in between, that ends the search."""
@@ -123,7 +121,7 @@ class ClusterLevelStore:
 
     # --- starting and restarting the partitions ---
 
-    def _surviving(self, work: Callable[[], T]) -> T:
+    def _surviving[T](self, work: Callable[[], T]) -> T:
         """Return the result of `work`, restarting the partitions after each loss. Raises Ended."""
         losses = 0
         while True:
@@ -371,7 +369,7 @@ class ClusterLevelStore:
         """
         try:
             self._partitions.call("cut_level")
-        except (Lost, NoCluster):
+        except Lost, NoCluster:
             self._abandon_partitions()
         except Ended as ended:
             self._abandon_partitions()

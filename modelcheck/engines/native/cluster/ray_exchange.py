@@ -157,7 +157,7 @@ class _Driver:
         """Wait for the child process's next message. Raises NoCluster if it has exited."""
         try:
             return self.pipe.recv()
-        except (EOFError, OSError):
+        except EOFError, OSError:
             raise NoCluster(
                 "the connection to the cluster was lost",
                 "`ray status` shows whether its head and this machine's node are still running",

@@ -262,7 +262,7 @@ class UnreducedGraph:
                 self.labels.add(self._key(self._labels, label))
             self.labels.publish(self.c)
         numbers = (ctypes.c_uint32 * (2 * self.c.length)).from_address(self.c.result)
-        return list(map(Hop, numbers[::2], numbers[1::2]))
+        return list(map(Hop, numbers[::2], numbers[1::2], strict=False))
 
     def _key(self, numbering: Struct, number: int) -> list[int]:
         """Return the words of the state or label that has this number."""

@@ -178,7 +178,7 @@ class GraphChecker:
             with budget.applied(), stopping_when(self._monitor.is_over):
                 run_check()
             return
-        except (OutOfTime, RebuildStopped):
+        except OutOfTime, RebuildStopped:
             stop = self._monitor.stop
         except OutOfMemory:
             stop = Stop(StopReason.MEMORY, self.run.store.budget)

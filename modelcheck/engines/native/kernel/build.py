@@ -1,7 +1,7 @@
 """Compiles the C kernel to LLVM bitcode: `python -m modelcheck.engines.native.kernel.build`.
 
-This needs clang 14. LLVM reads older bitcode but not newer, and a fixed version produces the same
-bytes everywhere.
+This needs clang 22, the version of llvmlite's LLVM. LLVM reads older bitcode but not newer, and a
+fixed version produces the same bytes everywhere.
 """
 
 from __future__ import annotations
@@ -13,14 +13,15 @@ import sys
 
 from modelcheck.engines.native.kernel.abi import CHECKSUM, FOLDER
 
-CLANG = "clang-14"
+CLANG = "clang-22"
 PARTS = sorted(path.stem for path in FOLDER.glob("*.c"))
 
 WARNINGS = "-Wall -Wextra -Werror -Wno-unused-parameter -Wno-static-in-inline"
 # Loops are optimised at run time, when their trip counts and the processor are known.
 _OPTIONS = (
-    "-O2 -DBITCODE -mavx512f -nostdlibinc -fno-pic -fno-strict-aliasing -fno-builtin-bcmp"
-    " -fno-unroll-loops -fno-vectorize -fno-slp-vectorize -fno-asynchronous-unwind-tables"
+    "-std=gnu23 -O2 -DBITCODE -mavx512f -nostdlibinc -fno-pic -fno-strict-aliasing"
+    " -fno-builtin-bcmp -fno-unroll-loops -fno-vectorize -fno-slp-vectorize"
+    " -fno-asynchronous-unwind-tables"
 )
 _UNPORTABLE = re.compile(r' "[\w-]+"(="[^"]*")?(?=.* }$)|, !llvm\.loop !\d+|^!llvm\..*', re.M)
 """Matches the IR to remove: processor attributes, loop hints and the compiler's version."""

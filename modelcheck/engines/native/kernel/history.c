@@ -18,7 +18,7 @@ extern const u64 HISTORY_CACHE, HISTORY_CALLBACK, POLL; /* addresses, which Pyth
 /* Asks Python for a transition.  If the work was cancelled meanwhile, Python's answer is
    meaningless, but then the poll does not return: see native/cancellation.py. */
 static i64 ask(u64 number, u64 marker, const u64 *event) {
-  i64 answer = ((i64(*)(u64, u64, const u64 *))HISTORY_CALLBACK)(number, marker, event);
+  i64 answer = ((i64 (*)(u64, u64, const u64 *))HISTORY_CALLBACK)(number, marker, event);
   ((void (*)(void))POLL)();
   return answer;
 }

@@ -10,7 +10,6 @@
    enums and the `typedef struct`s from these files (abi.py), so every field of such a struct must
    be 8 bytes wide or an array of 8-byte elements. */
 #pragma once
-#include <stdbool.h>
 #include <stdint.h>
 
 typedef uint64_t u64;

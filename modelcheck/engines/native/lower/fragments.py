@@ -13,7 +13,7 @@ its actions and state properties. So editing one guard leaves the other actions'
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate
 
 from attrs import astuple
 
@@ -26,9 +26,6 @@ from modelcheck.engines.native.cancellation import poll_address
 from modelcheck.engines.native.ir import FunctionBuilder
 from modelcheck.engines.native.lower.context import Context, FragmentOutput
 from modelcheck.engines.native.lower.stored import Fragment, first_site
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 _IN_KEY = ("at_limits", "argument_words", "result_words")
 """The fields of a `Context` that a fragment inherits besides its target. They are in its key."""
@@ -68,7 +65,7 @@ def outline_of(model: Model) -> Model:
     )
 
 
-def paste(
+def paste[**P](
     c: Context,
     write: Callable[Concatenate[Context, int, P], None],
     number: int,
@@ -79,7 +76,7 @@ def paste(
     c.f.paste(_fragment(c, f"{number}_", write, (number, *inputs)).blocks)
 
 
-def define(
+def define[**P, T](
     c: Context, write: Callable[Concatenate[Context, P], T], *inputs: P.args, **_: P.kwargs
 ) -> T:
     """Add to the module the functions that `write` generates, and return its result."""

@@ -140,7 +140,9 @@ def join(a: Type, b: Type) -> Type:
         case Map(k, x), Map(l, y) if k == l:
             return Map(k, join(x, y))
         case Union(_, variants) as union, Union(_, others) if agree(a, b):
-            return evolve(union, variants=tuple(map(_joined_variant, variants, others)))
+            return evolve(
+                union, variants=tuple(map(_joined_variant, variants, others, strict=False))
+            )
         case _:
             raise Unsupported("values of several types in one place")
 

@@ -78,7 +78,10 @@ class Combinations:
     def __contains__(self, code: int) -> bool:
         """Return true if a packed state is a candidate, without listing them."""
         values = [code >> choice.offset & (1 << choice.width) - 1 for choice in self.choices]
-        return all(map(contains, self._value_sets, values)) and self._with(values) == code
+        return (
+            all(map(contains, self._value_sets, values, strict=False))
+            and self._with(values) == code
+        )
 
     @cached_property
     def _value_sets(self) -> list[frozenset[int]]:

@@ -62,7 +62,7 @@ class Levels:
 
     def sizes(self, first: int) -> list[int]:
         """Return the number of states in each level from depth `first` on."""
-        return list(map(sub, self._bounds[first + 1 :], self._bounds[first:]))
+        return list(map(sub, self._bounds[first + 1 :], self._bounds[first:], strict=False))
 
     def spanning(self, first: int, end: int) -> list[Range]:
         """Return the arena ranges of the levels in `range(first, end)`, in level order."""

@@ -17,7 +17,6 @@ from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import partial
 from itertools import accumulate
 from math import inf
-from typing import TypeVar
 
 from modelcheck.core.analysis.members import Member
 from modelcheck.core.results.reasons import Stopped
@@ -38,8 +37,6 @@ from modelcheck.support.callbacks import do_nothing, no_bytes
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.limits import INTERRUPTION, Stop, StopReason
 from modelcheck.support.stopping import OutOfTime
-
-T = TypeVar("T")
 
 PAUSED = Stopped(())
 """The result of `Searcher.run` after the flag `pause` was set, as only a cluster's worker does."""
@@ -88,7 +85,7 @@ class Counts:
             combine(self.distinct, other.distinct),
             combine(self.outside, other.outside),
             combine(self.generated, other.generated),
-            tuple(map(combine, self.enabled, other.enabled)),
+            tuple(map(combine, self.enabled, other.enabled, strict=False)),
             combine(self.depth, other.depth),
             combine(self.stored, other.stored),
         )
@@ -333,7 +330,7 @@ class Searcher:
                     return FULL
         return FINISHED
 
-    def in_parallel(
+    def in_parallel[T](
         self, work: Callable[[int, T], object], items: Iterable[T], threads: int | None = None
     ) -> None:
         """Call `work(thread, item)` once for each item, and report progress meanwhile.

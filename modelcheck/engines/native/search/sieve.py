@@ -12,14 +12,12 @@ from __future__ import annotations
 import ctypes
 from collections.abc import Callable, Iterable, Iterator
 from functools import partial
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from modelcheck.engines.native.kernel.abi import Struct, struct
 from modelcheck.engines.native.search.levels import Range, chunks, length
 from modelcheck.engines.native.search.state_file import StateFile
 from modelcheck.engines.native.search.store import Store
-
-T = TypeVar("T")
 
 _WORD_BYTES = 8
 _CHUNK_STATES = 1 << 15
@@ -29,7 +27,7 @@ _CHUNK_BYTES = 1 << 22
 class InParallel(Protocol):
     """Calls `work` for each item, in several threads, and passes it the number of its thread."""
 
-    def __call__(self, work: Callable[[int, T], object], items: Iterable[T]) -> None:
+    def __call__[T](self, work: Callable[[int, T], object], items: Iterable[T]) -> None:
         """Return when all items are done."""
 
 

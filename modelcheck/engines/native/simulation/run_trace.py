@@ -35,7 +35,7 @@ def path_of(
 
 def trace_of(replayer: Replayer, path: PackedPath) -> Trace:
     """Convert a path to a trace with the same states and steps."""
-    taken = map(replayer.taken, path.states, path.labels)
+    taken = map(replayer.taken, path.states, path.labels, strict=False)
     steps = tuple(map(replayer.stepper.step_of, taken))
     return Trace(tuple(map(replayer.unpack, path.states)), steps)
 

@@ -191,7 +191,7 @@ def suggest_lemma(
             return suggestion(result.lemma, not step.rankings), False
     except OutOfTime:
         is_cut_off = True
-    except (Violated, Unsupported):
+    except Violated, Unsupported:
         return None, False
 
     def search(*lemmas: Invariant) -> LemmaSearch:

@@ -81,7 +81,7 @@ def null_space(rows: Iterable[Sequence[int]], width: int) -> list[list[int]]:
     """
     basis = [[int(i == j) for j in range(width)] for i in range(width)]
     for row in rows:
-        products = [sum(map(mul, vector, row)) for vector in basis]
+        products = [sum(map(mul, vector, row, strict=False)) for vector in basis]
         first = next((index for index, product in enumerate(products) if product), None)
         if first is None:
             continue

@@ -50,7 +50,7 @@ def inequalities(
     measures  numbers without guards, among them the parameters that may occur in a bound
     """
     steps = observer.in_steps(places, measures)
-    changes = [tuple(map(sub, after, before)) for before, after in steps]
+    changes = [tuple(map(sub, after, before, strict=False)) for before, after in steps]
     totals = decreasing_sums(changes)
     starts = list(observer.at_start(places, measures)) if totals else []
     parameters = [column for column, measure in enumerate(measures) if not measure.reads]

@@ -91,7 +91,12 @@ class Decoder:
                     int(self.truth(sym.tag)) if len(sym.variants) == 2 else self.number(sym.tag)
                 )
                 fields = tuple(
-                    map(self.value, field_types(type_, variant), sym.variants[variant] or ())
+                    map(
+                        self.value,
+                        field_types(type_, variant),
+                        sym.variants[variant] or (),
+                        strict=False,
+                    )
                 )
                 return (variant, *fields) if isinstance(type_, Union) else fields
             case Set(element) | Bag(element):

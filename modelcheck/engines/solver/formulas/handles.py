@@ -180,7 +180,7 @@ def _copies(target: Sym, value: Sym) -> Expr:
         case Tagged(), Tagged():
             pairs = enumerate(zip(target.variants, value.variants, strict=True))
             fields = (
-                implied(target.is_variant(number), every(map(_copies, own, given)))
+                implied(target.is_variant(number), every(map(_copies, own, given, strict=False)))
                 for number, (own, given) in pairs
                 if own and given
             )

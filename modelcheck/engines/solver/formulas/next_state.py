@@ -182,7 +182,7 @@ def _check_place(base: Sequence[Sym], write: Write, earlier: Sequence[Write], fr
                 reach.fail("two-writes", _clash(first, other, frame))
     if write.variables:
         first = _another_iteration(write)
-        same_iteration = every(map(equal, first.variables, other.variables))
+        same_iteration = every(map(equal, first.variables, other.variables, strict=False))
         with reach.quantified((*first.variables, *other.variables), negated(same_iteration)):
             reach.fail("two-writes", _clash(first, other, frame))
 

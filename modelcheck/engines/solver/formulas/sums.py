@@ -53,7 +53,7 @@ def weight(element: Sequence[Any], weights: Any) -> Any:
 
 def differ(one: Sequence[Any], other: Sequence[Any]) -> Any:
     """Build the formula that two elements, each given by its scalars, are not the same."""
-    return negated(both(*map(equal, one, other)))
+    return negated(both(*map(equal, one, other, strict=False)))
 
 
 def define(weights: Any, x: Sequence[Any], summand: Any) -> list[Any]:

@@ -278,7 +278,7 @@ def lift(type_: Type, value: Any) -> Sym:
         case Int() | Range() | Sort():
             return int(value)
         case Union(_, variants):
-            fields = map(lift, field_types(type_, value[0]), value[1:])
+            fields = map(lift, field_types(type_, value[0]), value[1:], strict=False)
             return tagged(value[0], len(variants), tuple(fields))
         case Option(item):
             return present(lift(item, value[0])) if value else ABSENT

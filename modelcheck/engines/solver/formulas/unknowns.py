@@ -336,7 +336,7 @@ def _taken_apart(type_: Type, sym: Sym) -> list[tuple[Expr, str, tuple[Any, ...]
         # The elements of an empty literal have no type.
         is_typed = isinstance(type_, Union | Option)
         types = field_types(type_, number) if is_typed else [type_] * len(fields)
-        for chosen in product(*map(_taken_apart, types, fields)):
+        for chosen in product(*map(_taken_apart, types, fields, strict=False)):
             condition = both(here, *(applies for applies, _, _ in chosen))
             if condition is not False:
                 suffix = f"/{number}" + "".join(name for _, name, _ in chosen)

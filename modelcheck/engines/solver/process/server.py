@@ -57,7 +57,7 @@ def serve() -> NoReturn:
     while True:
         try:
             request, unused = pickle.load(sys.stdin.buffer)
-        except (EOFError, pickle.UnpicklingError):
+        except EOFError, pickle.UnpicklingError:
             os._exit(0)
         parent.is_waiting.set()
         for number in unused:
@@ -202,7 +202,7 @@ def _attempt(attempt: Attempt) -> Reply:
     if attempt.with_core:
         *hypotheses, last = formulas
         solver.assumptions = [z3.Bool(f"use {i}", solver.context) for i in range(len(hypotheses))]
-        formulas = [*map(z3.Implies, solver.assumptions, hypotheses), last]
+        formulas = [*map(z3.Implies, solver.assumptions, hypotheses, strict=False), last]
     rewritten, work = _rewritten(formulas, attempt.rewriting)
     if rewritten is None and attempt.rewriting == "positions":
         return Reply(work=work)

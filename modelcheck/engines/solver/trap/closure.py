@@ -65,7 +65,9 @@ class Closure:
         self._stays = [z3.Bool(f"stays {number}") for number in range(len(self.facts))]
         self._numbers = {flag.ast.value: number for number, flag in enumerate(self._assumed)}
         self.kept = set(range(len(self.facts)))
-        self.solver.add(*steps.assumptions(), *map(implied, self._assumed, self._formulas))
+        self.solver.add(
+            *steps.assumptions(), *map(implied, self._assumed, self._formulas, strict=False)
+        )
         self._axioms: dict[int, Any] = {}
         self.actions = actions
         self._of_action: dict[str, list[Step]] = {}

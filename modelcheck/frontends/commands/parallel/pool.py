@@ -123,7 +123,7 @@ class TaskPool:
             while worker.connection.poll():
                 kind, data = worker.connection.recv()
                 self._deliver(worker, kind, data)
-        except (EOFError, OSError):
+        except EOFError, OSError:
             death = self._remove(worker)
             if worker.task is not None:
                 self.inboxes[worker.task].death = death

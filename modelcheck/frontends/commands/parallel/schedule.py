@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import nullcontext
 from importlib import import_module
-from typing import TYPE_CHECKING, Generic, TypeVar
+from typing import TYPE_CHECKING
 
 from modelcheck.checking.options import CheckOptions
 from modelcheck.engines.native.memory import SHARE, address_space_is_limited, available_memory
@@ -21,7 +21,6 @@ from modelcheck.support.forking import can_fork
 if TYPE_CHECKING:
     from modelcheck.frontends.commands.parallel.pool import TaskPool
 
-T = TypeVar("T")
 
 _SMALL_MODEL_CHARACTERS = 5_000
 """Two checks of a shorter model, with its imports, gain nothing from workers.
@@ -31,7 +30,7 @@ starters below this size use about half as much CPU time again, and `lock` take 
 """
 
 
-class Schedule(Generic[T]):
+class Schedule[T]:
     """Runs tasks in workers, or in this process if the options or the system rule those out.
 
     Take the `results` of all tasks in their order, and `close` the schedule in any case.
@@ -131,7 +130,7 @@ class Schedule(Generic[T]):
                 pool.receive()
 
 
-def _pool_for(
+def _pool_for[T](
     tasks: Sequence[Task[T]], options: CheckOptions, out: Console, turns: Turns
 ) -> TaskPool | None:
     """Return a pool with as many workers as are of use; None if that is fewer than two."""
@@ -156,7 +155,7 @@ def _pool_for(
     return TaskPool(tasks, out, turns, size, memory)
 
 
-def _is_little_work(tasks: Sequence[Task[T]]) -> bool:
+def _is_little_work[T](tasks: Sequence[Task[T]]) -> bool:
     """Return true if there is little to compile. A long search uses all cores without workers."""
     lengths = (sum(len(source.text) for source in task.file.resolved.sources) for task in tasks)
     return len(tasks) <= 2 and max(lengths) < _SMALL_MODEL_CHARACTERS

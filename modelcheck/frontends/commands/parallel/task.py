@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Generic, TypeVar
 
 from modelcheck.frontends.commands.console import Console
 from modelcheck.language.loading.file import File
 from modelcheck.support.lazy_attrs import frozen
 
-T = TypeVar("T")
-
 
 @frozen(eq=False)
-class Task(Generic[T]):
+class Task[T]:
     """Work that has no effect but its output and its result, so that it can be started again.
 
     name      what it is, for error messages: "check small"

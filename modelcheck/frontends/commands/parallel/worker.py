@@ -106,7 +106,7 @@ class Worker:
         try:
             os.kill(self._pid, signal.SIGKILL)
             _, status = os.waitpid(self._pid, 0)
-        except (ProcessLookupError, ChildProcessError):  # the command was started ignoring SIGCHLD
+        except ProcessLookupError, ChildProcessError:  # the command was started ignoring SIGCHLD
             return "cause unknown"
         code = os.waitstatus_to_exitcode(status)
         return f"signal {-code}" if code < 0 else f"exit code {code}"

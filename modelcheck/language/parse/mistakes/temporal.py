@@ -110,7 +110,7 @@ def _misplaced(s: Situation, words: list[str], outline: str) -> int | None:
 
 def _outline(words: list[str]) -> str:
     """Return the temporal operators of a line, and the words that have one as an operand."""
-    kept = []
+    kept: list[str] = []
     depth = 0
     for at, word in enumerate(words):
         depth += (word == "(") - (word == ")")

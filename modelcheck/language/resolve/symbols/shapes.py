@@ -54,7 +54,7 @@ def merged(left: Shape, right: Shape) -> Shape:
     if left == right:
         return left
     if isinstance(left, Known) and isinstance(right, Known) and left.tag == right.tag:
-        return Known(left.tag, tuple(map(merged, left.fields, right.fields)))
+        return Known(left.tag, tuple(map(merged, left.fields, right.fields, strict=False)))
     return Unknown.ANY if Unknown.ANY in (left, right) else Unknown.VARYING
 
 
@@ -62,7 +62,7 @@ def overlap(left: Shape, right: Shape) -> bool:
     """Return true if some value may have both shapes."""
     if isinstance(left, Unknown) or isinstance(right, Unknown):
         return True
-    return left.tag == right.tag and all(map(overlap, left.fields, right.fields))
+    return left.tag == right.tag and all(map(overlap, left.fields, right.fields, strict=False))
 
 
 def typed_fields(shape: Known, type_: Type) -> list[tuple[Shape, Type]]:

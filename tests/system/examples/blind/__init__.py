@@ -15,7 +15,7 @@ from typing import Any, Literal
 
 from examples.support.releases import environment
 
-RELEASES = ("redis==8.2.1", "async-timeout==5.0.1")
+RELEASES = ("redis==8.2.1",)
 
 BROKEN_BY = {
     "WalletWebhook": None,

@@ -41,7 +41,10 @@ def interpreted(model: Model, *, through_json: bool = False) -> type:
         def step(self, *arguments):
             types = [binder.type for binder in action.binders]
             for each in semantics.steps_of(action.name, self.state):
-                if each.after is not None and tuple(map(plain, types, each.arguments)) == arguments:
+                if (
+                    each.after is not None
+                    and tuple(map(plain, types, each.arguments, strict=False)) == arguments
+                ):
                     self.state = each.after
                     replies = [plain(*reply) for reply in each.replies]
                     return replies[0] if len(replies) == 1 else replies or None

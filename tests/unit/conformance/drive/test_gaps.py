@@ -198,7 +198,7 @@ def test_only_fairness_forces_a_system_out_of_a_cycle(drive, fairness, guard, is
 
 
 def test_a_wait_ends_even_if_its_time_is_up_at_once() -> None:
-    """`SimpleQueue.get` of Python 3.11 then waits for ever, as a busy machine has shown."""
+    """`SimpleQueue.get` may then wait for ever, as a busy machine has shown."""
     threads = Threads(None, print)
     for number in range(5000):
         threads.wake()

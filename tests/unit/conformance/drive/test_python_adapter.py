@@ -193,7 +193,7 @@ def test_a_call_that_hangs_is_interrupted(lock: Path, method) -> None:
     error = failing((Undecided, SpecError), lock, variant(release=method), timeout=0.3)
     assert "did not return within 0.3 s" in " ".join(str(error).split())
     assert all(each.daemon for each in set(threading.enumerate()) - before)
-    # In Python 3.11 this call never began while an exception was pending for a blocked thread.
+    # This call must begin although an exception is pending for a blocked thread.
     assert cProfile.Profile().runcall(lambda: "returned") == "returned"
 
 

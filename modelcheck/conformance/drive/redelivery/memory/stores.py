@@ -338,4 +338,4 @@ def _write(entries: Entries, key: Hashable, value: object) -> None:
 
 
 def _are_same(one: Any, other: Any) -> bool:
-    return len(one) == len(other) and all(map(is_, one, other))
+    return len(one) == len(other) and all(map(is_, one, other, strict=False))

@@ -130,7 +130,10 @@ def _kept_votes(votes: RememberedVotes, runs: Runs) -> Iterator[Candidate]:
                 if rows & ~tag.rows
                 and is_within(wanted, united(table.project(columns, rows & tag.rows)))
             ]
-            tests = (*table.premises(columns, tags), *map(Equal, table.terms(columns), values))
+            tests = (
+                *table.premises(columns, tags),
+                *map(Equal, table.terms(columns), values, strict=False),
+            )
             yield Candidate(Forall((binder,), Exists(table.scope.binders, And(tests))), cost=2)
 
 

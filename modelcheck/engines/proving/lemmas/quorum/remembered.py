@@ -34,7 +34,7 @@ _FIELDS = "voter", "candidate", "round"
 
 
 def _vote_type(*types: Type) -> Union:
-    return Union("#Vote", (Variant("#Vote", tuple(map(Field, _FIELDS, types))),))
+    return Union("#Vote", (Variant("#Vote", tuple(map(Field, _FIELDS, types, strict=False))),))
 
 
 class RememberedVotes:

@@ -57,7 +57,7 @@ def locking():
 def retrying(request_id=None):
     try:
         atomic(request_id)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         atomic(request_id)
 
 

@@ -82,7 +82,7 @@ class Retrying(Remote):
             try:
                 with self._connect() as connection:
                     return self._ask(connection, f"ADD {request}")
-            except (ConnectionError, ValueError):  # the reply is empty
+            except ConnectionError, ValueError:  # the reply is empty
                 request = request if self.keeps_id else next(self.ids)
 
 
@@ -99,7 +99,7 @@ def test_a_call_that_hides_a_lost_connection_must_have_taken_effect(drive, serve
             try:
                 with self._connect() as connection:
                     self._ask(connection, f"ADD {next(self.ids)}")
-            except (ConnectionError, ValueError):  # the reply is empty
+            except ConnectionError, ValueError:  # the reply is empty
                 return
 
     result = drive(COUNTER, Swallowing, server, True)

@@ -185,7 +185,7 @@ def test_a_retry_after_a_lost_connection_is_raced(drive, server):
             try:
                 with self._connect() as connection:
                     self._ask(connection, f"ADD {next(self.ids)}")
-            except (ConnectionError, ValueError):
+            except ConnectionError, ValueError:
                 super().add(c)
 
     (entry,) = drive(COUNTER, Reconnecting, server).failure.schedule

@@ -74,7 +74,17 @@ def compiler(source: Path, flags: list[str], scratch: Path) -> Any:
     def gcc(*arguments: str | Path) -> Path:
         out = scratch / f"{next(numbers)}.o"
         subprocess.run(
-            ["gcc", "-g", "-fPIC", "-fno-strict-aliasing", *flags, *arguments, "-o", out],
+            [
+                "gcc",
+                "-std=gnu23",
+                "-g",
+                "-fPIC",
+                "-fno-strict-aliasing",
+                *flags,
+                *arguments,
+                "-o",
+                out,
+            ],
             check=True,
         )
         return out

@@ -14,7 +14,7 @@ from modelcheck.engines.native import compiler, jit
 from modelcheck.engines.native.kernel import abi, build
 
 ROOT = Path(__file__).resolve().parents[5]
-CLANG_FORMAT = "clang-format-14"
+CLANG_FORMAT = "clang-format-22"
 
 needs_clang = pytest.mark.skipif(not shutil.which(build.CLANG), reason=f"needs {build.CLANG}")
 

@@ -21,7 +21,7 @@ from tests import corpus
 from tests.loading import load_once
 from tests.searching import plain_search
 
-NM = "llvm-nm-14"
+NM = "llvm-nm-22"
 
 pytestmark = [pytest.mark.nightly, pytest.mark.skipif(not shutil.which(NM), reason=f"needs {NM}")]
 

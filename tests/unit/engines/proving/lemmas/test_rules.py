@@ -136,11 +136,15 @@ def test_the_null_space_spans_the_solutions_that_brute_force_finds(seed: int) ->
     random = Random(seed)
     rows = [[random.randint(-1, 1) for _ in range(4)] for _ in range(seed)]
     basis = null_space(rows, 4)
-    assert all(any(each) and not any(sum(map(mul, each, r)) for r in rows) for each in basis)
+    assert all(
+        any(each) and not any(sum(map(mul, each, r, strict=False)) for r in rows) for each in basis
+    )
     for vector in product(range(-2, 3), repeat=4):
-        if not any(sum(map(mul, vector, row)) for row in rows):
+        if not any(sum(map(mul, vector, row, strict=False)) for row in rows):
             # It is in the span if whatever is orthogonal to the basis is orthogonal to it.
-            assert not any(sum(map(mul, vector, each)) for each in null_space(basis, 4))
+            assert not any(
+                sum(map(mul, vector, each, strict=False)) for each in null_space(basis, 4)
+            )
 
 
 SHELF = """\
