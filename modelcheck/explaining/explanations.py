@@ -113,5 +113,5 @@ def _advised[AnyOutcome: Outcome](
     outcome: AnyOutcome, advisers: tuple[Adviser[Outcome, Advice], ...], deadline: Deadline | None
 ) -> AnyOutcome:
     occasion = Occasion(outcome.check.name, "", deadline or Deadline())
-    advised: Outcome = consult(advisers, outcome, with_advice, occasion)
-    return cast("AnyOutcome", advised)  # `with_advice` keeps the class
+    subject: Outcome = outcome  # `with_advice` keeps the class, which `consult` cannot express
+    return cast("AnyOutcome", consult(advisers, subject, with_advice, occasion))

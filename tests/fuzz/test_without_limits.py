@@ -138,7 +138,7 @@ def messages_pair(seed):
 
     def condition():
         flag = random.choice(("true", "false", "g.flag"))
-        old = f"(exists t in Term: t < g.term and {has('t', flag)})"
+        old = f"(exists u in Term: u < g.term and {has('u', flag)})"
         if form == "set" and random.random() < 0.5:
             old = f"(exists o in g.sent: o.term < g.term and o.flag == {flag})"
         found = random.choice(

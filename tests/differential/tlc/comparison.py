@@ -18,9 +18,8 @@ from modelcheck.engines.tla.export import TlaExport, export_model
 from modelcheck.engines.tla.omissions import OmissionKind
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import Limits
-from tests.searching import plain_search
 
-from .findings import TlcFindings, differences, search_within, unreduced
+from .findings import TlcFindings, differences, search_as_tlc, search_within
 from .probe import EXPORTED, ProbedExport, TlcError
 from .process import TlcTimeout
 
@@ -76,7 +75,7 @@ def compare(
         if check.model.history is not None:
             export_model(check.model, EXPORTED)  # refuses it, which saves the search
         limits = Limits(states=states)
-        ours = plain_search(unreduced(check), limits, threads=1, keep_going=keep_going, traced=())
+        ours = search_as_tlc(check, limits, "native", keep_going=keep_going)
         if ours.limits and not keep_going:
             return TlcComparison(ComparisonEnd.TOO_LARGE)
         export = export_model(ours.check.model, EXPORTED)

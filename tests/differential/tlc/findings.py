@@ -29,15 +29,18 @@ class TlcFindings:
     liveness: dict[str, bool]
 
 
-def unreduced(check: Check) -> Check:
-    """Return a check that is searched as a whole even if it is a pipeline, like its export."""
-    return check.with_model(lambda model: evolve(model, pipeline=Pipeline()))
+def search_as_tlc(check: Check, limits: Limits, engine: str, *, keep_going: bool) -> Outcome:
+    """Search what the export describes: a pipeline as a whole, and nothing beyond a `limit`."""
+    whole = check.with_model(lambda model: evolve(model, pipeline=Pipeline()))
+    return plain_search(
+        whole, limits, engine, threads=1, keep_going=keep_going, traced=(), loops_of=()
+    )
 
 
 def search_within(check: Check, steps: int | None, engine: str = "native") -> Outcome:
     """Search all runs of at most `steps` steps, or all runs for None, whatever is violated."""
     limits = Limits(depth=None if steps is None else steps + 1)
-    return plain_search(unreduced(check), limits, engine, threads=1, keep_going=True, traced=())
+    return search_as_tlc(check, limits, engine, keep_going=True)
 
 
 def differences(ours: Outcome, theirs: TlcFindings) -> list[str]:
