@@ -235,8 +235,8 @@ class _Rewriter:
     def _quantifier(self, node: _Node) -> Any:
         body, *variables = node.parts
         make = z3.ForAll if node.term.is_forall() else z3.Exists
-        patterns = [
-            z3.MultiPattern(*map(self._uninterpreted, pattern)) for pattern in node.patterns
-        ]
+        # `MultiPattern` drops its references before Z3 reads the terms, so this list must own them.
+        triggers = [list(map(self._uninterpreted, pattern)) for pattern in node.patterns]
+        patterns = [z3.MultiPattern(*terms) for terms in triggers]
         constants = [self._uninterpreted(variable) for variable in variables]
         return make(constants, self.term(body), node.term.weight(), patterns=patterns)
