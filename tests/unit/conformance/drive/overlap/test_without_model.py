@@ -18,6 +18,7 @@ import modelcheck
 from modelcheck import SpecError, Status
 from modelcheck.conformance.drive.adapters.python_adapter import _snapshot
 from modelcheck.conformance.drive.races import comparison, serial
+from modelcheck.support.recursion import DEEPEST_RECURSION
 
 from .test_races import Awaiting
 
@@ -235,7 +236,7 @@ def test_many_objects_with_sets_of_each_other_are_rejected_at_once():
 def test_a_reply_that_is_too_deep_to_compare_is_an_error():
     class Deep(Settings):
         def look(self):
-            return reduce(lambda inner, _: Box(inner), range(5000), None)
+            return reduce(lambda inner, _: Box(inner), range(DEEPEST_RECURSION), None)
 
     with pytest.raises(SpecError, match="`look` returned a value that contains itself"):
         modelcheck.drive(Deep, True)
