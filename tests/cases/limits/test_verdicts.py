@@ -4,6 +4,7 @@
 """
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -28,7 +29,7 @@ def pairs():
 @pytest.mark.parametrize("name", pairs())
 def test_a_public_bug_fails(name):
     code, out = checked(f"pairs/{name}", "bug")
-    assert code == 1 and "violated[liveness]" in out
+    assert code == 1 and re.search(r"expected to hold, but [^>]*(blocks|livelocks) ", out)
 
 
 @pytest.mark.parametrize("name", pairs())

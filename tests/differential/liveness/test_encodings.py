@@ -181,7 +181,7 @@ def random_check(seed, lines):
 def found_by_runs(seed):
     """Return how many violations random runs find. The reference engine confirms each."""
     check = random_check(seed, lines=6)
-    sampled = run_simulation(check, SimulationOptions(300, seed, 40, keep_going=True)).outcome
+    sampled = run_simulation(check, SimulationOptions(3000, seed, 40, keep_going=True)).outcome
     searched = plain_search(check, engine="reference", keep_going=True)
     found, violated = (
         {r.name for r in o.results if r.verdict in VIOLATED} for o in (sampled, searched)
