@@ -16,7 +16,7 @@ FOLDER = Path(__file__).parent
 VERSION = "4.3.0"
 
 _OPENED_PACKAGES = "java.lang java.lang.invoke java.net java.nio java.util sun.nio.ch"
-"""Spark reads private fields of these packages, which Java 17 has to allow."""
+"""Spark reads private fields of these packages, which Java has to allow."""
 
 _QUICK_START = (
     "-Xms500m",

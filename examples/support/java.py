@@ -31,7 +31,7 @@ _JVM_OPTIONS = (
 def missing(*tools: str) -> str:
     """Say what to install for "java" and "mvn"; return "" if nothing."""
     if "java" in tools and not (shutil.which("java") and shutil.which("javac")):
-        return "a JDK is not installed (Debian: apt install openjdk-17-jdk-headless)"
+        return "a JDK is not installed (the examples need JDK 25)"
     if "mvn" in tools and not shutil.which("mvn"):
         return "Maven is not installed (Debian: apt install maven)"
     return ""
