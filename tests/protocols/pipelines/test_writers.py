@@ -9,6 +9,7 @@ from modelcheck.core.model.view import ModuleSetting
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.report.caveats import file_notes
 from modelcheck.support.diagnostics import SpecError
+from tests.searching import plain_search
 
 from .chains import check_of
 
@@ -36,7 +37,7 @@ IS_IDLE = {
 @pytest.mark.parametrize("writer", IS_IDLE)
 def test_only_a_fault_that_no_run_has_gets_a_note(writer: str) -> None:
     check = check_of(f"{writer} | KafkaTopic | Reader")
-    outcome = search(check, SearchOptions(engine="reference", keep_going=True))
+    outcome = plain_search(check, engine="reference", keep_going=True)
     assert outcome.complete
     assert any(each.id == "idle-fault" for each in outcome.warnings) == IS_IDLE[writer]
 
@@ -54,9 +55,10 @@ def test_an_exactly_once_source_assumes_distributed_workers(connector: str) -> N
         outcome = search(check, SearchOptions(engine="reference"))
         return [note for note in file_notes([outcome]) if note.startswith("assumed")]
 
-    (note,) = named("true")
+    (always,) = named("false")
+    first, note = named("true")
+    assert first == always and "no_crashes_or_restarts" in always
     assert "distributed_workers" in note
-    assert not named("false")
 
 
 @pytest.mark.nightly
