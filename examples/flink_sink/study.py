@@ -93,6 +93,7 @@ def _conform_options(events: Sequence[Event]) -> dict[str, object]:
         "RESTARTS": max(args.get("a", 0) for args in arguments) + 1,
         "CONCURRENT": setup["concurrent"],
         "LEGACY": setup["legacy"],
+        "ENDLESS_FAULTS": True,
     }
     return {"settings": settings}
 

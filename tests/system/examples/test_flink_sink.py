@@ -21,7 +21,10 @@ def txn(checkpoint: int) -> dict[str, int]:
 def verdict(folder: Path, events: list[Event], **settings: bool) -> str:
     log = folder / "log.jsonl"
     write_log(log, events)
-    options = {"settings": {"IDLE_UNTIL": 5} | settings, "reporter": NoHints()}
+    options = {
+        "settings": {"IDLE_UNTIL": 5, "ENDLESS_FAULTS": True} | settings,
+        "reporter": NoHints(),
+    }
     return modelcheck.conform("streams/flink_2pc_db", "every_fault", log, **options).verdict
 
 
