@@ -46,7 +46,7 @@ def test_python_sees_structs_and_enums_as_the_compiler_does() -> None:
                 )
                 facts.append(f"sizeof((({name} *)0)->{field}) == {ctypes.sizeof(type_)}")
         text += "".join(f'_Static_assert({fact}, "");\n' for fact in facts)
-        command = [build.CLANG, "-fsyntax-only", "-w", "-x", "c", "-"]
+        command = [build.CLANG, "-std=gnu23", "-fsyntax-only", "-w", "-x", "c", "-"]
         subprocess.run(command, input=text, text=True, cwd=abi.FOLDER, check=True)
     assert checked == abi._STRUCTS.keys()
 
