@@ -114,11 +114,11 @@ def test_the_timer_that_traffic_resets_shows_a_hang_that_a_mistake_hides(
 
 
 @pytest.mark.nightly
-def test_a_limit_on_the_source_leaves_the_last_batch_undecided(tmp_path: Path) -> None:
+def test_a_fair_source_with_a_limit_always_fills_the_last_batch(tmp_path: Path) -> None:
     text = PATTERNS["workload"].text.replace("when source.sent <", "limit source.sent <")
     (path := tmp_path / "example.model").write_text(text, "utf-8")
-    outcome = modelcheck.check(path, "no_timer")
-    assert outcome.status is modelcheck.Status.UNDECIDED and outcome["Written"].at_limit
+    result = modelcheck.check(path, "no_timer")["Written"]
+    assert result.verdict.value == "holds" and result.without_limits.is_proved
 
 
 @pytest.mark.nightly
