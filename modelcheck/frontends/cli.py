@@ -21,7 +21,7 @@ import click
 
 from modelcheck.frontends.commands.help import HELP_WIDTH
 from modelcheck.frontends.commands.interruption import interruption
-from modelcheck.frontends.commands.process import collect_garbage_rarely, own_process, skip_teardown
+from modelcheck.frontends.commands.process import collect_garbage_rarely, own_process
 from modelcheck.frontends.commands.program import Commands, Program
 from modelcheck.frontends.commands.terminal import (
     CLOSED,
@@ -40,23 +40,15 @@ from modelcheck.support.version import installed_version
 def entry_point() -> None:
     """Do as `main` does, in a process that exists only for this command."""
     own_process()
-    code = _set_up_and_run(None)
-    # `drive` and `conform` run the user's Python code, whose objects may have files to close.
-    if "modelcheck.conformance" not in sys.modules:
-        skip_teardown(code)
-    sys.exit(code)
+    main()
 
 
 def main(arguments: list[str] | None = None) -> None:
     """Run the command line and raise SystemExit."""
-    sys.exit(_set_up_and_run(arguments))
-
-
-def _set_up_and_run(arguments: list[str] | None) -> int:
     ensure_streams()
     collect_garbage_rarely()
     atexit.register(gc.freeze)  # skips the useless garbage collection at exit
-    return _run(arguments)
+    sys.exit(_run(arguments))
 
 
 def _run(arguments: list[str] | None) -> int:

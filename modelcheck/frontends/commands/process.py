@@ -2,11 +2,7 @@
 
 from __future__ import annotations
 
-import atexit
 import gc
-import os
-import sys
-from contextlib import suppress
 
 _is_owned = False
 
@@ -30,21 +26,3 @@ def keep_loaded_objects() -> None:
     """
     if _is_owned:
         gc.freeze()
-
-
-def skip_teardown(code: int) -> None:
-    """Let the process end with `code` without freeing its objects one by one.
-
-    That happens only when Python exits: after it has joined the threads, and after a profiler that
-    runs the command has written its results. Objects get no call of `__del__`.
-    """
-    atexit.register(_exit_directly, code)
-
-
-def _exit_directly(code: int) -> None:
-    atexit.unregister(_exit_directly)
-    atexit._run_exitfuncs()  # those that were registered earlier, and would come after this one
-    with suppress(OSError, ValueError):  # Python then tries again, and reports the error
-        sys.stdout.flush()
-        sys.stderr.flush()
-        os._exit(code)

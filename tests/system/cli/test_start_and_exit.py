@@ -34,11 +34,19 @@ threading.Thread(target=lambda: (threading.main_thread().join(), print("thread")
     assert (done.returncode, done.stdout) == (2, "thread\nsecond handler\nfirst handler")
 
 
-def test_the_objects_of_an_adapter_are_finalised(tmp_path: Path) -> None:
+def test_a_program_that_runs_the_command_keeps_its_exit_code_and_its_files(tmp_path: Path) -> None:
     log = tmp_path / "log"
-    before = f"import modelcheck.conformance\nlog = open({str(log)!r}, 'w')\nlog.write('a')"
-    assert run_after(before, "--version").returncode == 0
-    assert log.read_text("utf-8") == "a"
+    script = f"""
+import contextlib, sys
+from modelcheck.frontends.cli import entry_point
+log = open({str(log)!r}, "w")
+log.write("a")
+with contextlib.suppress(SystemExit):
+    entry_point()
+sys.exit(5)
+"""
+    done = subprocess.run([sys.executable, "-c", script, "--version"], capture_output=True)
+    assert (done.returncode, log.read_text("utf-8")) == (5, "a")
 
 
 _COUNTER = """\
