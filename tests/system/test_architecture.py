@@ -130,7 +130,6 @@ _WRITING_CALL = re.compile(
 )
 
 OTHER_WRITERS = {
-    ("language.parse.parser", "TABLES.write_bytes"): "no command regenerates the tables",
     ("frontends.lsp.server", "shutil.rmtree"): "the server's own temporary directory",
     ("support.cache", "folder.mkdir"): "the user's own cache",
     ("engines.native.search.checkpoint", "folder.rmdir"): "it follows no link",
@@ -172,3 +171,63 @@ def test_files_are_written_only_through_the_module_that_guards_against_links() -
 )
 def test_a_planted_write_is_caught(text: str) -> None:
     assert writing_calls(text)
+
+
+# --- other people's internals --------------------------------------------------------
+
+_PUBLIC = {
+    "atexit": {"register"},
+    "lark": {"Lark", "Token", "Tree", "__version__"},
+    "lark.exceptions": {"UnexpectedInput"},
+    "lark.lark": {"PostLex"},
+    "lark.lexer": {"PatternRE", "PatternStr", "TerminalDef"},  # what `edit_terminals` edits
+}
+
+
+def internals_used(text: str) -> set[str]:
+    """The names of Lark and `atexit` that a module uses, and that are not known to be public.
+
+    A module that imports Lark may not use a private attribute or option of any other object either.
+    """
+    nodes = list(ast.walk(ast.parse(text)))
+    used = set()
+    for node in nodes:
+        match node:
+            case ast.ImportFrom(str(module), names):
+                used |= {(module, alias.name) for alias in names}
+            case ast.Attribute(ast.Name(module), name):
+                used.add((module, name))
+    found = {
+        name
+        for module, name in used
+        if module.partition(".")[0] in _PUBLIC and name not in _PUBLIC.get(module, ())
+    }
+    if re.search(r"^\s*(from|import) lark\b", text, re.MULTILINE):
+        for node in nodes:
+            match node:
+                case ast.Attribute(ast.Name("self")):
+                    pass
+                case ast.Attribute(attr=name) | ast.keyword(str(name)) if re.match("_[^_]", name):
+                    found.add(name)
+    return found - {"_asdict"}  # a public method of named tuples
+
+
+def test_no_private_name_of_lark_or_atexit_is_used() -> None:
+    texts = (path.read_text("utf-8") for path in modules().values())
+    users = [text for text in texts if "lark" in text or "atexit" in text]
+    assert users
+    assert {name for text in users for name in internals_used(text)} == set()
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "atexit._run_exitfuncs()",
+        "from lark.parsers import lalr_analysis",
+        "lark.lexer.has_interegular = False",
+        "import lark\nparser.parser._parse_table",
+        "from lark import Lark\nLark(text, _plugins={})",
+    ],
+)
+def test_a_planted_private_name_is_caught(text: str) -> None:
+    assert internals_used(text)

@@ -98,6 +98,6 @@ def parser_digest() -> str:
         here.parents[1] / "support" / "source.py",
         here.parents[1] / "support" / "lazy_attrs.py",
     ]
-    lark = find_spec("lark")  # its first file has its version
-    paths += [Path(lark.origin)] if lark and lark.origin else []
+    spec = find_spec("lark")  # its first file has its version
+    paths += [Path(spec.origin)] if spec and spec.origin else []
     return sys.version + sha256(b"".join(path.read_bytes() for path in paths)).hexdigest()

@@ -161,7 +161,6 @@ def test_the_wheel_holds_the_specifications_and_not_the_tests(wheel: Path) -> No
     assert {f"modelcheck/shipped/{name}" for name in shipped_files()} <= names
     assert {
         "modelcheck/language/parse/grammar.lark",
-        "modelcheck/language/parse/grammar.tables",
     } <= names
     assert "modelcheck/py.typed" in names
     assert "modelcheck/frontends/starters/lease.model" in names

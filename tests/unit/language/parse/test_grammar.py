@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import os
 import re
+import shutil
 from pathlib import Path
 
 import lark
 import pytest
-from lark.exceptions import LexError
 
 from modelcheck.language.loading import loader, shipped
 from modelcheck.language.parse import parser, stored, tree
@@ -21,17 +22,7 @@ pytestmark = pytest.mark.slow
 @pytest.mark.nightly
 def test_the_grammar_has_no_conflicts() -> None:
     pytest.importorskip("interegular")
-    assert parser.compose(parser.grammar_text(), strict=True)
-
-
-def test_only_a_strict_parser_compares_its_terminals(monkeypatch: pytest.MonkeyPatch) -> None:
-    interegular = pytest.importorskip("interegular")
-    ambiguous = "item: A | B\nA: /a+/\nB: /[ab]+/\n%declare _NL\n"
-    with monkeypatch.context() as patch:
-        patch.delattr(interegular, "Comparator")
-        assert parser.compose(ambiguous)
-    with pytest.raises(LexError, match="Collision"):
-        parser.compose(ambiguous, strict=True)
+    assert parser.build_parser(strict=True)
 
 
 def test_the_reserved_words_of_the_grammar_are_the_ones_of_the_word_list() -> None:
@@ -42,43 +33,6 @@ def test_the_reserved_words_of_the_grammar_are_the_ones_of_the_word_list() -> No
 
 def test_the_words_that_begin_declarations_and_statements_are_in_the_grammar() -> None:
     assert parser.keywords() >= DECLARATIONS | STATEMENTS
-
-
-def test_the_shipped_tables_are_for_this_grammar() -> None:
-    header = parser.TABLES.read_bytes().partition(b"\n")[0].decode()
-    digest = parser.tables_header().split()[-1]
-    assert header.endswith(digest), "run `python -m modelcheck.language.parse.parser`"
-
-
-@pytest.mark.nightly
-def test_the_shipped_tables_are_those_that_lark_composes() -> None:
-    """Lark numbers the states differently each time, so they are matched along the shifts."""
-    parsers = parser.grammar(), parser.compose(parser.grammar_text())
-    one, other = ({(t.name, t.pattern.value, t.priority) for t in e.terminals} for e in parsers)
-    assert one == other
-    loaded, composed = (each.parser.parser._parse_table for each in parsers)
-    waiting = [loaded.start_states["item"]]
-    same = {waiting[0]: composed.start_states["item"]}
-    for state in waiting:
-        expected = composed.states[same[state]]
-        assert loaded.states[state].keys() == expected.keys()
-        for symbol, (_, target) in loaded.states[state].items():
-            wanted = expected[symbol][1]
-            if isinstance(target, int):
-                waiting += [] if target in same else [target]
-                assert same.setdefault(target, wanted) == wanted
-            else:
-                assert (target, target.alias) == (wanted, wanted.alias)
-    assert len(same) == len(composed.states)
-
-
-def test_the_lexer_of_each_state_finds_the_tokens_that_larks_own_finds() -> None:
-    symbols = (each.pattern.value for each in parser.grammar().terminals)
-    words = [*sorted(parser.keywords()), *symbols, ":=", "<=", "+", "-", "12", '"a"', "\n ", "é"]
-    texts = [lark.TextSlice.cast_from(word + after) for word in words for after in (" x", "_X(")]
-    for lexer in set(parser.grammar().parser.lexer.lexer.lexers.values()):
-        assert [lexer.match(t, 0) for t in texts] == [lexer.scanner.match(t, 0) for t in texts]
-        assert not lexer.callback, "a pattern matches a symbol too, which `_Lexer` ignores"
 
 
 @pytest.mark.parametrize(
@@ -104,22 +58,59 @@ def test_a_template_that_is_not_used_is_not_parsed(monkeypatch: pytest.MonkeyPat
     loader.load_source(loader.decode("p.model", f"{text}action a\n  s.b := not s.b\n".encode()))
 
 
-def unload() -> None:
-    """Forget the grammar, and the pieces that it has parsed: they would not need it again."""
-    parser.grammar.cache_clear()
-    parser._raw.cache_clear()
+class Builds:
+    """Starts the parser as a new process would, and counts how often it is built."""
+
+    def __init__(self) -> None:
+        self.count = 0
+        self._built = parser.grammar()  # to build it really would take seconds
+
+    def __call__(self) -> lark.Lark:
+        self.count += 1
+        return self._built
+
+    def after_a_new_start(self) -> int:
+        parser.grammar.cache_clear()
+        parser._raw.cache_clear()
+        assert not refusal("sort A\n")
+        assert [d.id for d in refusal("sort a\n")] == ["case-of-name"]
+        return self.count
 
 
-@pytest.mark.nightly
-def test_another_version_of_lark_composes_its_tables_once(
-    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, request: pytest.FixtureRequest
-) -> None:
+@pytest.fixture
+def builds(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Builds:
+    builds = Builds()
+    monkeypatch.setattr(parser, "build_parser", builds)
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    return builds
+
+
+def test_the_parser_is_built_once_for_each_grammar_and_version_of_lark(
+    builds: Builds, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    assert [builds.after_a_new_start(), builds.after_a_new_start()] == [1, 1]
     monkeypatch.setattr(lark, "__version__", "0.0")
-    request.addfinalizer(unload)
-    unload()
-    assert not refusal("sort A\n")
-    assert len(list((tmp_path / "modelcheck").iterdir())) == 1
-    monkeypatch.delattr(parser, "compose")
-    unload()
-    assert [d.id for d in refusal("sort a\n")] == ["case-of-name"]
+    assert builds.after_a_new_start() == 2
+    monkeypatch.setattr(parser, "grammar_text", lambda: "item: LOWER")
+    assert builds.after_a_new_start() == 3
+
+
+@pytest.mark.skipif(os.name == "nt", reason="Windows has other permissions")
+@pytest.mark.parametrize("fault", ["cut", "writable", "writable folder", "no folder"])
+def test_the_parser_is_built_again_if_its_cache_is_unusable(
+    builds: Builds, tmp_path: Path, fault: str
+) -> None:
+    builds.after_a_new_start()
+    folder = tmp_path / "modelcheck"
+    (entry,) = folder.iterdir()
+    match fault:
+        case "cut":
+            entry.write_bytes(entry.read_bytes()[:1000])
+        case "writable":
+            entry.chmod(0o666)
+        case "writable folder":
+            folder.chmod(0o777)
+        case "no folder":
+            shutil.rmtree(folder)
+            folder.touch()
+    assert builds.after_a_new_start() == 2
