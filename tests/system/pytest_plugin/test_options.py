@@ -208,3 +208,20 @@ def test_a_limit_in_the_native_toml_table_is_a_number_or_a_text(
     result = lamp.runpytest("lamp.model::bright")
     result.assert_outcomes(failed=1)
     result.stdout.fnmatch_lines(["*stopped by states: 1*"])
+
+
+@pytest.mark.parametrize("version", [(9, 0, 0), pytest.version_tuple])
+def test_an_empty_setting_is_no_limit(
+    lamp: pytest.Pytester, monkeypatch: pytest.MonkeyPatch, version: tuple[int, ...]
+) -> None:
+    """With pytest 9.0 and 9.1, three of the settings are declared as numbers."""
+    monkeypatch.setattr(pytest, "version_tuple", version)
+    names = ("states", "depth", "seconds", "memory", "disk", "cache", "html", "base", "vacuity")
+    lamp.makeini("[pytest]\n" + "".join(f"modelcheck_{name} =\n" for name in names))
+    lamp.runpytest(BRIGHT).assert_outcomes(passed=1)
+
+
+@pytest.mark.parametrize("setting", ["modelcheck_html = 1", 'modelcheck_collect = "perhaps"'])
+def test_a_setting_of_a_wrong_type_is_a_wrong_call(lamp: pytest.Pytester, setting: str) -> None:
+    lamp.makepyprojecttoml(f"[tool.pytest]\n{setting}\n")
+    assert lamp.runpytest().ret == pytest.ExitCode.USAGE_ERROR
