@@ -30,6 +30,7 @@ from modelcheck.frontends.commands.terminal import (
     OutputClosed,
     OutputLost,
     complain,
+    complete_output,
     ensure_streams,
     give_up_output,
     report_bug,
@@ -53,7 +54,7 @@ def main(arguments: list[str] | None = None) -> None:
 
 def _run(arguments: list[str] | None) -> int:
     try:
-        with interruption.listening():
+        with complete_output(), interruption.listening():
             code = program.main(arguments, prog_name="modelcheck", standalone_mode=False)
             interruption.leave()
         return code if isinstance(code, int) else 0
@@ -69,6 +70,9 @@ def _run(arguments: list[str] | None) -> int:
     except OutputLost as error:
         give_up_output()
         complain(f"cannot write the output: {error}")
+        return NOT_DECIDED
+    except MemoryError:
+        complain("out of memory")
         return NOT_DECIDED
     except Exception as error:
         return report_bug("command line", error)

@@ -131,6 +131,7 @@ _WRITING_CALL = re.compile(
 
 OTHER_WRITERS = {
     ("frontends.lsp.server", "shutil.rmtree"): "the server's own temporary directory",
+    ("frontends.commands.terminal", "open"): "the standard output",
     ("support.cache", "folder.mkdir"): "the user's own cache",
     ("engines.native.search.checkpoint", "folder.rmdir"): "it follows no link",
 }

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import errno
+import io
 import os
 import re
 import sys
@@ -62,6 +63,21 @@ def ensure_streams() -> None:
     for name, mode in (("stdin", "r"), ("stdout", "w"), ("stderr", "w")):
         if getattr(sys, name) is None:
             setattr(sys, name, open(os.devnull, mode, encoding="utf-8"))  # noqa: SIM115
+
+
+@contextmanager
+def complete_output() -> Iterator[None]:
+    """Ensure that all output of a block is written. Raises OutputClosed, OutputLost."""
+    stream = sys.stdout
+    # Under `PYTHONUNBUFFERED`, Python ignores that the system has accepted only a part of a write.
+    # A buffer writes the rest, and so meets the error.
+    if isinstance(getattr(stream, "buffer", None), io.FileIO):
+        stream = open(stream.fileno(), "w", 1, stream.encoding, stream.errors, closefd=False)  # noqa: SIM115
+    with contextlib.redirect_stdout(stream):
+        try:
+            yield
+        finally:
+            write("")  # click and the user's adapters print by other means
 
 
 class Printer:

@@ -301,9 +301,10 @@ def test_closed_streams_change_no_exit_code(here: Path, redirection: str) -> Non
 
 @POSIX
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="there is no full device")
-def test_a_full_disk_is_said(here: Path) -> None:
+@pytest.mark.parametrize("arguments", ["check good.model", "--help"])
+def test_a_full_disk_is_said(here: Path, arguments: str) -> None:
     done = subprocess.run(
-        ["sh", "-c", '"$0" -m modelcheck check good.model > /dev/full', sys.executable],
+        ["sh", "-c", f'"$0" -m modelcheck {arguments} > /dev/full', sys.executable],
         cwd=here,
         env=environment(),
         capture_output=True,
@@ -311,6 +312,20 @@ def test_a_full_disk_is_said(here: Path) -> None:
     )
     assert done.returncode == 3
     assert done.stderr == b"cannot write the output: no space left on device\n"
+
+
+@POSIX
+@pytest.mark.parametrize("arguments", ["check good.model --format json", "check --help"])
+def test_a_report_that_is_cut_is_said_without_a_buffer_too(here: Path, arguments: str) -> None:
+    """The system accepts the first block of the only write, and reports no error."""
+    done = subprocess.run(
+        ["sh", "-c", f'ulimit -f 1; "$0" -Bu -m modelcheck {arguments} > out', sys.executable],
+        cwd=here,
+        env=environment(),
+        capture_output=True,
+        timeout=60,
+    )
+    assert (done.returncode, done.stderr) == (3, b"cannot write the output: file too large\n")
 
 
 # --- interruption -----------------------------------------------------------------------
