@@ -241,17 +241,16 @@ def _follows_from_others(
 
     Both must be needed. If the property suffices, the types rule the alternative out. If the other
     invariants suffice, the property adds nothing to them. Those alternatives are still reported.
-    Return None if the audit must end first.
+    Return None if the audit must end first, or lacks the memory.
     """
     goal = _as_invariant(copy)
     # A finding that a comment accepts is not worth a query.
     if goal is None or acceptance_of("weak-property", one_line(copy.change.span)):
         return False
-    from modelcheck.engines.solver.implication import (
-        follows,  # most audits need not load the solver
-    )
 
     def follows_in(target: MutationTarget, check: Check) -> bool:
+        from modelcheck.engines.solver.implication import follows  # most audits need no solver
+
         # The solver assumes the inferred bounds, and their first guesses are tiny.
         model = with_fixed_bounds(check, {b: AMPLE[b.kind] for b in check.model.inferred}).model
         invariants = {prop.name: prop for prop in model.properties if isinstance(prop, Invariant)}
@@ -272,7 +271,7 @@ def _follows_from_others(
             return all(follows_in(target, extended[target.check]) for target in claiming)
     except SpecError:
         return False
-    except OutOfTime:
+    except OutOfTime, MemoryError:
         return None
 
 

@@ -87,15 +87,16 @@ def frozen_guards(outcome: Outcome, result: PropertyResult, deadline: Deadline) 
     model = outcome.check.model
     if not result.is_blocked or _obstacle(model, result) is not None:
         return None
-    from modelcheck.engines.solver.trap.budget import Budget, Unproved
-    from modelcheck.engines.solver.trap.prover import Prover, proving
-
     assert result.trace is not None
-    budget = Budget(_EXPLANATION_WORK, deadline)
-    limit = WorkLimit(deadline.is_over, _OWN_WORK // 4)
-    with suppress(Unproved, OutOfTime), limit.applied(), proving():
-        prover = Prover(model, OpenModel(model, {}), _goal(model, model, result), budget)
-        return prover.explanation(_start(model, result.trace.states[-1], only_fair=False))
+    with suppress(MemoryError):  # also from the import
+        from modelcheck.engines.solver.trap.budget import Budget, Unproved
+        from modelcheck.engines.solver.trap.prover import Prover, proving
+
+        budget = Budget(_EXPLANATION_WORK, deadline)
+        limit = WorkLimit(deadline.is_over, _OWN_WORK // 4)
+        with suppress(Unproved, OutOfTime), limit.applied(), proving():
+            prover = Prover(model, OpenModel(model, {}), _goal(model, model, result), budget)
+            return prover.explanation(_start(model, result.trace.states[-1], only_fair=False))
     return None
 
 
@@ -122,6 +123,8 @@ def find_trap(
             return _proved(check, evolve(result, trace=run), deadline, most_bytes)
     except CannotOpen as error:
         return NoTrap(str(error))
+    except MemoryError:
+        return NoTrap("there is too little memory for the solver")
     except OutOfTime:
         is_late = deadline.is_over()
         return NoTrap("the time limit was reached" if is_late else "the model is too large")
@@ -187,7 +190,7 @@ def _proved(
 
     def is_blocked_at(state: State, opening: Opening) -> bool:
         """The trap that is already proved stays, even if this runs out of work."""
-        with suppress(Unproved, CannotOpen, OutOfTime), proving():
+        with suppress(Unproved, CannotOpen, OutOfTime, MemoryError), proving():
             closure_of(_start(model, state, only_fair=False), opening)
             return True
         return False

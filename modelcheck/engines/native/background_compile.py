@@ -25,7 +25,7 @@ from modelcheck.engines.native.jit import (
     object_code,
     room_to_compile,
 )
-from modelcheck.engines.native.memory import address_space_limit
+from modelcheck.support.address_space import address_space_limit
 from modelcheck.support.cache import cached
 from modelcheck.support.effort import charged_to, count_one
 from modelcheck.support.memory_watch import resident_bytes

@@ -15,12 +15,8 @@ from attrs import field
 
 from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.control_groups import memory_left
+from modelcheck.support.address_space import address_space_limit, left_in_address_space
 from modelcheck.support.lazy_attrs import define
-
-try:
-    import resource
-except ImportError:  # not on Windows
-    resource = None  # type: ignore[assignment]
 
 SHARE = 0.8
 """The fraction of the available memory that a search may use by default."""
@@ -29,7 +25,7 @@ _MEMORY_FILE_SYSTEMS = ("tmpfs", "ramfs", "devtmpfs", "hugetlbfs", "rootfs", "mf
 _MEMORY_DEVICES = ("/dev/ram", "/dev/zram")
 
 _NEARLY_FULL = 48 << 20
-"""More than it takes to load the solver."""
+"""More than it takes to load a large library."""
 
 _M_ARENA_MAX = -8
 _PAGE = mmap.PAGESIZE
@@ -48,7 +44,7 @@ def available_memory() -> int:
     This is the least of what the machine, the control group and the address space leave free.
     """
     free = [int(psutil.virtual_memory().available)]
-    free += [limit for limit in (memory_left(), _left_in_address_space()) if limit is not None]
+    free += [limit for limit in (memory_left(), left_in_address_space()) if limit is not None]
     least = max(0, min(free))
     if _reclaimable is None:
         return least
@@ -84,13 +80,13 @@ def address_space_is_limited() -> bool:
 
 def address_space_is_nearly_full() -> bool:
     """Return true if `ulimit -v` leaves so little that Python itself, or an import, may fail."""
-    left = _left_in_address_space()
+    left = left_in_address_space()
     return left is not None and left < _NEARLY_FULL
 
 
 def require_address_space(size: int) -> None:
     """Raise OutOfMemory if `ulimit -v` leaves fewer than `size` bytes."""
-    left = _left_in_address_space()
+    left = left_in_address_space()
     if left is not None and left < size:
         raise OutOfMemory("the limit on the address space is too low")
 
@@ -100,19 +96,6 @@ def share_one_heap() -> None:
     if sys.platform == "linux" and address_space_is_limited():
         with contextlib.suppress(OSError, AttributeError):  # another C library
             ctypes.CDLL(None).mallopt(_M_ARENA_MAX, 1)
-
-
-def address_space_limit() -> int | None:
-    """Return the bytes that `ulimit -v` allows each process; None without a limit."""
-    if resource is None:
-        return None
-    soft, _ = resource.getrlimit(resource.RLIMIT_AS)
-    return None if soft == resource.RLIM_INFINITY else soft
-
-
-def _left_in_address_space() -> int | None:
-    limit = address_space_limit()
-    return None if limit is None else limit - psutil.Process().memory_info().vms
 
 
 @define(eq=False)

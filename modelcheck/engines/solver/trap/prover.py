@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from typing import NamedTuple
 
+import z3
 from attrs import evolve
 
 from modelcheck.core.analysis.dependencies import positions_read
@@ -62,12 +63,16 @@ class TooNarrow(Unproved):
 
 @contextmanager
 def proving() -> Iterator[None]:
-    """Open the block in which a `Prover` may be built and used. Raises Unproved."""
+    """Open the block in which a `Prover` may be built and used. Raises Unproved, MemoryError."""
     try:
         with holding_main_context(), name_scope("trap"):
             yield
     except Unsupported as unsupported:
         raise Unproved(unsupported.reason) from None
+    except z3.Z3Exception as error:
+        if "out of memory" in str(error):
+            raise MemoryError from None
+        raise
 
 
 class Prover:

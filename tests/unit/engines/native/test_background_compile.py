@@ -93,7 +93,7 @@ def test_the_compiler_is_stopped_at_its_limit_of_memory() -> None:
 @pytest.mark.slow
 def test_the_compiler_has_an_address_space_of_its_own(monkeypatch: pytest.MonkeyPatch) -> None:
     text = ADD.format("%b")
-    monkeypatch.setattr(memory, "_left_in_address_space", lambda: 0)  # a search has filled ours
+    monkeypatch.setattr(memory, "left_in_address_space", lambda: 0)  # a search has filled ours
     monkeypatch.setattr(background_compile, "address_space_limit", lambda: 1 << 30)
     assert background_compile.object_code_in_subprocess(text, 2, math.inf)
     monkeypatch.setattr(background_compile, "address_space_limit", lambda: 100 << 20)
