@@ -27,8 +27,8 @@ from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.simulation.shorten import Shortener
+from modelcheck.engines.native.simulation.shrink import Shrinker
 from modelcheck.engines.native.simulation.simulate import SimulationOptions
-from modelcheck.engines.native.simulation.verdicts import Verdicts
 from modelcheck.engines.search.simulate import simulate
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.limits import Limits
@@ -55,7 +55,7 @@ HALVES = {
         streams/kafka_late_requests late_request Partition=3 EPOCHS=6 TXNS=4
         streams/millwheel seen_late EVENTS=3 WORKERS=3 IDS=6
         streams/spark_microbatch zombie_overwrites EVENTS=4 KEYS=3 ZOMBIES=2
-        zoo/commit_broadcast broken Participant=7
+        zoo/commit_broadcast broken Participant=5
     """,
     "held-out": """
         commit/paxos_commit forgets Participant=4 BALLOTS=3
@@ -111,16 +111,16 @@ def measure(line: str, seed: int, *, checks_size: bool) -> Row | None:
     values = {size.split("=")[0]: int(size.split("=")[1]) for size in sizes}
     large = instance(Settings(values, budgets=dict.fromkeys(faults, BUDGET)))
     shrinking = 0.0
-    shorten = Verdicts._shorten
+    shrink = Shrinker.shrink
 
-    def timed(verdicts: Verdicts, shortener: Shortener) -> None:
+    def timed(shrinker: Shrinker[Shortener]) -> None:
         nonlocal shrinking
         began = time.process_time()
-        shorten(verdicts, shortener)
+        shrink(shrinker)
         shrinking += time.process_time() - began
 
     began = time.process_time()
-    with patch.object(Verdicts, "_shorten", timed):
+    with patch.object(Shrinker, "shrink", timed):
         simulated = simulate(large, SimulationOptions(RUNS, seed, STEPS), Deadline())
     finding = time.process_time() - began - shrinking
     result = simulated.outcome[expected.name]

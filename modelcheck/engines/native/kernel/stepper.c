@@ -4,6 +4,7 @@
    instead of `emit`.  This part lists the records, filters them (to replay a random run), or uses
    them to mark the states that lie on a shortest path. */
 #define DETAILED
+#include "random.h"
 #include "record.h"
 
 extern const u64 RECORD_WORDS, ENTRY_WORDS, PROPERTIES, PROCESSES;
@@ -22,6 +23,14 @@ typedef struct {
   i64 hit;      /* an event that the step itself reports */
   u64 *label;   /* the label's length, the action, and the arguments */
   u64 work;     /* not a condition: records seen plus states expanded, a deterministic cost */
+  u64 *barred;  /* for each action, whether only a label that names it selects its steps */
+
+  /* If `choices` is not null, `replay` may take a similar step in place of the label's own. */
+  i64 *choices;  /* for each step taken, its position among the state's steps; -1 if it is exact */
+  u64 tolerance; /* the percentage of the labels for which it may */
+  u64 random;    /* the generator that decides this, and that breaks ties */
+  u64 nearest;   /* a step must have a lower `distance` than this */
+  i64 choice;
 } Filter;
 
 /* Goal tests, which other parts of the kernel define. */
@@ -126,18 +135,42 @@ static void append(Stepper *s, const struct record *record, const u64 *after) {
 
 /* --- Replaying --- */
 
+/* A label has one of these in place of an action to match no step, or a random one. */
+enum { NO_ACTION = 1000000000, ANY_ACTION = 1000000001 };
+
+/* Returns 0 for the step of the label, a higher number the more words and bits of the arguments differ, and
+   the highest for another action.  Deleting a step often changes an epoch or an offset in the
+   arguments of later ones, and little else. */
+static u64 distance(Filter *f, const struct record *record) {
+  if (f->label[1] == ANY_ACTION) return 1 + random_below(&f->random, 1 << 20);
+  if (f->label[1] != (u64)record->action) return -1;
+  u64 sum = 0;
+  for (u64 i = 0; i + 1 < f->label[0]; i++) {
+    u64 different = f->label[2 + i] ^ record->arguments[i];
+    if (different) sum += 32 + 8 * __builtin_popcountll(different);
+  }
+  return sum ? sum + random_below(&f->random, 24) : 0;
+}
+
 /* Returns whether a record passes the filter, and updates the filter's counters. */
 static bool passes(Stepper *s, Filter *f, const struct record *record) {
+  f->work++;
+  bool is_barred = f->barred && record->what == TAKEN && f->barred[record->action];
+  if (is_barred && !f->label) return false; /* it has no position either */
   i64 position = f->taken;
   f->taken += record->what == TAKEN;
-  f->work++;
   if (!(f->whats >> record->what & 1)) return false;
   if (f->position >= 0 && f->position != position) return false;
   if (f->kind >= 0 && f->kind != record->kind) return false;
   if (f->hit >= 0 && !take_hit(s, f->hit)) return false;
   if (!f->label) return true;
-  return f->label[1] == (u64)record->action &&
-         equal(f->label + 2, record->arguments, f->label[0] - 1);
+  if (is_barred && f->label[1] == ANY_ACTION) return false;
+  u64 far = distance(f, record);
+  if (far >= f->nearest) return false;
+  f->nearest = far;
+  f->choice = far ? position : -1;
+  s->count = 0; /* this step replaces the nearest one so far */
+  return true;
 }
 
 /* Lists the steps that pass the filter, and returns whether expanding the state reports the event.
@@ -160,14 +193,19 @@ u64 expand(Stepper *s, i64 event) {
    event is reported.  Logs the number of each taken label and the state after the step, and returns
    how many steps were taken. */
 u64 replay(Stepper *s, u64 event, u64 *labels, u64 count, u64 *log) {
+  Filter *f = s->filter;
   u64 taken = 0;
   for (u64 i = 0; i < count && !s->hits[event] && inside(s->state); i++) {
-    s->filter->label = labels;
-    s->filter->work++;
+    bool is_loose = labels[1] == ANY_ACTION || random_below(&f->random, 100) < f->tolerance;
+    f->label = labels;
+    f->nearest = is_loose ? -1 : 1;
+    f->taken = 0;
+    f->work++;
     s->count = 0;
     step_state(s, s->state);
     if (!s->hits[event] && s->count) {
       u64 *entry = log + taken * (WORDS + 1);
+      if (f->choices) f->choices[taken] = f->choice;
       taken++;
       entry[0] = i;
       copy(entry + 1, s->list + RECORD_WORDS, WORDS);

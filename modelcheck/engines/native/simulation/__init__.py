@@ -1,7 +1,7 @@
-"""Random simulation: runs a model at random, and shortens the traces of violations.
+"""Random simulation: runs a model at random, and shrinks the traces of violations.
 
 Start at `simulate.py`. A `Walker` makes the runs of one thread, and `verdicts.py` turns the events
-that they meet into results, with the help of `replay.py`, `shorten.py` and `lasso.py`.
+that they meet into results, with traces that `shrink.py` makes small.
 
     series  a block of consecutive runs, which one walker executes
     leg     one of the runs that lead to an event. There can be several, because a run may start in

@@ -31,7 +31,7 @@ class Bounds:
     def __init__(
         self, sizes: Mapping[Inferred, int], events: Events, replayer: Callable[[], Replayer]
     ) -> None:
-        self._sizes = sizes
+        self.sizes = sizes
         self._events = events
         self._replayer = replayer
         # A bound's kind, "range" or "capacity", is also the kind of error that exceeding it causes.
@@ -60,6 +60,6 @@ class Bounds:
             assert failure.overflow is not None
             type_ = failure.overflow.type
             # A largest bound that only equals the type counts too: no doubtful error is reported.
-            equal = [b for b, size in self._sizes.items() if has_bound(type_, b.kind, size)]
-            found.update(too_small(type_, self._sizes) or equal)
+            equal = [b for b, size in self.sizes.items() if has_bound(type_, b.kind, size)]
+            found.update(too_small(type_, self.sizes) or equal)
         return frozenset(found)

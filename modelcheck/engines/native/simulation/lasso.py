@@ -221,16 +221,16 @@ class LassoShortener(Shortener):
     claim: BoundObligation
     lasso: Lasso
 
-    def shorten(self) -> PackedPath:
-        """Shorten the loop and the stem within their budgets, and return the resulting path."""
+    def shorten(self, editing_work: int) -> None:
+        """Shorten the loop and the stem. A random edit would seldom close the loop again."""
         self._tighten()
         self.leave_out()
         self._tighten()
+
+    def take_shortcuts(self) -> bool:
+        """Search for shortcuts in the stem; return true if any helps."""
         # A shortcut across the point where the goal becomes pending may lose the violation.
-        if self._shorten_stem(self.lasso.loop) or self._shorten_stem(self.lasso.since):
-            self.leave_out()
-            self._tighten()
-        return self.path
+        return self._shorten_stem(self.lasso.loop) or self._shorten_stem(self.lasso.since)
 
     def _accept(self, path: PackedPath) -> bool:
         """Make a path the current one if it ends in a violating loop; return true if it does."""
@@ -247,9 +247,8 @@ class LassoShortener(Shortener):
         this.
         """
         path = self.path
-        rest = path.labels[end:]
-        taken = self.replayer.follow(path.states[first], rest)
-        return self._accept(path.up_to(first).followed_by(rest, taken))
+        moves = self.replayer.follow(path.states[first], path.labels[end:])
+        return self._accept(path.up_to(first).followed_by(moves))
 
     def _tighten(self) -> None:
         """Enter the loop as early as possible, and make it a short fair tour of its states."""

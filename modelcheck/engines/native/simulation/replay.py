@@ -8,21 +8,24 @@ from __future__ import annotations
 
 import ctypes
 from array import array
-from collections.abc import Callable, Sequence
-from functools import cache, partial
+from collections.abc import Callable, Collection, Sequence
+from functools import cache
 from typing import TypeAlias
 
 from modelcheck.core.model.failure import Failure
 from modelcheck.core.model.model import ERROR_KINDS, Model
 from modelcheck.core.model.values import State
 from modelcheck.engines.native import record
-from modelcheck.engines.native.kernel.abi import struct
+from modelcheck.engines.native.kernel.abi import C, struct
 from modelcheck.engines.native.memory import allocate, as_bytes
 from modelcheck.engines.native.search.stepper import Stepper, StepRecord
 from modelcheck.engines.native.simulation.walker import read_log
 
 Label: TypeAlias = tuple[int, ...]
 """Identifies a step: the number of its action, followed by the words of its arguments."""
+
+Move: TypeAlias = tuple[Label, bytes]
+"""A step, and the packed state after it."""
 
 Successor: TypeAlias = tuple[bytes, int]
 """A packed successor state, and a flag that is set if the target event occurs in it."""
@@ -31,7 +34,8 @@ _WORD_BYTES = 8
 _MOST_SUCCESSORS = 1 << 12
 """The maximum number of successors listed for a state; the rest are left out."""
 
-_NO_ACTION = -1
+ANY_STEP: Label = (C.ANY_ACTION,)
+"""For `Replayer.imitate`: a random step of an action that is not barred."""
 
 _LISTS = {record.STATE_PROPERTY: "list_checked", record.INIT: "list_init"}
 """The kernel's functions that list these kinds of record. `list_steps` lists the others."""
@@ -54,6 +58,7 @@ class Replayer:
         self.program = self.stepper.program
         self._filter = struct("Filter")
         self._label = self._filter.allocate("label", self.program.argument_words + 2)
+        self._barred = allocate(len(model.actions) + 1)
         self._coded = cache(lambda label: array("q", (len(label), *label)).tobytes())
         self.stepper.c.filter = self._filter.address
         self.stepper.ensure_capacity(_MOST_SUCCESSORS)
@@ -67,6 +72,10 @@ class Replayer:
         """Add work that was done elsewhere to `work`."""
         self._filter.work += work
 
+    def bar(self, actions: Collection[int]) -> None:
+        """Keep `expand` and ANY_STEP from taking the actions with these numbers, and no others."""
+        self._barred[:] = [number in actions for number in range(len(self._barred))]
+
     def unpack(self, state: bytes) -> State:
         """Convert a packed state to its tuple of values."""
         return self.program.layout.unpack(int.from_bytes(state, "little"))
@@ -78,7 +87,7 @@ class Replayer:
 
         If `goal` is NO_EVENT, no successor's flag is set.
         """
-        self._select()
+        self._select(bars=True)
         stepper = self.stepper
         skip = self.program.record_words * _WORD_BYTES
         hit = stepper.call("expand", state, goal)
@@ -89,9 +98,12 @@ class Replayer:
         starts = range(skip, min(stepper.c.count, _MOST_SUCCESSORS) * width, width)
         return bool(hit), [(bytes(data[at : at + len(state)]), data[at - skip]) for at in starts]
 
-    def label(self, state: bytes, position: int) -> Label:
-        """Return the action and arguments of a state's step number `position`."""
-        self._select(position=position)
+    def label(self, state: bytes, position: int, *, bars: bool = False) -> Label:
+        """Return the action and arguments of a state's step number `position`.
+
+        bars  true to count the steps as `expand` does, without the barred ones
+        """
+        self._select(position=position, bars=bars)
         return self._label_of(self._first("list_steps", state))
 
     def _label_of(self, words: Sequence[int]) -> Label:
@@ -99,7 +111,7 @@ class Replayer:
         count = sum(record.words_of(b.type) for b in self.model.actions[number].binders)
         return (number, *words[record.ARGUMENTS : record.ARGUMENTS + count])
 
-    def steps(self, state: bytes) -> list[tuple[Label, bytes]]:
+    def steps(self, state: bytes) -> list[Move]:
         """Return the label and the packed successor of every step from a state."""
         after = slice(self.program.record_words, self.program.record_words + len(state) // 8)
         return [
@@ -149,38 +161,60 @@ class Replayer:
         self._select(whats, kind=kind, hit=hit)
         return self.stepper.decode(self._first(_LISTS.get(whats[0], "list_steps"), state))
 
-    def replay(
-        self, state: bytes, labels: Sequence[Label], goal: int
-    ) -> list[tuple[int, bytes]] | None:
+    def replay(self, state: bytes, labels: Sequence[Label], goal: int) -> list[Move] | None:
         """Take the labelled steps in order from a state, skipping those that are not enabled.
 
-        Stops when the event `goal` occurs, and returns for each step taken its position in `labels`
-        and the state after it; None if the event does not occur. The starting state is not checked.
+        Stops when the event `goal` occurs, and returns the steps taken; None if the event does not
+        occur. The starting state is not checked.
         """
-        taken = self._replay(state, labels, goal)
-        return taken() if self.stepper.hits[goal] else None
+        return self.imitate(state, labels, goal, tolerance=0, seed=0)
 
-    def follow(self, state: bytes, labels: Sequence[Label]) -> list[tuple[int, bytes]]:
+    def imitate(
+        self, state: bytes, labels: Sequence[Label], goal: int, *, tolerance: int, seed: int
+    ) -> list[Move] | None:
+        """Like `replay`, but a step that is not enabled may give way to a similar one.
+
+        tolerance  the percentage of such steps for which the same action is tried with the most
+                   similar arguments
+        """
+        moves = self._replay(state, labels, goal, tolerance, seed)
+        return moves() if self.stepper.hits[goal] else None
+
+    def follow(self, state: bytes, labels: Sequence[Label]) -> list[Move]:
         """Take the labelled steps as `replay` does, but do not stop at any event."""
         # The array of hits has a spare byte after the last event, which nothing sets.
-        return self._replay(state, labels, self.program.events.count)()
+        return self._replay(state, labels, self.program.events.count, 0, 0)()
 
     def _replay(
-        self, state: bytes, labels: Sequence[Label], goal: int
-    ) -> Callable[[], list[tuple[int, bytes]]]:
-        """Take steps until `goal` occurs; the result reads the index and successor of each.
+        self, state: bytes, labels: Sequence[Label], goal: int, tolerance: int, seed: int
+    ) -> Callable[[], list[Move]]:
+        """Take steps until `goal` occurs; the result reads them.
 
         To shorten a run, its rest is replayed once for each step, and mostly in vain. So no Python
         code runs here for a single step.
         """
-        labels = [*labels, (_NO_ACTION,)]  # so that the last state is stepped too
+        labels = [*labels, (C.NO_ACTION,)]  # so that the last state is stepped too
         coded = array("q", b"".join(map(self._coded, labels)))
         words = self.program.layout.words + 1
         log = allocate(len(labels) * words)
-        self._select()
+        choices = array("q", bytes(_WORD_BYTES * len(labels)))
+        self._select(bars=True)
+        self._filter.choices = choices.buffer_info()[0]
+        self._filter.tolerance = tolerance
+        self._filter.random = seed
         arguments = goal, coded.buffer_info()[0], len(labels), ctypes.addressof(log)
         count = self.stepper.call("replay", state, *arguments)
-        return partial(read_log, log, words, count)
+
+        def moves() -> list[Move]:
+            taken = [(labels[0], state)]
+            for (position, after), choice in zip(
+                read_log(log, words, count), choices, strict=False
+            ):
+                label = labels[position] if choice < 0 else self.label(taken[-1][1], choice)
+                taken.append((label, after))
+            return taken[1:]
+
+        return moves
 
     def _select(
         self,
@@ -188,6 +222,8 @@ class Replayer:
         position: int = -1,
         kind: int = -1,
         hit: int = -1,
+        *,
+        bars: bool = False,
     ) -> None:
         """Set the filter for the next call. -1 matches anything; see `culprit` and `label`."""
         c = self._filter
@@ -196,6 +232,8 @@ class Replayer:
         c.kind = kind
         c.hit = hit
         c.label = 0
+        c.nearest = 1  # only the label's own step
+        c.barred = ctypes.addressof(self._barred) if bars else 0
         c.taken = 0
 
     def _all(self, state: bytes, whats: Sequence[int], kind: int = -1) -> list[list[int]]:

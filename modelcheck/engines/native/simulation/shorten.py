@@ -1,24 +1,34 @@
-"""Shortens a random run that leads to a violation.
+"""Shortens one path to a violation. Fewer faults count for more than fewer steps: see `cost`.
 
-Four heuristics are used, none exhaustive: cutting out loops; deleting steps, together with those
-that this disables; searching for a shortcut between two states of the path; and searching from an
-initial state for any state with the same violation. Their budgets are counted in steps, not
-seconds, so a walk yields the same trace on every machine.
+Five heuristics are used, none exhaustive: cutting out loops; deleting steps, together with those
+that this disables; random edits (`variation.py`); searching for a shortcut between two states of
+the path; and searching from an initial state for any state with the same violation. Their budgets
+are counted in steps, not seconds, so a walk yields the same trace on every machine.
 """
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import cached_property
 
-from modelcheck.engines.native.simulation.replay import Label, Replayer
+from modelcheck.engines.native.simulation.replay import Label, Move, Replayer
+from modelcheck.engines.native.simulation.variation import Editor
 from modelcheck.support.lazy_attrs import define, frozen
 
 _DELETING_WORK = 1 << 25
-_FROM_INITIAL_WORK = 1 << 18
-_SHORTCUT_WORK = 1 << 11
-_ALL_SHORTCUTS_WORK = 1 << 18
+_FROM_INITIAL_WORK = 1 << 14
+_SHORTCUT_WORK = 1 << 10
+_ALL_SHORTCUTS_WORK = 1 << 13
 """Budgets in units of `Replayer.work`: for deleting steps, for the search from the initial states,
 for the search from one state of the path, and for all searches of that last kind together."""
+
+_WORK_PER_EDIT = 50
+"""The cost of Python's work on one edit."""
+
+_EDITS_PER_STEP = 200
+"""Editing ends after this many edits in vain for each step of the path."""
+
+_TOLERANCES = (0, 50, 100, 100)
 
 
 @frozen(eq=False)
@@ -46,16 +56,11 @@ class PackedPath:
         """Return the suffix of the path that begins in the state at `position`."""
         return PackedPath(self.states[position:], self.labels[position:])
 
-    def followed_by(
-        self, labels: Sequence[Label], taken: Sequence[tuple[int, bytes]]
-    ) -> PackedPath:
-        """Append the steps that `Replayer.replay` has taken of the given labels.
-
-        `taken` has, for each such step, its position in `labels` and the state after it.
-        """
+    def followed_by(self, moves: Sequence[Move]) -> PackedPath:
+        """Append steps, each with the state after it."""
         return PackedPath(
-            (*self.states, *(state for _, state in taken)),
-            (*self.labels, *(labels[position] for position, _ in taken)),
+            (*self.states, *(state for _, state in moves)),
+            (*self.labels, *(label for label, _ in moves)),
         )
 
     def without_loops(self) -> PackedPath:
@@ -85,14 +90,71 @@ class Shortener:
     path: PackedPath
     starts: Sequence[bytes] = ()
 
-    def shorten(self) -> PackedPath:
-        """Apply all shortening heuristics within their budgets, and return the resulting path."""
+    @property
+    def faults(self) -> list[int]:
+        """The numbers of the faults in the path, in the order of their first steps."""
+        return list(dict.fromkeys(self._fault_steps(self.path)))
+
+    def _fault_steps(self, path: PackedPath) -> list[int]:
+        actions = self.replayer.model.actions
+        return [label[0] for label in path.labels if actions[label[0]].fault]
+
+    def cost(self, path: PackedPath) -> tuple[int, int, int, int]:
+        """Return a path's numbers of different faults, their steps, all steps, and members."""
+        faults = self._fault_steps(path)
+        members = set(map(self._editor.member, path.labels))
+        return len(set(faults)), len(faults), len(path), len(members - {None})
+
+    @cached_property
+    def _editor(self) -> Editor:
+        return Editor(self.replayer.model.actions)
+
+    def _accept(self, path: PackedPath) -> bool:
+        """Make a path to the event the current one, unless it costs more; return true if so."""
+        if self.cost(path) > self.cost(self.path):
+            return False
+        self.path = path
+        return True
+
+    def _bar_faults(self, allowed: Sequence[int] = ()) -> None:
+        actions = enumerate(self.replayer.model.actions)
+        self.replayer.bar({n for n, action in actions if action.fault and n not in allowed})
+
+    def shorten(self, editing_work: int) -> None:
+        """Delete steps, and then try random edits within a budget."""
         self.leave_out()
         self.path = self.path.without_loops()
+        self._edit(editing_work)
+
+    def finish(self) -> None:
+        """Search for shortcuts, which is too slow for any path but the best."""
         if self.take_shortcuts():
-            self.leave_out()
-            self.path = self.path.without_loops()
-        return self.path
+            self.shorten(editing_work=0)
+
+    def _edit(self, work: int) -> None:
+        self._bar_faults()
+        limit = self.replayer.work + work
+        random = self._editor.random
+        in_vain = 0
+        while self.replayer.work < limit and in_vain < _EDITS_PER_STEP * len(self.path):
+            self.replayer.charge(_WORK_PER_EDIT)
+            in_vain += 1
+            path = self.path
+            labels = self._editor.edited(path.labels)
+            pairs = enumerate(zip(labels, path.labels, strict=False))
+            first = next((at for at, (new, old) in pairs if new != old), None)
+            if first is None:  # no proper prefix of the path has the event
+                continue
+            moves = self.replayer.imitate(
+                path.states[first],
+                labels[first:],
+                self.goal,
+                tolerance=random.choice(_TOLERANCES),
+                seed=random.getrandbits(63),
+            )
+            is_accepted = moves is not None and self._accept(path.up_to(first).followed_by(moves))
+            if is_accepted and self.cost(self.path) < self.cost(path):
+                in_vain = 0
 
     # --- leaving out ---
 
@@ -120,17 +182,14 @@ class Shortener:
     def _without(self, first: int, end: int) -> bool:
         """Delete the steps in `range(first, end)` if the event still occurs; return true if so."""
         path = self.path
-        rest = path.labels[end:]
-        taken = self.replayer.replay(path.states[first], rest, self.goal)
-        if taken is None:
-            return False
-        self.path = path.up_to(first).followed_by(rest, taken)
-        return True
+        moves = self.replayer.replay(path.states[first], path.labels[end:], self.goal)
+        return moves is not None and self._accept(path.up_to(first).followed_by(moves))
 
     # --- searching for shortcuts ---
 
     def take_shortcuts(self) -> bool:
         """Search for shortcuts along the path and from initial states; return true if any helps."""
+        self._bar_faults(self.faults)
         along_path = self._find_local_shortcuts()
         from_initial = self._find_shortcut(0, _FROM_INITIAL_WORK, self.starts)
         return along_path or from_initial
@@ -199,10 +258,9 @@ class Shortener:
         labels = list[Label]()
         while (step := predecessors[states[-1]]) is not None:
             before, position = step
-            labels.append(self.replayer.label(before, position))
+            labels.append(self.replayer.label(before, position, bars=True))
             states.append(before)
         # A shortcut from position 0 may begin in another initial state.
         shortcut = PackedPath(tuple(reversed(states)), tuple(reversed(labels)))
         path = self.path.up_to(first) + shortcut if first else shortcut
-        self.path = path + rest if rest else path
-        return True
+        return self._accept(path + rest if rest else path)

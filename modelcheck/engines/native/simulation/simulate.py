@@ -16,8 +16,10 @@ from functools import cache
 from math import inf
 from typing import TypeAlias
 
+from attrs import evolve
+
 from modelcheck.core.model.capacities import Inferred
-from modelcheck.core.model.model import ERROR_KINDS, Check, Reachable
+from modelcheck.core.model.model import ERROR_KINDS, Check, ExpectProperty, Reachable
 from modelcheck.core.results.expectations import all_decided, expected_failures, should_hold
 from modelcheck.engines.native.cancellation import Cancellation
 from modelcheck.engines.native.histories import histories_of
@@ -58,6 +60,7 @@ Progress: TypeAlias = Callable[[int, int], None]
 _TICK_SECONDS = 0.05
 _PAUSE_PATIENCE_SECONDS = 10.0
 _MOST_STARTS = 64
+_RUNS_AT_ONCE = SERIES // 32
 
 
 @frozen
@@ -169,6 +172,8 @@ class Simulation:
         """The counts of finished series, by their first run, until they are added to `_counted`."""
         self._counted = empty_tally(walks)
         self._counted_runs = 0
+        self._work: dict[int, int] = {}
+        """The work of each finished series, by its first run."""
         self._starts: array[int] | None = None
         self._cancellation = Cancellation()
         self._time = deadline.at_least(min(LEAST_SECONDS, options.seconds or 0.0))
@@ -319,7 +324,8 @@ class Simulation:
                 self._finish_series(walker)
 
     def _finish_series(self, walker: Walker) -> None:
-        self._finished[walker.c.first] = walker.tally()
+        self._finished[walker.c.first] = tally = walker.tally()
+        self._work[walker.c.first] = tally.work
         # Once all earlier series are finished, no later event can move the end into this one.
         until = inf if self.end is None else self.end.run
         while (first := self._counted_runs) in self._finished and first + SERIES <= until:
@@ -425,6 +431,38 @@ class Simulation:
             series = {first: tally for first, tally in series.items() if first < last}
             series[last] = self.end.tally
         return sum(series.values(), self._counted)
+
+    def work_until(self, met: Occurrence) -> int:
+        """Return the work of the runs up to an occurrence, which is the same with any threads."""
+        earlier = range(0, met.run - met.run % SERIES, SERIES)
+        return met.tally.work + sum(self._work.get(first, 0) for first in earlier)
+
+    def seeking(self, event: int, options: SimulationOptions, work: int) -> Simulation:
+        """Make other runs of the same model, until an event occurs or about this work is done.
+
+        Call it in a cancellable thread. Raises OutOfTime.
+        """
+        check = evolve(self.check, expectations=(ExpectProperty(self.name_of(event), "fails"),))
+        options = evolve(options, runs=ENDLESS, keep_going=False)
+        sizes = self.bounds.sizes
+        # No bound is raised, which would need another compilation.
+        other = Simulation(check, self.walks, sizes, frozenset(sizes), options, self.deadline)
+        other.replayer, other.bounds, other._starts = self.replayer, self.bounds, self._starts
+        other._walk_here(work)
+        return other
+
+    def _walk_here(self, work: int) -> None:
+        """Make runs in this thread. The work is counted after every few, and ends them."""
+        walker = self._walker()
+        walker.ignore(range(self.events.coverage, self.events.initial))
+        self._busy.append(walker)
+        while self.end is None and self.tally().work < work:
+            if walker.c.run % SERIES == 0:
+                self._counted += walker.tally()
+                walker.begin(walker.c.run, walker.c.run)
+            walker.c.last += _RUNS_AT_ONCE
+            while self.end is None and (answer := walker.walk()) is not KernelStatus.DONE:
+                self._answer(walker, answer)
 
     def path(self, met: Occurrence) -> list[tuple[int, bytes]]:
         """Repeat the runs up to an occurrence, and return their states: see `Walker.retrace`."""

@@ -39,6 +39,7 @@ from modelcheck.engines.native.simulation.lasso import LassoShortener, RunGraph,
 from modelcheck.engines.native.simulation.replay import NO_EVENT
 from modelcheck.engines.native.simulation.run_trace import path_of, trace_of, with_trace
 from modelcheck.engines.native.simulation.shorten import PackedPath, Shortener
+from modelcheck.engines.native.simulation.shrink import Shrinker
 from modelcheck.engines.native.simulation.simulate import Occurrence, Simulation
 from modelcheck.engines.native.threads import in_cancellable_thread
 from modelcheck.support.diagnostics import Diagnostic, listing
@@ -221,25 +222,14 @@ class Verdicts:
         return PropertyResult(name, kind, Verdict.UNDECIDED, reason=Stopped(self._limits()))
 
     def _of_liveness(self, number: int, prop: Liveness, met: Occurrence) -> PropertyResult:
-        """Return the result for a liveness violation that the kernel reports. Raises OutOfTime.
-
-        The event names only the property. So each of its claims is tried, until one has a lasso.
-        """
+        """Return the result for a liveness violation that the kernel reports. Raises OutOfTime."""
         simulation = self._simulation
         graph = RunGraph(simulation.walks, simulation.replayer(), simulation.bounds)
-        path = path_of(graph.replayer, simulation.path(met))
-        claims = simulation.walks.claims[number]
-        lassos = ((claim, lasso_of(graph, claim, path)) for claim in claims)
-        violations = ((claim, lasso) for claim, lasso in lassos if lasso)
-        claim, lasso = next(violations, (claims[0], None))
-        if lasso is None:  # two states had the same fingerprint
+        shortener_of = partial(_lasso_shortener, graph, number)
+        if (first := shortener_of(simulation, met)) is None:
             return self._not_found(prop.name, "liveness")
-        starts = simulation.some_starts()
-        shortener = LassoShortener(
-            graph.replayer, NO_EVENT, path, starts, graph=graph, claim=claim, lasso=lasso
-        )
-        self._shorten(shortener)
-        lasso = shortener.lasso
+        best = self._shrunk(Shrinker(simulation, number, shortener_of, first))
+        claim, lasso = best.claim, best.lasso
         trace = evolve(trace_of(graph.replayer, lasso.path), loop=lasso.loop)
         # One run cannot show whether the property blocks somewhere, or only livelocks.
         result = PropertyResult(
@@ -264,28 +254,52 @@ class Verdicts:
     def _path(self, event: int, met: Occurrence, *, shortened: bool) -> PackedPath:
         """Return the path to an event. Raises OutOfTime."""
         simulation = self._simulation
-        if not met.legs:  # a runtime error in `init`
+        if (first := _shortener(event, simulation, met)) is None:
             return PackedPath((met.state,), ())
-        path = path_of(simulation.replayer(), simulation.path(met), without_loops=True)
+        path = first.path
         if not shortened:
             return path
-        shortener = Shortener(simulation.replayer(), event, path, simulation.some_starts())
-        self._shorten(shortener)
+        shrunk = self._shrunk(Shrinker(simulation, event, partial(_shortener, event), first)).path
         # The shorter path may end in the overflow of an inferred bound, which is the same event.
-        is_real = not simulation.bounds.exceeded(event, shortener.path.states[-1])
-        return shortener.path if is_real else path
+        return path if simulation.bounds.exceeded(event, shrunk.states[-1]) else shrunk
 
-    def _shorten(self, shortener: Shortener) -> None:
-        """Let a shortener work until it is done, interrupted or out of time."""
+    def _shrunk[S: Shortener](self, shrinker: Shrinker[S]) -> S:
+        """Let a shrinker work until it is done, interrupted or out of time; return its best."""
         try:
             if not self._simulation.interrupted:
-                # Shortening stops first, which leaves time to build a trace from its result.
+                # Shrinking stops first, which leaves time to build a trace from its result.
                 with stopping_when(self._simulation.is_over, NOTE_GRACE_SECONDS):
-                    in_cancellable_thread(shortener.shorten)
+                    in_cancellable_thread(shrinker.shrink)
         except OutOfTime:
             self._out_of_time = True
         except KeyboardInterrupt:
             self._simulation.interrupted = True
+        return shrinker.best
+
+
+def _shortener(event: int, simulation: Simulation, met: Occurrence) -> Shortener | None:
+    """Return the shortener of the path to an event; None for a runtime error in `init`."""
+    if not met.legs:
+        return None
+    path = path_of(simulation.replayer(), simulation.path(met), without_loops=True)
+    return Shortener(simulation.replayer(), event, path, simulation.some_starts())
+
+
+def _lasso_shortener(
+    graph: RunGraph, event: int, simulation: Simulation, met: Occurrence
+) -> LassoShortener | None:
+    """Return the shortener of a liveness violation; None if two states had the same fingerprint.
+
+    The event names only the property. So each of its claims is tried, until one has a lasso.
+    """
+    path = path_of(graph.replayer, simulation.path(met))
+    for claim in simulation.walks.claims[event]:
+        if lasso := lasso_of(graph, claim, path):
+            starts = simulation.some_starts()
+            return LassoShortener(
+                graph.replayer, NO_EVENT, path, starts, graph=graph, claim=claim, lasso=lasso
+            )
+    return None
 
 
 def _runs(count: int) -> str:

@@ -97,6 +97,11 @@ class Tally:
     taken: tuple[int, ...]
     hits: bytes
 
+    @property
+    def work(self) -> int:
+        """The states that the runs have expanded, and the steps that they have generated."""
+        return self.runs + self.steps + sum(self.enabled)
+
     def __add__(self, other: Tally) -> Tally:
         return Tally(
             runs=self.runs + other.runs,
