@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Sequence
 from math import lcm
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple, TypeAlias, assert_never
 
 from modelcheck.core.model import statements as st
 from modelcheck.core.model import terms as t
@@ -20,6 +20,13 @@ from modelcheck.core.model.visit import children, dependence, names_read
 
 Slot: TypeAlias = Hashable
 _Names: TypeAlias = dict[str, Slot]
+
+_Unclassed: TypeAlias = (
+    t.Truth | t.Absent | t.Parameter | t.Next | t.OperationResult | t.IsPresent | t.IsVariant
+    | t.IsEmpty | t.Majority | t.Not | t.And | t.Or | t.Implies | t.Number | t.Size | t.Arithmetic
+    | t.Get | t.Make | t.Replace | t.Lookup
+)  # fmt: skip
+"""The expressions that pass on no number of an operand, unless `Flow` has a case for their form."""
 
 
 class Constant(NamedTuple):
@@ -190,10 +197,10 @@ class Flow:
                 type_ = type_.value if isinstance(type_, Map) else type_.element
         return slot
 
-    def _of(self, term: object, names: _Names) -> Slot:
+    def _of(self, term: t.Term | t.Domain | None, names: _Names) -> Slot:
         """Return the slot of the numbers that are directly in a value; None if it has none."""
 
-        def joined(*parts: object) -> Slot:
+        def joined(*parts: t.Term | None) -> Slot:
             return self._join(*(self._of(part, names) for part in parts))
 
         match term:
@@ -277,6 +284,8 @@ class Flow:
             ):  # fmt: skip
                 return joined(part)
             case _:
+                if isinstance(term, t.Term) and not isinstance(term, _Unclassed):
+                    assert_never(term)
                 for child in children(term):
                     joined(child)
         return None

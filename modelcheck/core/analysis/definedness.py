@@ -8,6 +8,7 @@ it asks that the body of a quantifier is defined even after the element that dec
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import TypeAlias, assert_never
 
 from attrs import evolve
 
@@ -21,6 +22,12 @@ from modelcheck.support.identity_cache import cached_by_identity
 
 TRUE = core.Truth(True)
 FALSE = core.Truth(False)
+
+_Strict: TypeAlias = (
+    core.Operator | core.Name | core.Parameter | core.Universe | core.Majority | core.Read
+    | core.Next | core.OperationResult
+)  # fmt: skip
+"""The expressions that bind no name, and evaluate all their operands."""
 
 
 def all_of(*conditions: Term) -> Term:
@@ -71,11 +78,14 @@ def is_defined(part: object) -> Term:
     """Build the condition that an expression, a domain or a tuple of them has a value."""
     if not errors_of(part):
         return TRUE
+    if not isinstance(part, Term) or isinstance(part, _Strict):
+        own = _is_applicable(part) if has_own_errors(part) else TRUE
+        return all_of(*map(is_defined, children(part)), own)
     match part:
-        case core.And((first, *rest)):
-            return is_defined(core.If(first, core.And(tuple(rest)), FALSE))
-        case core.Or((first, *rest)):
-            return is_defined(core.If(first, TRUE, core.Or(tuple(rest))))
+        case core.And(operands):
+            return is_defined(core.If(operands[0], core.And(operands[1:]), FALSE))
+        case core.Or(operands):
+            return is_defined(core.If(operands[0], TRUE, core.Or(operands[1:])))
         case core.Implies(left, right):
             return is_defined(core.If(left, right, TRUE))
         case core.If(condition, then, otherwise):
@@ -99,9 +109,8 @@ def is_defined(part: object) -> Term:
             return all_of(are_arguments(function.parameters, arguments), has_result)
         case core.The() | core.Fold() | core.MapOf():
             return FALSE
-        case _:  # it binds no name, and evaluates all its operands
-            own = _is_applicable(part) if has_own_errors(part) else TRUE
-            return all_of(*map(is_defined, children(part)), own)
+        case _:
+            assert_never(part)
 
 
 @cached_by_identity

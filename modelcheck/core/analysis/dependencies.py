@@ -30,7 +30,7 @@ from modelcheck.core.model.statements import (
     ReturnOperation,
     Statement,
 )
-from modelcheck.core.model.terms import Call, Function, Read
+from modelcheck.core.model.terms import Call, Function, Next, OperationResult, Read, Stateless, Term
 from modelcheck.core.model.variables import Variable
 from modelcheck.core.model.visit import walk
 from modelcheck.support.identity_cache import cached_by_identity
@@ -51,12 +51,16 @@ def variables_read(part: object) -> KeysView[Variable]:
     """
     found: dict[Variable, None] = {}
     for node in walk(part, called=False):
-        if isinstance(node, Read):
+        if isinstance(node, Invoke):
+            found |= _read_by_definition(node.effect)
+        elif not isinstance(node, Term) or isinstance(node, Stateless):
+            continue
+        elif isinstance(node, Read):
             found[node.variable] = None
         elif isinstance(node, Call):
             found |= _read_by_definition(node.function)
-        elif isinstance(node, Invoke):
-            found |= _read_by_definition(node.effect)
+        elif not isinstance(node, Next | OperationResult):
+            assert_never(node)
     return found.keys()
 
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from enum import Flag
-from typing import TypeAlias
+from typing import TypeAlias, assert_never
 
 from attrs import Factory
 
@@ -33,6 +33,8 @@ class Direction(Flag):
         """The direction of the negated value."""
         return ~self if self in (Direction.UP, Direction.DOWN) else self
 
+
+_Known: TypeAlias = core.Stateless | core.Read | core.Next | core.OperationResult | core.Call
 
 Names: TypeAlias = Mapping[str, Direction]
 """The directions of the local names. A name without an entry has the same value in both states."""
@@ -113,8 +115,10 @@ class Monotonicity:
                 choices, inner = self.of_choices(binders, names)
                 return choices if self.of(head, inner) is Direction.SAME else Direction.UNKNOWN
             case _:
-                # Every other expression, including any that the language gains, must not depend on
-                # the growing variables at all. Then the names that it binds do not either.
+                # Every other expression must not depend on the growing variables at all. Then the
+                # names that it binds do not either. That suffices for a new `Stateless` kind too.
+                if isinstance(part, core.Term) and not isinstance(part, _Known):
+                    assert_never(part)
                 return fixed(*children(part))
 
     def of_choices(self, binders: Sequence[core.Binder], names: Names) -> tuple[Direction, Names]:

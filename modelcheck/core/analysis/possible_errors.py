@@ -12,9 +12,10 @@ value 4 is reachable.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, TypeAlias, assert_never
 
 from modelcheck.core.analysis.members import is_unordered, member_loops, sorts_in, types_in
+from modelcheck.core.model import terms as core
 from modelcheck.core.model.model import (
     ERROR_KINDS,
     Action,
@@ -37,29 +38,32 @@ from modelcheck.core.model.statements import (
     ReturnOperation,
 )
 from modelcheck.core.model.subtypes import covers, has_capacity
-from modelcheck.core.model.terms import (
-    Arithmetic,
-    At,
-    Call,
-    End,
-    Extreme,
-    Fold,
-    Function,
-    Get,
-    Item,
-    Lookup,
-    Make,
-    MapOf,
-    OperationResult,
-    Read,
-    Replace,
-    Rest,
-    The,
-)
 from modelcheck.core.model.types import INT, Bag, Int, Map, Range, Seq, Set, Type, Union
-from modelcheck.core.model.variables import Variable
+from modelcheck.core.model.variables import Owner
 from modelcheck.core.model.visit import walk
 from modelcheck.support.identity_cache import cached_by_identity
+
+_Total: TypeAlias = (
+    core.Name | core.Number | core.Truth | core.Absent | core.Parameter | core.Universe | core.Next
+    | core.Not | core.And | core.Or | core.Implies | core.If | core.Let | core.Equal | core.Compare
+    | core.ExtremeOfTwo | core.Present | core.IsPresent | core.IsVariant | core.SetOf | core.BagOf
+    | core.AsBag | core.SeqOf | core.MapOf | core.In | core.Subset | core.Combine | core.Size
+    | core.IsEmpty | core.Majority | core.Slice | core.Concat | core.Multiplicity | core.Forall
+    | core.Exists | core.Count | core.Sum | core.Collect
+)  # fmt: skip
+"""The expressions that raise no runtime error unless an operand does."""
+
+_Partial: TypeAlias = (
+    core.Item | core.Replace | core.At | core.End | core.Rest | core.Extreme | core.The
+    | core.OperationResult
+)  # fmt: skip
+"""The expressions that may be undefined, whatever the types of their operands are."""
+
+_OrderFree: TypeAlias = (
+    core.Operator | core.ShortCircuit | core.Name | core.Parameter | core.Universe | core.Majority
+    | core.Read | core.Next | core.OperationResult | core.Let | core.Call | core.Fold
+)  # fmt: skip
+"""The expressions that do not iterate over a sort. The domain of a `fold` has its own order."""
 
 
 def errors_of(part: object) -> set[ErrorKind]:
@@ -70,7 +74,7 @@ def errors_of(part: object) -> set[ErrorKind]:
     kinds: set[ErrorKind] = set()
     for node in walk(part, called=False):
         kinds.update(_own_errors(node))
-        if isinstance(node, Call):
+        if isinstance(node, core.Call):
             kinds |= _errors_of_called(node.function)
         elif isinstance(node, Invoke):
             kinds |= _errors_of_called(node.effect)
@@ -78,7 +82,7 @@ def errors_of(part: object) -> set[ErrorKind]:
 
 
 @cached_by_identity
-def _errors_of_called(called: Function | Effect) -> frozenset[ErrorKind]:
+def _errors_of_called(called: core.Function | Effect) -> frozenset[ErrorKind]:
     return frozenset(errors_of(called))
 
 
@@ -100,9 +104,7 @@ def errors_that_hide_each_other(model: Model) -> set[ErrorKind]:
 
 def _competing_errors(node: Any) -> Iterator[set[ErrorKind]]:
     """Yield the sets of error kinds that a node may raise while it iterates over sort members."""
-    binders = (node.binder,) if isinstance(node, The) else getattr(node, "binders", ())
-    loops = not isinstance(node, Action | Obligation) and any(map(is_unordered, binders))
-    if loops or (isinstance(node, MapOf) and sorts_in(node.type)):
+    if _iterates_over_members(node):
         yield errors_of(node)
         if any(may_be_missing(write.place) for write in _writes(node)):
             yield {"undefined", "two-writes"}
@@ -120,6 +122,26 @@ def _competing_errors(node: Any) -> Iterator[set[ErrorKind]]:
         match type_:
             case Set(inner) | Bag(inner) | Map(_, inner) if sorts_in(type_):
                 yield _misfits(inner, None)
+
+
+def _iterates_over_members(node: object) -> bool:
+    """Return true if a node visits the members of a sort in the order of their numbers.
+
+    That order may decide which error comes first. Symmetry reduction is unsound for an expression
+    whose value depends on it.
+    """
+    if not isinstance(node, core.Term):
+        binders = () if isinstance(node, Action | Obligation) else getattr(node, "binders", ())
+        return any(map(is_unordered, binders))
+    if isinstance(node, core.Comprehension):
+        return any(map(is_unordered, node.binders))
+    if isinstance(node, core.The):
+        return is_unordered(node.binder)
+    if isinstance(node, core.MapOf):
+        return bool(sorts_in(node.type))
+    if isinstance(node, _OrderFree):
+        return False
+    assert_never(node)
 
 
 def _writes(part: object) -> Iterator[Assign | Change]:
@@ -140,17 +162,31 @@ def _own_errors(node: Any) -> Iterator[ErrorKind]:
         yield from _misfits(target, source)
 
 
-def _may_be_undefined(node: Any) -> bool:
+def _may_be_undefined(node: object) -> bool:
+    if isinstance(node, Place | Lose):
+        return _may_lack_member(node.owner if isinstance(node, Lose) else node.variable.owner, node)
+    if not isinstance(node, core.Term) or isinstance(node, _Total):
+        return False
+    if isinstance(node, _Partial):
+        return True
     match node:
-        case Get():
+        case core.Read(variable):
+            return _may_lack_member(variable.owner, node)
+        case core.Get():
             return None in node.places
-        case Read(Variable(_, owner), key) | Place(Variable(_, owner), key) | Lose(owner, key):
-            return key is not None and key.type != owner.key
-        case Lookup(map_, key):
+        case core.Lookup(map_, key):
             return not isinstance(map_.type, Map) or key.type != map_.type.key
-        case Arithmetic("div" | "mod", _, right):
-            return not (isinstance(right.type, Range) and right.type.low > 0)
-    return isinstance(node, Item | Replace | At | End | Rest | Extreme | The | OperationResult)
+        case core.Arithmetic(operator, _, right):
+            is_positive = isinstance(right.type, Range) and right.type.low > 0
+            return operator in ("div", "mod") and not is_positive
+        case core.Make() | core.Call() | core.Fold():  # `_conversions` has their errors
+            return False
+        case _:
+            assert_never(node)
+
+
+def _may_lack_member(owner: Owner, access: core.Read | Place | Lose) -> bool:
+    return access.index is not None and access.index.type != owner.key
 
 
 def may_be_missing(place: Place) -> bool:
@@ -170,18 +206,18 @@ def may_be_missing(place: Place) -> bool:
 def _conversions(node: Any) -> Iterator[tuple[Type, Type | None]]:
     """Yield (required type, actual type or None) for each value that the node converts."""
     match node:
-        case Make(variant, arguments, type=Union(_, variants)):
+        case core.Make(variant, arguments, type=Union(_, variants)):
             wanted = (field.type for field in variants[variant].fields)
             yield from zip(wanted, (argument.type for argument in arguments), strict=True)
-        case Call(called, arguments) | Invoke(called, arguments):
+        case core.Call(called, arguments) | Invoke(called, arguments):
             wanted = (type_ for _, type_ in called.parameters)
             yield from zip(wanted, (argument.type for argument in arguments), strict=True)
-        case Function(_, _, result, body):
+        case core.Function(_, _, result, body):
             yield result, body.type
-        case Fold(_, initial, _, body):
+        case core.Fold(_, initial, _, body):
             yield node.type, initial.type
             yield node.type, body.type
-        case Replace():
+        case core.Replace():
             yield node.type, None
 
 

@@ -9,12 +9,13 @@ members of a group, and the domain in `t in Term`. See `checking/loops/bounds.py
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, TypeAlias, assert_never
 
 from attrs import evolve
 
 from modelcheck.core.analysis import limits
 from modelcheck.core.analysis.dependencies import positions_read
+from modelcheck.core.model import terms as core
 from modelcheck.core.model.model import Action, Liveness, Model
 from modelcheck.core.model.statements import Assign, Change, Choice, Effect, Invoke, Repeat
 from modelcheck.core.model.terms import (
@@ -36,6 +37,14 @@ from modelcheck.core.model.types import INT, Bag, Int, Map, Range, Seq, Set, Typ
 from modelcheck.core.model.variables import Owner
 from modelcheck.core.model.visit import rebuilt
 from modelcheck.support.source import Span
+
+_Widened: TypeAlias = (
+    core.Operator | core.ShortCircuit | core.Comprehension | core.The | core.Let | core.MapOf
+    | core.Name | core.Parameter | core.Read | core.Next | core.OperationResult | core.Call
+    | Universe | Majority | Fold
+)  # fmt: skip
+"""The expressions whose value survives widening. That of the last three depends on the bounds of a
+type, so `Widener` has a case for each. A map keeps the type of its keys."""
 
 
 def without_limits(model: Model, widener: Widener | None = None) -> Model:
@@ -108,6 +117,8 @@ class Widener:
             case SeqOf((), type=Seq(bound=1)) if part.span and "|" in part.span.text:
                 # An unrolled comprehension for which the old types allow no position at all.
                 return self._undefined(self(part.type), part.span)
+        if isinstance(part, Term) and not isinstance(part, _Widened):
+            assert_never(part)
         return rebuilt(part, self)
 
     def _undefined(self, type_: Type, span: Span | None) -> Term:

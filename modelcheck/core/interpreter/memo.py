@@ -6,11 +6,11 @@ A step changes few variables, so most `let`s and invariants have the value they 
 from __future__ import annotations
 
 from operator import itemgetter
-from typing import Any, TypeAlias
+from typing import Any, TypeAlias, assert_never
 
 from modelcheck.core.interpreter.frame import Evaluator, Frame
 from modelcheck.core.interpreter.terms import Evaluators
-from modelcheck.core.model.terms import Call, Function, Next, OperationResult, Read, Term
+from modelcheck.core.model.terms import Call, Function, Next, OperationResult, Read, Stateless, Term
 from modelcheck.core.model.visit import walk
 
 _MOST = 20_000
@@ -81,11 +81,15 @@ class MemoizingEvaluators(Evaluators):
         if id(term) not in self._reads:
             reads: set[int | None] = set()
             for node in walk(term, called=False):
+                if not isinstance(node, Term) or isinstance(node, Stateless):
+                    continue
                 if isinstance(node, Read):
                     reads.add(node.variable.position)
                 elif isinstance(node, Next | OperationResult):
                     reads.add(None)
                 elif isinstance(node, Call):
                     reads |= self._read_by(node.function.body)
+                else:
+                    assert_never(node)
             self._reads[id(term)] = (term, reads)
         return self._reads[id(term)][1]
