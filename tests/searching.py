@@ -5,21 +5,33 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 from modelcheck.checking.real_hangs import with_real_hangs
-from modelcheck.checking.search import search
+from modelcheck.checking.schedule import search_with_side_work
 from modelcheck.core.model.model import Check
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome
-from modelcheck.core.results.progress import Progress
+from modelcheck.core.results.progress import Snapshot
 from modelcheck.engines.native.control_groups import processors
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.search import dispatch
 from modelcheck.engines.search.limit_marks import with_limit_marks
 from modelcheck.explaining.explanations import explained
-from modelcheck.support.deadline import Deadline
-from modelcheck.support.limits import Limits
+from modelcheck.support.limits import INTERRUPTION, Limits
+
+
+def stopped_when(condition: Callable[[Snapshot], object] | None) -> Control:
+    """Return a control that is interrupted at the first report for which a condition is true."""
+
+    def observe(so_far: Snapshot) -> None:
+        if condition is not None and condition(so_far):
+            control.stop(INTERRUPTION)
+
+    control = Control(observer=observe)
+    return control
 
 
 def plain_search(
@@ -29,7 +41,7 @@ def plain_search(
     *,
     threads: int | None = None,
     disk: Path | bool = True,
-    progress: Progress | None = None,
+    stop_when: Callable[[Snapshot], object] | None = None,
     **fields: Any,
 ) -> Outcome:
     """Search a check once. `fields` are further fields of `SearchOptions`."""
@@ -43,11 +55,11 @@ def plain_search(
         disk=disk,
         **fields,
     )
-    return explained(search(check, options, progress))
+    return explained(search_with_side_work(check, options, stopped_when(stop_when)))
 
 
 def search_without_proofs(check: Check, limits: Limits | None = None) -> Outcome:
     """Search with the interpreter, up to the point at which the proofs about hangs begin."""
     options = SearchOptions(engine="reference", keep_going=True, limits=limits or Limits())
     outcome = with_limit_marks(dispatch.search(check, options))
-    return with_real_hangs(outcome, options, None, Deadline())
+    return with_real_hangs(outcome, options, Control())

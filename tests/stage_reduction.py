@@ -6,8 +6,8 @@ from enum import Enum
 
 from modelcheck.core.model.model import Check
 from modelcheck.core.model.terms import Term
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome, Verdict
-from modelcheck.core.results.progress import Progress
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference import engine as reference
 from modelcheck.engines.reference.semantics import Semantics
@@ -30,7 +30,7 @@ def compare(check: Check, engine: str = "reference", states: int = 20_000) -> Co
     """Assert that all results are equal with and without the reduction, within so many states."""
     searched: list[Check] = []
 
-    def search(each: Check, options: SearchOptions, _: Progress | None) -> Outcome:
+    def search(each: Check, options: SearchOptions, _: Control) -> Outcome:
         searched.append(each)
         if engine == "native":
             return native(each, options)
@@ -41,7 +41,7 @@ def compare(check: Check, engine: str = "reference", states: int = 20_000) -> Co
     with deep_recursion():
         if not is_reducible(check):
             return Compared.IDENTICAL
-        reduced = search_by_stages(check, options, None, search)
+        reduced = search_by_stages(check, options, Control(), search)
         if searched[-1] is check:
             return Compared.GIVEN_UP
         whole = search(check, options, None)

@@ -16,29 +16,33 @@ from modelcheck.checking.long_search import KeptMessagesAttempt
 from modelcheck.checking.options import CheckOptions
 from modelcheck.checking.search import search
 from modelcheck.core.model.model import Check
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.language.loading import loader
+from modelcheck.support.limits import INTERRUPTION
 
 _TWO_MINUTES = 120
 
 
 def measure(check: Check, options: SearchOptions) -> Figures:
     """Return when the attempt began, how long it took, and whether it has decided the check."""
-    attempt = KeptMessagesAttempt(check, CheckOptions(search=options))
+    attempt = KeptMessagesAttempt(check, CheckOptions(search=options), Control())
     figures: dict[str, Figure] = {}
     began = _processor_seconds()
 
-    def report(so_far: Snapshot) -> bool:
+    def report(so_far: Snapshot) -> None:
         if attempt.result is None:
             before = _processor_seconds()
-            attempt.make_if_due(so_far, None)
+            attempt.make_if_due(so_far)
             figures["before s"] = before - began
             figures["attempt s"] = seconds = _processor_seconds() - before
             figures["of two minutes"] = seconds / _TWO_MINUTES
-        return attempt.result is not None
+        if attempt.result is not None:
+            control.stop(INTERRUPTION)
 
-    search(check, options, report)
+    control = Control(observer=report)
+    search(check, options, control)
     if attempt.result is None:
         raise SystemExit("the search has ended without an attempt")
     return figures | {"decided": "all" if attempt.has_decided_all_but_goals() else "not all"}

@@ -60,6 +60,7 @@ from modelcheck.explaining.fairness_needed import fairness_needed
 from modelcheck.explaining.runs.outcomes import explain_runs
 from modelcheck.language.loading.file import File
 from modelcheck.pipelines.incidents.selection import has_only_stages, pipeline_checks
+from modelcheck.support.callbacks import never
 from modelcheck.support.diagnostics import Diagnostic, SpecError
 from modelcheck.support.recursion import deep_recursion
 
@@ -70,19 +71,21 @@ def run_audit(
     checks: Sequence[str],
     settings: AuditSettings,
     *,
-    progress: Callable[[AuditProgress], object],
+    progress: Callable[[AuditProgress], None],
+    should_stop: Callable[[], bool] = never,
     on_section: Callable[[Audit, Section], None],
 ) -> Audit:
     """Audit the named checks of a file, or all.
 
     `frontends/api/audits.py` describes the errors and the cost.
 
-    progress    called often; if it returns true, the audit ends early and is not `clean`
-    on_section  called with the audit so far, as soon as each section of it is known
+    progress     called often
+    should_stop  once it returns true, the audit ends early and is not `clean`
+    on_section   called with the audit so far, as soon as each section of it is known
     """
     started = time.monotonic()
     file.require_checks()
-    monitor = Monitor(settings.seconds, progress)
+    monitor = Monitor(settings.seconds, progress, should_stop)
     pipelines = [] if settings.lines else pipeline_checks(file, checks)
     if pipelines and has_only_stages(file):
         selected = [file[name] for name in dict.fromkeys(checks)] or pipelines

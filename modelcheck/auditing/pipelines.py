@@ -14,6 +14,7 @@ from modelcheck.checking.audit_progress import Monitor
 from modelcheck.checking.search import search
 from modelcheck.core.model.model import Check
 from modelcheck.core.results.caveats import Caveats, Gap
+from modelcheck.core.results.control import Control
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.search.small_searches import interpreted_if_small
 from modelcheck.language.loading.file import File
@@ -44,7 +45,7 @@ def as_written(
 ) -> Audit:
     """Begin the audit of a file that has only stages, by searching its checks."""
     options = _search_options(settings)
-    searches = (partial(search, check, deadline=monitor.deadline) for check in checks)
+    searches = (partial(search, check, control=Control(monitor.deadline)) for check in checks)
     outcomes = (
         interpreted_if_small(check_search, options, _MOST_INTERPRETED) for check_search in searches
     )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from modelcheck.support.callbacks import ignore, never
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import frozen
 
@@ -20,14 +21,21 @@ class AuditProgress:
 class Monitor:
     """Passes progress reports to a callback, and knows when the audit must end.
 
-    deadline  reports `so_far` when it is polled, and is interrupted if the callback returns true
+    deadline  reports `so_far` when it is polled, and is interrupted by `should_stop`
     """
 
     def __init__(
-        self, seconds: float | None, progress: Callable[[AuditProgress], object] | None
+        self,
+        seconds: float | None,
+        progress: Callable[[AuditProgress], None] = ignore,
+        should_stop: Callable[[], bool] = never,
     ) -> None:
+        def is_interrupted() -> bool:
+            progress(self.so_far)
+            return should_stop()
+
         self.so_far = AuditProgress("checks", 0, None)
-        self.deadline = Deadline(seconds).interrupted_by(lambda: progress and progress(self.so_far))
+        self.deadline = Deadline(seconds).interrupted_by(is_interrupted)
 
     @property
     def stopped(self) -> bool:

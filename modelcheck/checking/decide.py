@@ -10,12 +10,12 @@ from attrs import evolve
 from modelcheck.checking.long_search import KeptMessagesAttempt
 from modelcheck.checking.neighbours import has_neighbours, neighbours_of
 from modelcheck.checking.options import CheckOptions
-from modelcheck.checking.search import search
+from modelcheck.checking.schedule import Advise, search_with_side_work
 from modelcheck.checking.triggers import with_untriggered
 from modelcheck.core.model.model import Check
 from modelcheck.core.results.check_result import CheckResult
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.expectations import expecting_only
-from modelcheck.core.results.progress import LatestProgress, Progress, Snapshot
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
 
@@ -24,10 +24,13 @@ class SearchMonitor:
     """Follows the searches of `decide`, and may stop them. This base class does neither."""
 
     def searching(
-        self, label: str, seconds: float | None
-    ) -> AbstractContextManager[Progress | None]:
-        """Return the context of a search with this time limit, which provides its callback."""
-        return nullcontext()
+        self, label: str, seconds: float | None, deadline: Deadline
+    ) -> AbstractContextManager[Control]:
+        """Return the context of a search with this time limit, which provides its control.
+
+        deadline  the caller's, from which that of the control must be derived
+        """
+        return nullcontext(Control(deadline))
 
     def should_stop(self) -> bool:
         """Return true if the current stage must end although it has time left."""
@@ -45,6 +48,7 @@ def decide(
     *,
     label: str | None = None,
     deadline: Deadline | None = None,
+    advise: Advise | None = None,
 ) -> CheckResult:
     """Return the verdicts of a check, without explanations. Raises SpecError.
 
@@ -72,29 +76,31 @@ def decide(
 
     label     names the search in progress reports; by default the name of the check
     deadline  the caller's, beside the time limit of the options
+    advise    gets turns during the check's own search, while the clock of `deadline` is paused
     """
     monitor = monitor or SearchMonitor()
     label = label or check.name
+    deadline = deadline or Deadline()
+    seconds = options.limits.seconds
     if options.needs_real_states or options.search.start is not None:
-        with _searching(monitor, label, options.limits.seconds) as progress:
-            result = CheckResult.of(search(check, options.search, progress, deadline))
+        with _searching(monitor, label, seconds, deadline) as control:
+            outcome = search_with_side_work(check, options.search, control, advise=advise)
+            result = CheckResult.of(outcome)
     else:
-        result = _with_kept_messages(check, options, monitor, label, deadline)
+        result = _with_kept_messages(check, options, monitor, label, deadline, advise)
     if options.tries_neighbours and has_neighbours(result):
-        with _searching(monitor, f"{label} (larger)", options.limits.seconds) as progress:
-            shared = (deadline or Deadline()).within(options.limits.seconds)
-            neighbours = neighbours_of(result, options.search, progress, shared)
+        with _searching(monitor, f"{label} (larger)", seconds, deadline) as control:
+            neighbours = neighbours_of(result, options.search, control.part(seconds=seconds))
             result = evolve(result, neighbours=neighbours)
     result = _with_triggers(result, options, monitor, deadline)
     return CheckResult.of(expecting_only(result, options.search.until))
 
 
 def _with_triggers(
-    result: CheckResult, options: CheckOptions, monitor: SearchMonitor, deadline: Deadline | None
+    result: CheckResult, options: CheckOptions, monitor: SearchMonitor, deadline: Deadline
 ) -> CheckResult:
     """Look for the triggers that a check has not met. All these searches share one time limit."""
-    shared = (deadline or Deadline()).within(options.limits.seconds)
-    shared = shared.interrupted_by(monitor.should_stop)
+    shared = deadline.within(options.limits.seconds).interrupted_by(monitor.should_stop)
     with stopping_when(shared.is_over, TRACE_GRACE_SECONDS):
         return with_untriggered(result, options, shared)
 
@@ -104,38 +110,31 @@ def _with_kept_messages(
     options: CheckOptions,
     monitor: SearchMonitor,
     label: str,
-    deadline: Deadline | None,
+    deadline: Deadline,
+    advise: Advise | None,
 ) -> CheckResult:
     """Search a check, and try kept messages once that is long or a limit has stopped it."""
-    attempt = KeptMessagesAttempt(check, options)
-    with _searching(monitor, label, options.limits.seconds) as progress:
-
-        def meanwhile(so_far: Snapshot) -> None:
-            options.search.while_searching(so_far)
-            attempt.make_if_due(so_far, progress)
-
-        own = evolve(
-            options.search,
-            while_searching=meanwhile,
-            needs_only_goals=attempt.has_decided_all_but_goals,
+    with _searching(monitor, label, options.limits.seconds, deadline) as control:
+        attempt = KeptMessagesAttempt(check, options, control)
+        outcome = search_with_side_work(
+            check, options.search, control, advise=advise, attempt=attempt
         )
-        outcome = search(check, own, attempt.adding_to(progress), deadline)
     with monitor.guard_optional(f"kept messages of {label}"):
         if attempt.needs_finish(outcome):
             seconds = (attempt.limits_after(outcome) or options.limits).seconds
-            with _searching(monitor, f"{label} (messages stay)", seconds) as progress:
-                attempt.finish(outcome, LatestProgress(progress, monitor.should_stop))
+            with _searching(monitor, f"{label} (messages stay)", seconds, deadline) as control:
+                attempt.finish(outcome, control)
     return attempt.added_to(outcome)
 
 
 @contextmanager
 def _searching(
-    monitor: SearchMonitor, label: str, seconds: float | None
-) -> Iterator[Progress | None]:
+    monitor: SearchMonitor, label: str, seconds: float | None, deadline: Deadline
+) -> Iterator[Control]:
     """Open a search. It watches its time itself; this stops what is evaluated around it."""
-    deadline = Deadline(seconds)
+    limit = deadline.within(seconds)
     with (
-        stopping_when(lambda: monitor.should_stop() or deadline.has_expired, TRACE_GRACE_SECONDS),
-        monitor.searching(label, seconds) as progress,
+        stopping_when(lambda: monitor.should_stop() or limit.has_expired, TRACE_GRACE_SECONDS),
+        monitor.searching(label, seconds, deadline) as control,
     ):
-        yield progress
+        yield control

@@ -36,7 +36,7 @@ from modelcheck.core.model.values import State
 from modelcheck.core.results.conclude import all_undecided, conclude
 from modelcheck.core.results.expectations import subject, with_results
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Stats, Verdict
-from modelcheck.core.results.progress import Progress
+from modelcheck.core.results.progress import Snapshot
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.core.results.start import Began, Start
 from modelcheck.core.results.trace import Trace
@@ -95,18 +95,16 @@ def search_from(
     return with_results(outcome, tuple(found.get(result.name, result) for result in unsearched))
 
 
-def counting_given_steps(progress: Progress | None, runs: Sequence[Trace]) -> Progress | None:
-    """Return a callback whose reports give the lengths of violations as the result will."""
-    if progress is None or not runs:
-        return progress
+def counting_given_steps(runs: Sequence[Trace], so_far: Snapshot) -> Snapshot:
+    """Return a progress report that gives the lengths of violations as the result will."""
+    if not runs:
+        return so_far
 
     def longer(results: Sequence[PropertyResult]) -> tuple[PropertyResult, ...]:
         given = len(runs[0].steps)
         return tuple(evolve(result, steps=given + (result.steps or 0)) for result in results)
 
-    return lambda so_far: progress(
-        evolve(so_far, violated=longer(so_far.violated), sampled=longer(so_far.sampled))
-    )
+    return evolve(so_far, violated=longer(so_far.violated), sampled=longer(so_far.sampled))
 
 
 # --- what a search from there can check ---

@@ -28,6 +28,7 @@ from modelcheck.core.analysis.kept_messages.variant import (
 from modelcheck.core.model.model import Check, Invariant, Model, Reachable, StepProperty
 from modelcheck.core.results.check_result import CheckResult, KeptMessages
 from modelcheck.core.results.conclude import conclude
+from modelcheck.core.results.control import ANY_VIOLATION
 from modelcheck.core.results.expectations import matters
 from modelcheck.core.results.outcome import (
     VIOLATED,
@@ -39,7 +40,6 @@ from modelcheck.core.results.outcome import (
     holding_in,
     violated_in,
 )
-from modelcheck.core.results.progress import ANY_VIOLATION
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError

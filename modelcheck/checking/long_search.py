@@ -7,7 +7,7 @@ with enough memory, a report is the same on every machine, apart from times and 
 from __future__ import annotations
 
 import logging
-from functools import cached_property
+from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
 from attrs import evolve
@@ -15,15 +15,15 @@ from attrs import evolve
 from modelcheck.checking.options import CheckOptions
 from modelcheck.checking.too_large import allowance_after, has_memory_to_compile, is_too_large
 from modelcheck.checking.variants.variants import Variants
-from modelcheck.checking.work import WorkMeter
+from modelcheck.checking.work import WorkBudget, WorkMeter
 from modelcheck.core.model.model import Check, ExpectCount, has_only_scenarios
 from modelcheck.core.results.check_result import CheckResult, KeptMessages
 from modelcheck.core.results.conclude import broken_off
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.expectations import expected_failures, is_listed
 from modelcheck.core.results.outcome import Outcome, whole_graph_properties
-from modelcheck.core.results.progress import NOTHING, Decided, Progress, Snapshot
+from modelcheck.core.results.progress import NOTHING, Decided, Snapshot
 from modelcheck.engines.native.options import SearchOptions
-from modelcheck.support.deadline import Deadline
 from modelcheck.support.limits import INTERRUPTION, Limits, Stop, StopReason
 from modelcheck.support.stopping import OutOfTime, stopping_when
 
@@ -45,20 +45,21 @@ which depend on the speed of the machine.
 class KeptMessagesAttempt:
     """The search with kept messages for one check.
 
-    The check's own search calls `make_if_due`, reports to the callback from `adding_to`, and asks
-    `has_decided_all_but_goals`. When it has ended, call `finish` if `needs_finish` says so, and
-    then `added_to`.
+    `schedule.py` runs it beside the check's own search. When that has ended, call `finish` if
+    `needs_finish` says so, and then `added_to`.
 
-    result  None unless a search with kept messages was made
+    control  that of the check's own search
+    result   None unless a search with kept messages was made
     """
 
-    def __init__(self, check: Check, options: CheckOptions) -> None:
+    def __init__(self, check: Check, options: CheckOptions, control: Control) -> None:
         self.result: KeptMessages | None = None
         self._check = check
         self._options = options.search
         self._needs_whole_search = _needs_whole_search(check, options)
         self._meter = WorkMeter(check.model, options.search)
-        self._deadline = Deadline(options.limits.seconds)
+        self._control = control
+        self._deadline = control.deadline.within(options.limits.seconds)
         self._has_begun = False
         self._is_nested = True  # until `finish` searches after the check's own search
         self._is_out_of_work = False
@@ -66,21 +67,17 @@ class KeptMessagesAttempt:
 
     # --- during the check's own search ---
 
-    def make_if_due(self, so_far: Snapshot, progress: Progress | None) -> None:
+    def make_if_due(self, so_far: Snapshot) -> None:
         """Make the attempt if the search is long, goes on, and has found no violation."""
         has_ended = so_far.frontier == 0 or so_far.checking is not None
         is_open = not (has_ended or so_far.violated or self._has_sampled_violation)
         if is_open and self._is_due(self._meter.so_far(so_far)):
-            self._attempt(progress, so_far.bytes)
+            self._attempt(self._control, so_far.bytes)
 
-    def adding_to(self, progress: Progress | None) -> Progress:
-        """Return a callback that passes each report on with what is known to hold."""
-
-        def report(so_far: Snapshot) -> bool | None:
-            self._has_sampled_violation |= bool(so_far.sampled)  # the engine does not know those
-            return progress is not None and progress(evolve(so_far, decided=self._decided(so_far)))
-
-        return report
+    def with_findings(self, so_far: Snapshot) -> Snapshot:
+        """Add to a progress report what is known to hold."""
+        self._has_sampled_violation |= bool(so_far.sampled)  # the engine does not know those
+        return evolve(so_far, decided=self._decided(so_far))
 
     def has_decided_all_but_goals(self) -> bool:
         """Return true if the check's own search may end once it has reached its goals."""
@@ -131,20 +128,16 @@ class KeptMessagesAttempt:
         is_limited = by_states or (limits.seconds is not None and is_too_large(outcome))
         return allowance_after(outcome, limits) if is_limited else None
 
-    def finish(self, outcome: Outcome, progress: Progress) -> None:
+    def finish(self, outcome: Outcome, control: Control) -> None:
         """Make the attempt that was missed, and the one that a limit of the user allows."""
         self._is_nested = False
         limits = self.limits_after(outcome)
         # After a full memory, an attempt that had to share it gets all of it.
         if self._was_missed(outcome) or (limits is None and not self._is_out_of_work):
-            self._attempt(progress, 0)
+            self._attempt(control, 0)
         if limits is not None and not self._has_final_result:
-
-            def search(variant: Check, options: SearchOptions) -> Outcome:
-                return Variants(options, progress=progress).find_violation(variant)
-
             options = evolve(self._options, limits=limits)
-            self._search(outcome, options, search)
+            self._search(outcome, options, partial(_find_violation, control))
 
     def added_to(self, outcome: Outcome) -> CheckResult:
         """Return the result of the check, given the outcome of its own search."""
@@ -164,28 +157,29 @@ class KeptMessagesAttempt:
 
     # --- the attempt ---
 
-    def _attempt(self, progress: Progress | None, bytes_in_use: int) -> None:
+    def _attempt(self, control: Control, bytes_in_use: int) -> None:
         self._has_begun = True
         limits = evolve(self._options.limits, seconds=self._deadline.remaining())
         if limits.memory is not None:  # both searches together must stay within it
             limits = evolve(limits, memory=max(1, limits.memory - bytes_in_use))
         options = evolve(self._options, limits=limits)
-        searches = _MeteredSearches(self._meter, progress)
+        labelled = control.child(partial(evolve, checking="with messages that stay"))
+        budget = WorkBudget(self._meter, WORK_OF_ATTEMPT, labelled.deadline, labelled.forward)
         first = broken_off(self._check, NOTHING)
         try:
-            # The stop condition of the long search would repeat its last report from within.
-            with stopping_when(lambda: searches.report(NOTHING)):
+            # The stop condition of the long search would report its progress from within.
+            with stopping_when(control.deadline.is_over):
                 # A time limit is followed by an attempt anyway, so only a pass is worth part of it.
                 if self._options.limits.seconds is not None and not self._could_give_verdict:
                     return
-                self._search(first, options, searches.run)
+                self._search(first, options, partial(_within_budget, budget))
         except OutOfTime, MemoryError:
             return
         except Exception as error:  # it must not end the search, or change the exit code
             message = f"a bug in modelcheck has ended the search with kept messages: {error!r}"
             logging.getLogger("modelcheck").warning(message)
             return
-        self._is_out_of_work = searches.is_spent
+        self._is_out_of_work = budget.is_spent
 
     def _search(self, first: Outcome, options: SearchOptions, search: Search) -> None:
         """Search with kept messages. An earlier result stays if this has none or is interrupted."""
@@ -198,31 +192,18 @@ class KeptMessagesAttempt:
             self.result = kept
 
 
-class _MeteredSearches:
-    """Searches variants of a check, within `WORK_OF_ATTEMPT` for all together."""
+def _find_violation(control: Control, variant: Check, options: SearchOptions) -> Outcome:
+    return Variants(options, control.deadline, progress=control.forward).find_violation(variant)
 
-    def __init__(self, meter: WorkMeter, progress: Progress | None) -> None:
-        self._meter = meter
-        self._progress = progress
-        self._left = WORK_OF_ATTEMPT
-        self.is_spent = False
 
-    def run(self, variant: Check, options: SearchOptions) -> Outcome:
-        """Search a variant. If that takes more than the work that is left, nothing is decided."""
-        outcome = Variants(options, progress=self.report).find_violation(variant)
-        self._left -= self._meter.of(outcome)
-        # On a fast machine, a search can get to its end before a progress report would stop it.
-        self.is_spent |= self._left < 0
-        if self.is_spent:
-            counts = evolve(NOTHING, distinct=outcome.stats.distinct)
-            return broken_off(outcome.check, counts, Stop(StopReason.STATES, counts.distinct))
-        return outcome
-
-    def report(self, so_far: Snapshot) -> bool | None:
-        """Pass on a progress report, and return true if the search must end."""
-        self.is_spent |= self._meter.so_far(so_far) > self._left
-        labelled = evolve(so_far, checking="with messages that stay")
-        return self.is_spent or (self._progress is not None and self._progress(labelled))
+def _within_budget(budget: WorkBudget, variant: Check, options: SearchOptions) -> Outcome:
+    """Search a variant. If that takes more than the work that is left, nothing is decided."""
+    outcome = _find_violation(budget.control, variant, options)
+    budget.charge(outcome)
+    if budget.is_spent:
+        counts = evolve(NOTHING, distinct=outcome.stats.distinct)
+        return broken_off(outcome.check, counts, Stop(StopReason.STATES, counts.distinct))
+    return outcome
 
 
 def _needs_whole_search(check: Check, options: CheckOptions) -> bool:

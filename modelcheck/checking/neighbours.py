@@ -16,17 +16,16 @@ from modelcheck.checking.search import search
 from modelcheck.checking.variants.variants import expecting_to_hold, in_memory
 from modelcheck.core.model.model import Action, Check, ExpectHolds, Model, Reachable, is_lemma
 from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.control import ANY_VIOLATION, Control
 from modelcheck.core.results.expectations import expected_failures, wanted
 from modelcheck.core.results.neighbour import Neighbour, NeighbourVerdict, OneMore
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, by_cause
-from modelcheck.core.results.progress import ANY_VIOLATION, Progress, only_counts
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.search.small_searches import MOST_INTERPRETED, interpreted_if_small
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import LoadedCheck, check_info
 from modelcheck.language.parse import tree
 from modelcheck.support.acceptances import acceptance_of
-from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.limits import Limits, StopReason
@@ -58,7 +57,7 @@ def has_neighbours(outcome: Outcome) -> bool:
 
 
 def neighbours_of(
-    outcome: Outcome, options: SearchOptions, progress: Progress | None, deadline: Deadline
+    outcome: Outcome, options: SearchOptions, control: Control
 ) -> tuple[Neighbour, ...]:
     """Search the neighbours of an outcome that `has_neighbours`, except those the file rules out.
 
@@ -78,7 +77,7 @@ def neighbours_of(
     check = outcome.check
     assert isinstance(check, LoadedCheck) and check.settings is not None
     searches = _NeighbourSearches(
-        check, check.settings, outcome.stats.distinct, options, only_counts(progress), deadline
+        check, check.settings, outcome.stats.distinct, options, control.child()
     )
     members = list(_more_members(check))
     faults = list(dict.fromkeys(_more_faults(outcome, check)))
@@ -140,8 +139,7 @@ class _NeighbourSearches:
     settings: Settings
     states: int
     options: SearchOptions
-    progress: Progress
-    deadline: Deadline
+    control: Control
 
     def of_faults(self, faults: Sequence[_Candidate]) -> list[Neighbour | None]:
         """Search with one more of each fault, and first with all at once if that may be small."""
@@ -190,7 +188,7 @@ class _NeighbourSearches:
             variant = expecting_to_hold(instance.with_model(_without_goals_and_lemmas))
 
             def run(options: SearchOptions) -> Outcome:
-                return search(variant, options, self.progress, self.deadline)
+                return search(variant, options, self.control)
 
             if growth * self.states <= MOST_INTERPRETED:
                 return interpreted_if_small(run, self.options, MOST_INTERPRETED)

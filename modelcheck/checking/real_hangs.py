@@ -13,22 +13,20 @@ from attrs import evolve
 
 from modelcheck.core.analysis.exits import with_exits
 from modelcheck.core.model.model import AlwaysPossible, ExpectHolds, Liveness, Model, Refinement
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.expectations import foresees, matters, with_results
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.core.results.progress import Progress, only_counts
+from modelcheck.core.results.progress import only_counts
 from modelcheck.core.results.trace import Trace
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference.blocked import point_of_no_return
 from modelcheck.engines.search import dispatch
 from modelcheck.engines.search.exit_results import without_exits
-from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.stopping import if_time_allows
 
 
-def with_real_hangs(
-    outcome: Outcome, options: SearchOptions, progress: Progress | None, deadline: Deadline
-) -> Outcome:
+def with_real_hangs(outcome: Outcome, options: SearchOptions, control: Control) -> Outcome:
     """Look for real hangs behind the marked `liveness` and `always possible` results.
 
     Cost: nothing without such a result, and otherwise one search of at most twice as many states.
@@ -44,7 +42,7 @@ def with_real_hangs(
     if not (names and outcome.complete):
         return outcome
     try:
-        second = _search_with_exits(outcome, names, options, progress, deadline)
+        second = _search_with_exits(outcome, names, options, control)
     except SpecError:  # the exits have made the model too large to compile
         return outcome
     results = (
@@ -59,11 +57,7 @@ def with_real_hangs(
 
 
 def _search_with_exits(
-    outcome: Outcome,
-    names: Collection[str],
-    options: SearchOptions,
-    progress: Progress | None,
-    deadline: Deadline,
+    outcome: Outcome, names: Collection[str], options: SearchOptions, control: Control
 ) -> Outcome:
     model = outcome.check.model
     # The safety properties cost little. They stay, so that a loop also closes in their ghosts.
@@ -78,7 +72,8 @@ def _search_with_exits(
     options = evolve(
         options, keep_going=True, until=(), traced=tuple(names), shared=None, checkpoint=None
     )
-    return dispatch.search(check, options, only_counts(progress, "for real hangs"), deadline)
+    labelled = control.child(partial(only_counts, checking="for real hangs"))
+    return dispatch.search(check, options, labelled)
 
 
 def _result_to_report(outcome: Outcome, marked: PropertyResult, second: Outcome) -> PropertyResult:

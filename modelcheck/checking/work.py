@@ -10,11 +10,15 @@ from functools import cached_property
 
 from modelcheck.checking.allowance import stored_states
 from modelcheck.core.model.model import Model
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome
-from modelcheck.core.results.progress import Snapshot
+from modelcheck.core.results.progress import Progress, Snapshot
 from modelcheck.core.results.word_steps import word_steps
 from modelcheck.engines.native.options import SearchOptions
+from modelcheck.support.callbacks import ignore
+from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import define
+from modelcheck.support.limits import Stop, StopReason
 
 _INTERPRETED_STEP = 2_000
 
@@ -48,3 +52,31 @@ class WorkMeter:
         from modelcheck.engines.native.symmetry import symmetry_of
 
         return symmetry_of(self.model).members
+
+
+class WorkBudget:
+    """The work that some searches may do together, whatever the speed of the machine.
+
+    control  for these searches; it is stopped once one of them reports more work than is left
+    """
+
+    def __init__(
+        self, meter: WorkMeter, work: int, deadline: Deadline, progress: Progress = ignore
+    ) -> None:
+        self.control = Control(deadline, self._follow)
+        self._meter = meter
+        self._left = work
+        self._progress = progress
+        self.is_spent = False
+
+    def charge(self, outcome: Outcome) -> None:
+        """Subtract the work of a search. Its outcome must not be used if the budget `is_spent`."""
+        self._left -= self._meter.of(outcome)
+        # On a fast machine, a search can get to its end before a progress report would stop it.
+        self.is_spent |= self._left < 0
+
+    def _follow(self, so_far: Snapshot) -> None:
+        self._progress(so_far)
+        if self._meter.so_far(so_far) > self._left:
+            self.is_spent = True
+            self.control.stop(Stop(StopReason.WORK))

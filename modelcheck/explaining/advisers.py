@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from enum import Flag, auto
+from functools import partial
 from threading import Event
 from typing import NamedTuple, Protocol
 
@@ -27,6 +28,7 @@ from modelcheck.explaining.explanations import OF_SHOWN_RUNS, for_readers
 from modelcheck.explaining.faults.causes import CauseSearch
 from modelcheck.explaining.runs.outcomes import explain_runs, keeping_explanations
 from modelcheck.language.loading.file import LoadedCheck
+from modelcheck.support.callbacks import ignore
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import define
 
@@ -104,46 +106,48 @@ class Case(NamedTuple):
 
 
 @define
-class LongSearch:
-    """Advises while the search of a check goes on. Its `pause` is that search's `while_searching`.
+class FewerMembersTrial:
+    """The one adviser that does not wait for the verdict. `checking/schedule.py` gives it turns.
 
-    on_failure  gets the smaller instance as soon as it has failed
+    on_failure  gets the smaller instance if it fails while the search of the check goes on
     """
 
     check: LoadedCheck
     explainer: Explainer
-    on_failure: Callable[[Proposal], object]
-    _is_consulted: bool = field(default=False, init=False)
+    on_failure: Callable[[LoadedCheck, Proposal], None]
+    _is_made: bool = field(default=False, init=False)
     _failed: Proposal | None = field(default=None, init=False)
 
-    def pause(self, so_far: Snapshot) -> None:
-        """Consult `OF_A_LONG_SEARCH`, once, if the search has become long."""
-        explainer = self.explainer
-        if self._is_consulted or not fewer_members.is_due(self.check, explainer.options, so_far):
-            return
-        self._is_consulted = True
-        seconds = explainer.options.limits.seconds
-        path = self.check.file.path
-        occasion = Occasion(self.check.name, path, explainer.deadline, seconds, explainer.monitor)
-        consult(OF_A_LONG_SEARCH, self, LongSearch._with_failure, occasion)
-
-    def _with_failure(self, failed: Proposal) -> LongSearch:
-        self._failed = failed
-        self.on_failure(failed)
-        return self
+    def make_if_due(self, so_far: Snapshot, deadline: Deadline) -> None:
+        """Make the trial, once, if the search has become long."""
+        if not self._is_made and fewer_members.is_due(self.check, self.explainer.options, so_far):
+            self._make(deadline, partial(self.on_failure, self.check))
 
     def added_to(self, result: CheckResult) -> CheckResult:
-        """Return the verdict of the search with the advice, unless it has a failure of its own."""
-        if self._failed is None or result.as_expected is False:
+        """Add the smaller instance to an undecided result. Beside a verdict, it is no news."""
+        if not self._is_made and fewer_members.was_missed(self.explainer.options, result):
+            self._make(Deadline(), ignore)
+        if self._failed is None or result.as_expected is not None:
             return result
         return with_advice(
             result, Advice(smaller_instances=SmallerInstances(1, failed=self._failed))
         )
 
+    def _make(self, deadline: Deadline, show: Callable[[Proposal], None]) -> None:
+        def keep(trial: FewerMembersTrial, failed: Proposal) -> FewerMembersTrial:
+            trial._failed = failed
+            show(failed)
+            return trial
 
-def _fewer_members(search: LongSearch, deadline: Deadline) -> Proposal | None:
-    options = search.explainer.options
-    return fewer_members.failure_with_fewer_members(search.check, options, deadline)
+        self._is_made = True
+        check = self.check
+        limited = deadline.within(self.explainer.options.limits.seconds)
+        occasion = Occasion(check.name, check.file.path, limited, None, self.explainer.monitor)
+        consult(OF_A_LONG_SEARCH, self, keep, occasion)
+
+
+def _fewer_members(trial: FewerMembersTrial, deadline: Deadline) -> Proposal | None:
+    return fewer_members.failure_with_fewer_members(trial.check, trial.explainer.options, deadline)
 
 
 OF_A_LONG_SEARCH = (Adviser("fewer members", _fewer_members, None, Work.REPORTING),)

@@ -2,6 +2,7 @@
 
 Most bugs need only three members, but several faults. So the fault budgets and all other bounds
 stay as they are. What this finds is advice: the verdict remains that of the check's own size.
+The start and the budget of the trial are amounts of work, so no report depends on the clock.
 """
 
 from __future__ import annotations
@@ -11,43 +12,53 @@ from attrs import evolve
 from modelcheck.checking.options import CheckOptions
 from modelcheck.checking.search import search
 from modelcheck.checking.variants.variants import in_memory
-from modelcheck.checking.work import WorkMeter
+from modelcheck.checking.work import WorkBudget, WorkMeter
 from modelcheck.core.model.model import Check, ExpectHolds
 from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.terms import Truth
 from modelcheck.core.results.check_result import Proposal
+from modelcheck.core.results.control import ANY_VIOLATION
 from modelcheck.core.results.expectations import wanted
-from modelcheck.core.results.progress import ANY_VIOLATION, Snapshot
+from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.core.results.progress import Snapshot
+from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.core.results.runs.wanted import Wanted
 from modelcheck.engines.search.hunt import is_useful
 from modelcheck.explaining.explanations import for_readers
 from modelcheck.explaining.grow import lack_of_capacity
 from modelcheck.explaining.other_sizes import check_command
 from modelcheck.explaining.runs.outcomes import explain_runs
-from modelcheck.explaining.smaller_instances import at_any_size, shows_a_flaw
+from modelcheck.explaining.smaller_instances import at_any_size, violates_safety
 from modelcheck.language.loading.file import LoadedCheck
-from modelcheck.support.callbacks import ignore
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import INTERRUPTION
 
-WORK_BEFORE_TRIAL = 100_000_000
-SECONDS_BEFORE_TRIAL = 2.0
-"""A search is long after both of these. The work is in word steps: see `word_steps.py`."""
+WORK_BEFORE_TRIAL = 400_000_000
+"""In word steps (`word_steps.py`), about four processor seconds."""
 
 WORK_OF_TRIAL = 600_000_000
 """About six processor seconds. An instance of a search that ever finishes takes far less."""
 
 _ENOUGH_MEMBERS = 3
+_NO_VERDICT = PropertyResult(
+    "deadlock", "deadlock", Verdict.UNDECIDED, reason=UndecidedReason.ENDED_EARLY
+)
 
 
 def is_due(check: Check, options: CheckOptions, so_far: Snapshot) -> bool:
-    """Return true if the search of a check that should hold is long, and its end is not near."""
+    """Return true if the search of a check is long, has not failed, and its end is not near."""
     is_searching = so_far.frontier > 0 and is_useful(so_far)
-    return (
-        so_far.seconds >= SECONDS_BEFORE_TRIAL
-        and is_searching
-        and ExpectHolds() in wanted(check.expectations)
-        and WorkMeter(check.model, options.search).so_far(so_far) >= WORK_BEFORE_TRIAL
-    )
+    work = WorkMeter(check.model, options.search).so_far(so_far) if is_searching else 0
+    return work >= WORK_BEFORE_TRIAL
+
+
+def was_missed(options: CheckOptions, outcome: Outcome) -> bool:
+    """Return true if a limit has left a long search undecided, perhaps between two reports."""
+    is_stopped = outcome.limits and INTERRUPTION not in outcome.limits
+    if not is_stopped or outcome.as_expected is not None:
+        return False
+    return WorkMeter(outcome.check.model, options.search).of(outcome) >= WORK_BEFORE_TRIAL
 
 
 def fewer_members(check: LoadedCheck) -> Settings | None:
@@ -63,8 +74,8 @@ def fewer_members(check: LoadedCheck) -> Settings | None:
 def failure_with_fewer_members(
     check: LoadedCheck, options: CheckOptions, deadline: Deadline
 ) -> Proposal | None:
-    """Search the smaller instance within `WORK_OF_TRIAL`; return it, explained, if it fails."""
-    if (sizes := fewer_members(check)) is None:
+    """Search the smaller instance within `WORK_OF_TRIAL`; return it, explained, if it is unsafe."""
+    if ExpectHolds() not in wanted(check.expectations) or (sizes := fewer_members(check)) is None:
         return None
     reduced = options.with_settings(sizes)
     search_options = evolve(
@@ -73,17 +84,19 @@ def failure_with_fewer_members(
         unexpected_only=True,
         traced=None,
         until=(ANY_VIOLATION,),
-        while_searching=ignore,
     )
     try:
         smaller = at_any_size(check.file.instance(check.name, reduced.settings))
-        meter = WorkMeter(smaller.model, search_options)
-        outcome = search(
-            smaller, search_options, lambda so_far: meter.so_far(so_far) > WORK_OF_TRIAL, deadline
-        )
+        # A deadlock would end the search before it has found a violation.
+        smaller = smaller.with_model(lambda model: evolve(model, stops=Truth(True)))
+        budget = WorkBudget(WorkMeter(smaller.model, search_options), WORK_OF_TRIAL, deadline)
+        outcome = search(smaller, search_options, budget.control)
     except SpecError:  # the file may name a member that this instance lacks
         return None
-    if not shows_a_flaw(outcome) or lack_of_capacity(outcome):
+    budget.charge(outcome)
+    if budget.is_spent or not violates_safety(outcome) or lack_of_capacity(outcome):
         return None
+    results = tuple(_NO_VERDICT if each.kind == "deadlock" else each for each in outcome.results)
+    outcome = evolve(outcome, results=results)
     explained = explain_runs(for_readers(outcome, deadline), Wanted.LEADING)
     return Proposal(sizes, check_command(check, reduced), explained)

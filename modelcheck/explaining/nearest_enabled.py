@@ -18,7 +18,7 @@ from modelcheck.core.model.terms import And, Equal, Name, Not, Term, Truth
 from modelcheck.core.model.types import Type
 from modelcheck.core.model.values import State, Value
 from modelcheck.core.results.conclude import why_incomplete
-from modelcheck.core.results.progress import Progress
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.reasons import Reason
 from modelcheck.core.results.trace import LinkedRun, Trace
 from modelcheck.engines.native.engine import NativeRun, NotCompiled
@@ -53,14 +53,14 @@ def first_taken(
     wanted: Wanted,
     limits: Limits,
     threads: int = 1,
-    progress: Progress | None = None,
+    control: Control | None = None,
 ) -> Enabling:
     """Search for the shortest run that ends with a step of the action. Raises SpecError."""
     step_check = _check_for_step(check, action, wanted)
     options = SearchOptions(limits=limits, threads=threads, symmetry=False, stop_at_failure=False)
     try:
         with rejecting_uncompiled():
-            run = NativeRun(step_check, options, progress)
+            run = NativeRun(step_check, options, control)
     except NotCompiled as stopped:
         return Enabling(None, why_incomplete(complete=False, limits=(stopped.limit,)), ())
     with closing(run):

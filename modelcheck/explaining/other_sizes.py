@@ -14,9 +14,9 @@ from modelcheck.checking.variants.variants import in_memory
 from modelcheck.core.model.model import Check, ExpectHolds, ExpectScenario
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.check_result import LargerInstances, Proposal, SmallerInstances
+from modelcheck.core.results.control import ANY_VIOLATION
 from modelcheck.core.results.expectations import wanted
 from modelcheck.core.results.outcome import Outcome
-from modelcheck.core.results.progress import ANY_VIOLATION
 from modelcheck.explaining.explanations import for_readers
 from modelcheck.explaining.grow import grow
 from modelcheck.explaining.smaller_instances import at_any_size, largest_that_fits
@@ -96,8 +96,9 @@ def _search_resized(
             until=(ANY_VIOLATION,) if should_hold else (),
             hunt=None,
         )
-        with monitor.searching(f"{check.name} {' '.join(options.words)}", seconds) as progress:
-            return for_readers(search(resized, search_options, progress), deadline)
+        label = f"{check.name} {' '.join(options.words)}"
+        with monitor.searching(label, seconds, Deadline()) as control:
+            return for_readers(search(resized, search_options, control), deadline)
 
 
 def _expecting_to_hold(check: Check) -> Check:

@@ -83,7 +83,7 @@ def largest_that_fits(
             untried = smaller
         elif tried.outcome.as_expected and not _lacks_something(tried.outcome, first):
             instances = evolve(instances, fits=tried)
-        elif instances.failed is None and shows_a_flaw(tried.outcome):
+        elif instances.failed is None and violates_safety(tried.outcome):
             instances = evolve(instances, failed=tried)
     return instances
 
@@ -118,8 +118,11 @@ def at_any_size(check: Check) -> Check:
     return evolve(check, expectations=tuple(kept))
 
 
-def shows_a_flaw(outcome: Outcome) -> bool:
-    """Return true if the outcome has an unexpected violation, other than an unreachable goal."""
+def violates_safety(outcome: Outcome) -> bool:
+    """Return true if the outcome has an unexpected violation of safety, or a runtime error.
+
+    A design that merely gets stuck in a smaller instance usually lacks the members for its quorum.
+    """
     check = outcome.check
     unmet = {
         expectation.name
@@ -128,7 +131,7 @@ def shows_a_flaw(outcome: Outcome) -> bool:
     }
     return any(
         result.is_refuted
-        and result.kind not in ("reachable", "always possible")
+        and result.kind not in ("reachable", "always possible", "liveness", "deadlock")
         and matters(check, result.name)
         and (result.name in unmet or not is_listed(check, result.name))
         for result in outcome.results

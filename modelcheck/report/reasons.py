@@ -122,6 +122,8 @@ def _stop_text(stop: Stop) -> str:
             return f"memory: {size_text(int(stop.amount or 0))}{machine}"
         case StopReason.INTERRUPTED:
             return "an interruption"
+        case StopReason.WORK:
+            return "the budget of work"
         case StopReason.MACHINE_LOST:
             if stop.amount is None:
                 return "a machine failure"

@@ -7,7 +7,8 @@ loops obey one.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager
 from copy import copy
 from math import inf
 from threading import Lock
@@ -35,6 +36,29 @@ def count_processor_time(seconds: float) -> None:
         _seconds_of_children += seconds
 
 
+class _Stopwatch:
+    """A clock that can be paused. All deadlines that are derived from one another share it."""
+
+    def __init__(self, clock: Clock) -> None:
+        self._clock = clock
+        self._paused_at: float | None = None
+        self._paused_seconds = 0.0
+
+    def now(self) -> float:
+        paused_at = self._paused_at
+        return self._clock() - self._paused_seconds if paused_at is None else paused_at
+
+    @contextmanager
+    def paused(self) -> Iterator[None]:
+        outer = self._paused_at
+        self._paused_at = began = self.now()
+        try:
+            yield
+        finally:
+            self._paused_seconds = self._clock() - began
+            self._paused_at = outer
+
+
 class Deadline:
     """A moment by which work must end.
 
@@ -52,7 +76,7 @@ class Deadline:
     """
 
     def __init__(self, seconds: float | None = None, *, clock: Clock = time.monotonic) -> None:
-        self._clock = clock
+        self._stopwatch = _Stopwatch(clock)
         self._limit = seconds  # as it was given, for `reason`
         self._end = inf if seconds is None else clock() + seconds
         self._processor_limit: float | None = None
@@ -60,6 +84,7 @@ class Deadline:
         self._parent: Deadline | None = None
         self._interrupt: Callable[[], object] | None = None
         self._cancelled = False
+        self._stop: Stop | None = None
 
     # --- the time that is left ---
 
@@ -72,7 +97,7 @@ class Deadline:
             return 0.0
         if self._limit is None:
             return at_most
-        seconds = max(0.0, self._end - self._clock())
+        seconds = max(0.0, self._end - self._stopwatch.now())
         return seconds if at_most is None else min(seconds, at_most)
 
     @property
@@ -98,21 +123,28 @@ class Deadline:
         # Every command imports this module. `--version` and `--help` must not wait for attrs.
         from modelcheck.support.limits import INTERRUPTION, Stop, StopReason
 
+        if (stop := self._given_reason()) is not None:
+            return stop
         limit = self._processor_limit if self._lacks_processor_time() else self._limit
         if limit is None or self.is_interrupted():
             return INTERRUPTION
         return Stop(StopReason.SECONDS, limit)
 
-    def cancel(self) -> None:
-        """End the work now. Any thread may call this."""
+    def cancel(self, reason: Stop | None = None) -> None:
+        """End the work now, by default as an interruption. Any thread may call this."""
+        self._stop = self._stop or reason
         self._cancelled = True
+
+    def paused(self) -> AbstractContextManager[None]:
+        """Open a block whose wall time does not count, here or for any related deadline."""
+        return self._stopwatch.paused()
 
     # --- derived deadlines ---
 
     def within(self, seconds: float | None) -> Deadline:
         """The earlier of this deadline and `seconds` from now; None adds no limit."""
-        derived = self._derive()
-        if seconds is not None and (end := self._clock() + seconds) < self._end:
+        derived = self.derived()
+        if seconds is not None and (end := self._stopwatch.now() + seconds) < self._end:
             derived._end = end
             derived._limit = seconds
         return derived
@@ -123,7 +155,7 @@ class Deadline:
         This is for limits that the user has not given: a busy machine must not use them up.
         None adds no limit.
         """
-        derived = self._derive()
+        derived = self.derived()
         if seconds is not None and (end := processor_time() + seconds) < self._processor_end:
             derived._processor_end = end
             derived._processor_limit = seconds
@@ -131,8 +163,8 @@ class Deadline:
 
     def at_least(self, seconds: float) -> Deadline:
         """The later of this deadline and `seconds` from now. `reason` names the original limit."""
-        derived = self._derive()
-        derived._end = max(self._end, self._clock() + seconds)
+        derived = self.derived()
+        derived._end = max(self._end, self._stopwatch.now() + seconds)
         derived._processor_end = max(self._processor_end, processor_time() + seconds)
         return derived
 
@@ -141,17 +173,12 @@ class Deadline:
 
         `is_interrupted`, `is_over` and `reason` call `interrupt`, until it has returned true.
         """
-        derived = self._derive()
+        derived = self.derived()
         derived._interrupt = interrupt
         return derived
 
-    def only_time(self) -> Deadline:
-        """A deadline with the same end, for work that learns of an interruption in another way."""
-        derived = self._derive()
-        derived._parent = None
-        return derived
-
-    def _derive(self) -> Deadline:
+    def derived(self) -> Deadline:
+        """A deadline with the same end, which can be cancelled by itself."""
         derived = copy(self)
         derived._parent = self
         derived._interrupt = None  # this deadline's own callback is reached through `_parent`
@@ -159,6 +186,9 @@ class Deadline:
 
     def _lacks_processor_time(self) -> bool:
         return self._processor_limit is not None and processor_time() >= self._processor_end
+
+    def _given_reason(self) -> Stop | None:
+        return self._stop or (None if self._parent is None else self._parent._given_reason())
 
     def _is_cancelled(self) -> bool:
         return self._cancelled or (self._parent is not None and self._parent._is_cancelled())

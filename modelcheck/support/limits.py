@@ -20,6 +20,7 @@ class StopReason(Enum):
     SECONDS = auto()
     MEMORY = auto()
     INTERRUPTED = auto()
+    WORK = auto()  # only a search on the side has a budget of work
     MACHINE_LOST = auto()
     # A search that went on to disk has one of these after its MEMORY.
     DISK_FULL = auto()
@@ -42,7 +43,7 @@ class Stop:
 
 
 INTERRUPTION = Stop(StopReason.INTERRUPTED)
-"""The stop of a search whose progress callback has returned true."""
+"""The stop of a search whose deadline was interrupted."""
 
 
 @frozen

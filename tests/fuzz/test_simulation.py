@@ -7,7 +7,7 @@ from collections import Counter
 import pytest
 from attrs import evolve
 
-from modelcheck.checking.search import search
+from modelcheck.checking.schedule import search_with_side_work
 from modelcheck.checking.simulation import run_simulation
 from modelcheck.core.model.model import ExpectHolds
 from modelcheck.core.results.outcome import VIOLATED, Verdict
@@ -67,7 +67,7 @@ def compare_hunt(seed: int) -> int:
     options = SearchOptions(limits=Limits(states=1), hunt=Hunting(after=0, runs=50))
     try:
         right = plain_search(check, FEW_STATES, "reference", keep_going=True)
-        hunted = [each for each in search(check, options).results if each.origin]
+        hunted = [each for each in search_with_side_work(check, options).results if each.origin]
     except SpecError:
         return 0
     for ours in hunted:

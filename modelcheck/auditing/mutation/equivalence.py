@@ -18,6 +18,7 @@ from modelcheck.core.model.statements import Guard, Lose, Place
 from modelcheck.core.model.terms import Read, Truth
 from modelcheck.core.model.values import State
 from modelcheck.core.model.visit import walk
+from modelcheck.core.results.control import Control
 from modelcheck.engines.native.engine import NativeRun, NotCompiled, OrderMatters
 from modelcheck.engines.native.layout import StateLayout, Unsupported, layout_of
 from modelcheck.engines.native.options import SearchOptions
@@ -56,7 +57,7 @@ def reachable_states(check: Check, deadline: Deadline) -> PackedStates:
 def _stored_states(check: Check, deadline: Deadline, *, symmetry: bool) -> PackedStates:
     options = SearchOptions(limits=Limits(), keep_going=True, symmetry=symmetry, is_reported=False)
     try:
-        run = NativeRun(check, options, lambda _: deadline.is_over())
+        run = NativeRun(check, options, Control(deadline))
     except NotCompiled:
         raise OutOfTime from None
     with closing(run):

@@ -26,8 +26,8 @@ from modelcheck.checking.scenarios import run_scenarios
 from modelcheck.checking.variants.variants import Variants
 from modelcheck.core.model.model import ERROR_KINDS, Check, ExpectHolds, Model
 from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.control import ANY_VIOLATION
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.core.results.progress import ANY_VIOLATION
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.engines.native.shared_code import SharedCode
 from modelcheck.language.loading import loader

@@ -15,6 +15,7 @@ from modelcheck.checking.traps.bystanders import bystanders
 from modelcheck.core.model.model import ExpectHolds, ExpectProperty, Model
 from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.model.statements import Guard, Statement
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome, PropertyResult
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.search.limit_marks import with_limit_marks
@@ -83,7 +84,7 @@ def _relying_on(
     if marked.trace is None or model.constraint is not None or deadline.is_over():
         return None
     alone = with_limit_marks(_alone(outcome, marked, _with_plain_guards(model, names)))
-    found = with_real_hangs(alone, options, None, deadline)[marked.name]
+    found = with_real_hangs(alone, options, Control(deadline))[marked.name]
     if found.at_limit is not None or found.trace is None:
         return None
     actions = {action.name: action for action in model.actions}

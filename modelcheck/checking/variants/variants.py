@@ -12,12 +12,14 @@ from modelcheck.checking.allowance import COMPILING, SEEKING_A_LOOP, Allowance, 
 from modelcheck.checking.search import search
 from modelcheck.core.model.model import Check, Claim, ExpectHolds, Model
 from modelcheck.core.model.terms import Truth
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome, violated_in
 from modelcheck.core.results.progress import Progress, only_counts
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.search import dispatch
 from modelcheck.engines.search.small_searches import MOST_INTERPRETED, interpreted_if_small
+from modelcheck.support.callbacks import ignore
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.lazy_attrs import frozen
@@ -69,7 +71,7 @@ class Variants:
     options: SearchOptions = field(factory=SearchOptions, converter=in_memory)
     deadline: Deadline = Factory(Deadline)
     allowance: Allowance = Factory(Allowance)
-    progress: Progress | None = None
+    progress: Progress = ignore
     interpreter: Callable[[Model], Semantics] = Semantics
     most_interpreted: int = MOST_INTERPRETED
     processor_seconds: float | None = None
@@ -94,13 +96,8 @@ class Variants:
 
         likely_states  a generous guess at its size, which only selects the engine; None if unknown
         """
-        run = partial(
-            dispatch.search,
-            check,
-            progress=only_counts(self.progress),
-            deadline=self._next_deadline(),
-            interpreter=self.interpreter,
-        )
+        control = self._next_control()
+        run = partial(dispatch.search, check, control=control, interpreter=self.interpreter)
         if likely_states is not None and likely_states <= self.most_interpreted:
             return self._charged(interpreted_if_small(run, self.options, self.most_interpreted))
         return self._charged(run(self.options))
@@ -112,7 +109,7 @@ class Variants:
         from modelcheck.engines.search.limit_marks import with_limit_marks
 
         marked = with_limit_marks(self.search(check))
-        real = with_real_hangs(marked, self.options, None, self._next_deadline())
+        real = with_real_hangs(marked, self.options, Control(self._next_deadline()))
         return self._charged_for_loops(with_hang_proofs(real, self.options, self._next_deadline()))
 
     def with_loops(self, outcome: Outcome, names: Collection[str]) -> tuple[Outcome, int]:
@@ -129,8 +126,7 @@ class Variants:
 
     def search_fully(self, check: Check) -> Outcome:
         """Search a variant as a check is searched: with its scenarios, and for real hangs."""
-        counts = only_counts(self.progress)
-        outcome = search(check, self.options, counts, self._next_deadline())
+        outcome = search(check, self.options, self._next_control())
         return self._charged_for_loops(self._charged(outcome))
 
     def find_violation(self, check: Check) -> Outcome:
@@ -152,6 +148,9 @@ class Variants:
         except SpecError, OutOfTime, MemoryError:  # a number may keep growing with more faults
             self.allowance.spend(COMPILING)
             return None
+
+    def _next_control(self) -> Control:
+        return Control(self._next_deadline(), self.progress, view=only_counts)
 
     def _next_deadline(self) -> Deadline:
         return self.deadline.within_processor_time(self.processor_seconds)

@@ -64,22 +64,24 @@ def check_logs(
     waive: Sequence[str],
     settings: Settings,
     limits: Limits,
-    progress: Callable[[LogProgress], object],
+    progress: Callable[[LogProgress], None],
+    should_stop: Callable[[], bool],
     on_verdict: Callable[[LogResult], object],
 ) -> LogResult:
     """Check whether a run of a model explains some logs.
 
     `frontends/api/logs.py` describes the options.
 
-    progress    is called many times a second; if it returns true, the verdict is "undecided"
-    on_verdict  is called with the result as soon as its status is known, before it gets its hints
+    progress     is called many times a second
+    should_stop  once it returns true, the verdict is "undecided"
+    on_verdict   is called with the result as soon as its status is known, before it gets its hints
     """
     instance = WidenedCheck(RequestedCheck(file, check, settings, require_stop=require_stop), {})
     format = LogFormat(instance.checked, fields, map, skew)
     with ExitStack() as stack:
         logs = [stack.enter_context(format.open(path)) for path in distinct_files(paths)]
         started = time.monotonic()
-        watch = LogWatch(limits, progress)
+        watch = LogWatch(limits, progress, should_stop)
         options = validated_options(
             instance, format, unlogged=unlogged, opaque=opaque, unordered=unordered
         )

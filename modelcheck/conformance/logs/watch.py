@@ -27,14 +27,15 @@ class LogProgress(NamedTuple):
 class LogWatch:
     """The limits of time and memory, and how far the work has got when one is reached.
 
-    report  is called many times a second; it interrupts the work by returning true
+    report  is called many times a second, and `should_stop` after it
     """
 
-    def __init__(self, limits: Limits, report: Callable[[LogProgress], object]) -> None:
+    def __init__(
+        self, limits: Limits, report: Callable[[LogProgress], None], should_stop: Callable[[], bool]
+    ) -> None:
         self._progress = LogProgress("reading", 0, None)
-        self._deadline: Final = Deadline(limits.seconds).interrupted_by(
-            lambda: report(self._progress)
-        )
+        self._report: Final = report
+        self._deadline: Final = Deadline(limits.seconds).interrupted_by(should_stop)
         self._memory: Final = MemoryWatch(limits.memory)
         self._of_finished_runs = 0
         self._of_present_run = 0
@@ -45,7 +46,8 @@ class LogWatch:
         return self._of_finished_runs + self._of_present_run
 
     def must_stop(self) -> bool:
-        """Return true if a limit is reached, or the user has interrupted the work."""
+        """Report progress; return true if a limit is reached or the work is interrupted."""
+        self._report(self._progress)
         return self._deadline.is_over() or self._memory.is_exceeded_now()
 
     @property

@@ -182,7 +182,7 @@ class SmallerInstances:
 
     tried   the number of instances searched
     fits    the largest instance whose result was as expected
-    failed  the first instance with a violation that the check does not expect
+    failed  the first instance with a safety violation that the check does not expect
     """
 
     tried: int = 0

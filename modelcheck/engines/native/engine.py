@@ -43,6 +43,7 @@ from modelcheck.core.model.model import (
 from modelcheck.core.model.terms import Term
 from modelcheck.core.model.values import State
 from modelcheck.core.results.conclude import why_incomplete
+from modelcheck.core.results.control import Control, StoppingRule
 from modelcheck.core.results.expectations import expects_length, foresees, matters
 from modelcheck.core.results.outcome import (
     KINDS,
@@ -54,7 +55,6 @@ from modelcheck.core.results.outcome import (
     Stats,
     Verdict,
 )
-from modelcheck.core.results.progress import NOTHING, Progress, Reports, Watch
 from modelcheck.core.results.reasons import (
     IN_INIT,
     NoTimeForTrace,
@@ -93,7 +93,6 @@ from modelcheck.engines.native.search.trace import Backtracker, ShortestPath, st
 from modelcheck.engines.native.shape import KernelShape, Tuning
 from modelcheck.engines.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
 from modelcheck.engines.native.tier_up import stop_optimising
-from modelcheck.support.deadline import Deadline
 from modelcheck.support.limits import INTERRUPTION, Stop, StopReason
 from modelcheck.support.stopping import TRACE_GRACE_SECONDS, StopCondition, stopping_when
 
@@ -129,8 +128,7 @@ class NativeRun:
 
     The constructor compiles the model and runs the search.
 
-    deadline   covers the search, and the traces that are built after it; by default
-               `options.limits.seconds` from now
+    control    covers the search, and the passes and traces that follow it
     trace_cut  the limit that left no time for some trace, as in `Outcome.limits`; else empty
     exceeded   the inferred bounds that were too small; if there are any, no result is of use
 
@@ -141,54 +139,39 @@ class NativeRun:
         self,
         check: Check,
         options: SearchOptions | None = None,
-        progress: Progress | None = None,
-        deadline: Deadline | None = None,
+        control: Control | None = None,
     ) -> None:
         self.options = options or SearchOptions()
-        limits = self.options.limits
         self.check = check
         self.model = check.model
         self._numbers = {prop.name: i for i, prop in enumerate(self.model.properties)}
         symmetry = symmetry_of(self.model) if self.options.symmetry else NO_SYMMETRY
-        # It decides from the check's expectations when the search has found enough. `met` gives it
-        # the violations that random runs beside the search have found.
-        self.watch = Watch(
+        self.rule = StoppingRule(
             check,
-            progress,
             keep_going=self.options.keep_going,
             until=self.options.until,
-            met=self.options.met,
             stop_at_failure=self.options.stop_at_failure,
-            while_searching=self.options.while_searching,
-            needs_only_goals=self.options.needs_only_goals,
         )
-        reports = Reports(self.watch.progress)
-        self._so_far = NOTHING
-        self.deadline = deadline or Deadline(limits.seconds)
-        # The search and the passes report their own counts. In the other phases, this is how
-        # `progress` gets the chance to end the work.
-        self._interruptible = self.deadline.interrupted_by(
-            lambda: reports.ask(lambda: self._so_far)
-        )
+        whole = (control or Control()).part(seconds=self.options.limits.seconds)
+        self.control = whole.child(self.rule.with_findings)
+        # Only the search itself has side work, which must not stop the passes or the traces.
+        searching = whole.part(self.rule.with_findings)
         self.trace_cut: tuple[Stop, ...] = ()
         self.prepared = self._prepare(self.options.tuning, symmetry)
         self.events: Events = self.prepared.lowered.events
         self._steppers = dict[bool, Stepper]()  # copies of this run share them
         with ExitStack() as self._opened:
-            self.explored = self._explore()
-            self._so_far = self.explored.snapshot
+            self.explored = self._explore(searching)
             # A trace repeats a part of the search. That part is large only on disk or a cluster.
             grace = TRACE_GRACE_SECONDS + self.explored.seconds
-            self._tracing = StopCondition(self._interruptible.is_over, grace)
+            self._tracing = StopCondition(self._is_tracing_over, grace)
             if self.model.history is not None:
                 histories_of(self.model.history).raise_if_broken()
             reason = why_incomplete(self.explored.complete, self.explored.limits)
+            if reason is UndecidedReason.ENDED_EARLY and searching.decided is not None:
+                reason = searching.decided
             # If an unexpected violation has ended the search early, the reason says so.
-            self.why_incomplete = self.watch.refined(reason)
-            # A check that was decided in another way stops the search as an interruption would.
-            if self.watch.decided_elsewhere and self.explored.limits == (INTERRUPTION,):
-                self.explored = evolve(self.explored, limits=())  # nothing has been cut short
-                self.why_incomplete = self.watch.decided_elsewhere
+            self.why_incomplete = self.rule.refined(reason)
             # The limit on states was reached among the initial states.
             if symmetry and self.explored.initial and self.explored.initial.c.limited:
                 raise OrderMatters
@@ -205,14 +188,14 @@ class NativeRun:
         memory = memory_allowed(self.options.limits)
         try:
             with (
-                Budget(self.deadline, memory).applied(),
-                stopping_when(self._interruptible.is_over),
+                Budget(self.control.deadline, memory).applied(),
+                stopping_when(self.control.deadline.is_over),
             ):
                 return self.compiled(
                     ("search", tuning, symmetry), lambda model: prepare(model, tuning, symmetry)
                 )
         except OutOfTime:
-            raise NotCompiled(self._interruptible.reason) from None
+            raise NotCompiled(self.control.deadline.reason) from None
         except OutOfMemory:
             raise NotCompiled(Stop(StopReason.MEMORY, memory)) from None
 
@@ -232,15 +215,15 @@ class NativeRun:
         # Shared code is that of a more general model, in which one variable selects this one.
         return found if shared is None else shared.narrowed(found, lowered.layout, self.model)
 
-    def _explore(self) -> Explored:
+    def _explore(self, control: Control) -> Explored:
         """Run the search in memory, on disk or on a cluster. `_opened` closes what it opens."""
         prepared = self.prepared
         checkpoint = None
         try:
-            with stopping_when(self._interruptible.is_over):
+            with stopping_when(self.control.deadline.is_over):
                 initial = self.combinations()
         except OutOfTime:
-            raise NotCompiled(self._interruptible.reason) from None
+            raise NotCompiled(self.control.deadline.reason) from None
         if self.options.checkpoint is not None:
             log_other_versions(self.options.checkpoint, self.model.name, version_digest())
             folder = self.options.checkpoint / f"{self.model.name}-{prepared.digest}"
@@ -251,16 +234,14 @@ class NativeRun:
             self.options.limits,
             self._decided,
             self.options.threads,
-            self.watch.report_search,
+            control,
             self.history_bytes,
-            self.deadline,
             checkpoint,
             self._fallback(),
         )
         self._opened.callback(search.close)
-        explored = search.run(initial, has_failed=self.watch.has_failed)
-        # Nothing is left to resume if the check was decided in another way.
-        if checkpoint is not None and explored.limits and not self.watch.decided_elsewhere:
+        explored = search.run(initial, has_failed=self.rule.has_failed)
+        if checkpoint is not None and explored.limits:
             checkpoint.log_saved_levels()
         return explored
 
@@ -287,7 +268,7 @@ class NativeRun:
         )
 
         def are_all_that_is_left(first_hit: Sequence[int]) -> bool:
-            return self.watch.is_enough(
+            return self.rule.is_enough(
                 lambda name: name in names or self._steps(name, first_hit) is not None
             )
 
@@ -374,7 +355,7 @@ class NativeRun:
         """Return what makes the search large, if that is wanted and a limit has stopped it."""
         explored = self.explored
         is_large = explored.levels.states >= LEAST_STATES_TO_SAMPLE
-        is_open = explored.limits and not self.watch.has_failed()
+        is_open = explored.limits and not self.rule.has_failed()
         if not (self.options.samples_states and is_large and is_open):
             return None
         from modelcheck.engines.native.search.spread import spread_of
@@ -390,7 +371,7 @@ class NativeRun:
         return 0 if self.model.history is None else histories_of(self.model.history).tracker.bytes
 
     def _decided(self, first_hit: Sequence[int]) -> bool:
-        is_over = self.watch.is_over(lambda name: self._steps(name, first_hit))
+        is_over = self.rule.is_over(lambda name: self._steps(name, first_hit))
         # A search that must be repeated without symmetry reduction is of no further use.
         return is_over or self._order_matters(self._errors_in(first_hit))
 
@@ -623,8 +604,13 @@ class NativeRun:
             with self._tracing.applied():
                 return work()
         except OutOfTime:
-            self.trace_cut = (self._interruptible.reason,)
+            self.trace_cut = (self.control.deadline.reason,)
             return None
+
+    def _is_tracing_over(self) -> bool:
+        # An exception may end the work on a trace. The violation is then taken from this report.
+        self.control.report(lambda: self.explored.snapshot)
+        return self.control.deadline.is_over()
 
     def path_to(self, goal: Goal) -> ShortestPath:
         """Build a shortest trace to a goal. Raises StatesLost, OutOfTime."""

@@ -5,7 +5,6 @@ Importing this module loads no compiler.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -13,12 +12,10 @@ from attrs import Factory, field, fields, has
 
 from modelcheck.core.model.settings import as_names
 from modelcheck.engines.native.control_groups import processors
-from modelcheck.support.callbacks import ignore, never, no_items
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.limits import NOT_IN_CACHE_KEY, Limits
 
 if TYPE_CHECKING:
-    from modelcheck.core.results.progress import Snapshot
     from modelcheck.core.results.start import Start
     from modelcheck.engines.native.cluster.exchange import Exchange
     from modelcheck.engines.native.shape import Tuning
@@ -54,7 +51,7 @@ class SearchOptions:
 
     limits           how far the search may go
     engine           "native" or "reference". The reference engine uses `limits`, `keep_going`,
-                     `until`, `stop_at_failure`, `while_searching` and `needs_only_goals`
+                     `until` and `stop_at_failure`
     keep_going       search every state, even when all expectations of the check are decided
     until            if given, search until each of these properties or errors was seen violated
     stop_at_failure  end a large search at a violation that the check does not expect: see
@@ -83,11 +80,7 @@ class SearchOptions:
                      true for a temporary folder, false to stop instead
     cluster          the address of a Ray cluster, or an exchange, that takes over a large search
     hand_over        the number of states in a level at which the cluster takes over
-    hunt             if given, `checking/search.py` makes random runs beside a long native search
-    met              returns the names of the violations of those runs that the search need not find
-    while_searching  gets the counts about ten times a second, and the search waits for it.
-                     The attempt with kept messages begins there
-    needs_only_goals returns true once kept messages have decided all but the `reachable` goals
+    hunt             if given, `checking/schedule.py` makes random runs beside a long search
 
     `checkpoint` and `cluster` need a model whose histories have no numbers yet: see
     `with_new_history`.
@@ -121,9 +114,6 @@ class SearchOptions:
     # on disk may choose another of the shortest traces.
     disk: Path | bool = field(default=False, metadata=NOT_IN_CACHE_KEY)
     hunt: Hunting | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
-    met: Callable[[], Collection[str]] = field(default=no_items, metadata=NOT_IN_CACHE_KEY)
-    while_searching: Callable[[Snapshot], None] = field(default=ignore, metadata=NOT_IN_CACHE_KEY)
-    needs_only_goals: Callable[[], bool] = field(default=never, metadata=NOT_IN_CACHE_KEY)
 
     def cache_key(self) -> str:
         """Return the options that can affect a result, as a key for the verdict cache."""

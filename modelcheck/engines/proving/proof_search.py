@@ -24,6 +24,7 @@ from modelcheck.core.model.model import (
 )
 from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Proof
 from modelcheck.core.model.terms import Truth
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.core.results.progress import Progress
 from modelcheck.core.results.proof import Counterexample, Reach
@@ -33,6 +34,7 @@ from modelcheck.engines.search.dispatch import search
 from modelcheck.engines.search.exit_results import without_exits
 from modelcheck.engines.solver.instances import with_capacities
 from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.support.callbacks import ignore
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import INTERRUPTION, Limits
 
@@ -60,7 +62,7 @@ def search_model(
     names: Sequence[str],
     options: ProofOptions,
     limits: Limits | None,
-    progress: Progress | None = None,
+    progress: Progress = ignore,
     *,
     symmetry: bool = True,
 ) -> Outcome | None:
@@ -97,7 +99,7 @@ def _search(
     names: Sequence[str],
     options: ProofOptions,
     limits: Limits | None,
-    progress: Progress | None,
+    progress: Progress,
     symmetry: bool,
 ) -> Outcome | None:
     check = _check(model, names)
@@ -109,7 +111,7 @@ def _search(
         deadline = options.deadline.within_processor_time(most.seconds)
         limited = evolve(shared, limits=evolve(most, seconds=None), engine=engine)
         try:
-            outcome = search(check, limited, progress, deadline=deadline)
+            outcome = search(check, limited, Control(deadline, progress))
         except SpecError:
             break
         is_enough = NO_RUNTIME_ERRORS.name in names and first_finding(outcome, names) is not None

@@ -14,6 +14,7 @@ from attrs import evolve
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.rank import RankObligation
 from modelcheck.core.model.values import State
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.proof import Counterexample, ProofVerdict, Reach, StepResult
 from modelcheck.core.results.trace import Step, Trace
 from modelcheck.engines.proving.proof_search import (
@@ -112,7 +113,7 @@ def _confirmed(
         "a lemma holds for the solver"
     )
     assert breach is not None, f"the rank of `{ranking.name}` fails for the solver only"
-    run = explore(semantics, Limits(states=_REFERENCE_STATES), lambda _: False, deadline=deadline)
+    run = explore(semantics, Limits(states=_REFERENCE_STATES), lambda _: False, Control(deadline))
     # `capacities` are bounds that only this instance has, so they may hide reachable states.
     is_exhaustive = run.complete and not instance.capacities
     reach = Reach.NOT_IN_SCOPE if is_exhaustive else Reach.UNKNOWN

@@ -177,19 +177,20 @@ class Violations:
         shown_sizes = self.task.proof.shown(sizes)
         label = ", ".join(f"{name} = {size}" for name, size in shown_sizes)
         interruptions: list[KeyboardInterrupt] = []
+        deadline = self.task.options.deadline.interrupted_by(lambda: interruptions)
+        options = evolve(self.task.options, deadline=deadline)
 
-        def advance(so_far: Snapshot) -> bool:
+        def advance(so_far: Snapshot) -> None:
             try:
                 self.task.on_progress(f"searching {label}, {so_far.distinct:,} states")
             except KeyboardInterrupt as interruption:  # the search ends with what it has found
                 interruptions.append(interruption)
-            return bool(interruptions)
 
         model = model_to_search(instance, budgets)
         tested, conjuncts = self._by_conjunct(model, only)
         names = [*conjuncts] if only else [*conjuncts, NO_RUNTIME_ERRORS.name]
         symmetry = not instance.sampled
-        outcome = search_model(tested, names, self.task.options, limits, advance, symmetry=symmetry)
+        outcome = search_model(tested, names, options, limits, advance, symmetry=symmetry)
         if outcome is not None and outcome.stats.distinct and not only:
             pairs = zip(model.actions, instance.model.actions, strict=True)
             has_all_faults = all(one.at_most == other.at_most for one, other in pairs)

@@ -6,77 +6,52 @@ from collections.abc import Callable, Sequence
 
 from modelcheck.core.model.model import Check, Model
 from modelcheck.core.results.conclude import broken_off, conclude, why_incomplete
+from modelcheck.core.results.control import STATES_OF_A_FAILED_CHECK, Control, StoppingRule
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.progress import (
     NOTHING,
-    STATES_OF_A_FAILED_CHECK,
-    Progress,
-    Reports,
     Snapshot,
-    Watch,
 )
 from modelcheck.engines.reference.search import Exploration, explore
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.reference.verdicts import Case, find_in_time
-from modelcheck.support.callbacks import ignore, never
-from modelcheck.support.deadline import Deadline
 from modelcheck.support.limits import Limits
 from modelcheck.support.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
 
-__all__ = ["Limits", "Progress", "check"]
+__all__ = ["Limits", "check"]
 
 
 def check(
     check: Check,
     limits: Limits | None = None,
     keep_going: bool = False,
-    progress: Progress | None = None,
+    control: Control | None = None,
     until: Sequence[str] = (),
-    deadline: Deadline | None = None,
     *,
     stop_at_failure: bool = True,
-    while_searching: Callable[[Snapshot], None] = ignore,
-    needs_only_goals: Callable[[], bool] = never,
     interpreter: Callable[[Model], Semantics] = Semantics,
 ) -> Outcome:
     """Run a check with the reference engine, and return its outcome.
 
     keep_going  search everything, even when all that the check lists is decided
-    progress    called now and then with the counts so far; it may end the search
     until       if given, search until each of these properties or errors was seen violated
-    deadline    replaces `limits.seconds`, if the time began to run before this search
     stop_at_failure  end a large search at a violation that the check does not expect
-    while_searching  other work, for which the search pauses before each of its progress reports
-    needs_only_goals  returns true once everything but the `reachable` properties is known to hold
     interpreter  makes the interpreter of the model
     """
-    watch = Watch(
-        check,
-        progress,
-        keep_going=keep_going,
-        until=until,
-        stop_at_failure=stop_at_failure,
-        while_searching=while_searching,
-        needs_only_goals=needs_only_goals,
-    )
+    rule = StoppingRule(check, keep_going=keep_going, until=until, stop_at_failure=stop_at_failure)
 
     def is_over(run: Exploration) -> bool:
-        is_decided = watch.is_over(run.safety.steps)
-        return is_decided or (watch.has_failed() and run.distinct >= STATES_OF_A_FAILED_CHECK)
+        is_decided = rule.is_over(run.safety.steps)
+        return is_decided or (rule.has_failed() and run.distinct >= STATES_OF_A_FAILED_CHECK)
 
     limits = limits or Limits()
-    reports = Reports(watch.progress)
-    so_far = NOTHING
-    deadline = deadline or Deadline(limits.seconds)
-    # The exploration reports its own counts. Before and after it, this is how `progress` gets the
-    # chance to end the work.
-    interruptible = deadline.interrupted_by(lambda: reports.ask(lambda: so_far))
+    control = (control or Control()).part(rule.with_findings, seconds=limits.seconds)
+    deadline = control.deadline
     try:
-        with stopping_when(interruptible.is_over):
-            semantics = interpreter(check.model)
-            run = explore(semantics, limits, is_over, watch.between_states, deadline)
+        with stopping_when(deadline.is_over):
+            run = explore(interpreter(check.model), limits, is_over, control)
     except OutOfTime:  # while constants and initial values were evaluated
-        return broken_off(check, NOTHING, interruptible.reason)
+        return broken_off(check, NOTHING, deadline.reason)
     stats = run.stats
     so_far = Snapshot(
         stats.distinct,
@@ -87,9 +62,16 @@ def check(
         bytes=0,
         seconds=stats.seconds,
     )
-    reason = watch.refined(why_incomplete(run.complete, run.limits))
-    with stopping_when(interruptible.is_over, TRACE_GRACE_SECONDS):
-        results, cut = find_in_time(Case(run, reason), interruptible)
+    # An exception may end the work on the traces. The violations are then taken from this report.
+    afterwards = control.child(rule.with_findings)
+
+    def must_end() -> bool:
+        afterwards.report(lambda: so_far)
+        return deadline.is_over()
+
+    reason = control.decided or rule.refined(why_incomplete(run.complete, run.limits))
+    with stopping_when(must_end, TRACE_GRACE_SECONDS):
+        results, cut = find_in_time(Case(run, reason), deadline)
     return conclude(
         check,
         results,

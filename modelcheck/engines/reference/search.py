@@ -15,9 +15,10 @@ from attrs import Factory
 from modelcheck.core.interpreter.frame import Failed
 from modelcheck.core.model.failure import Failure
 from modelcheck.core.model.values import State
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.graph import StateGraph
 from modelcheck.core.results.outcome import Stats
-from modelcheck.core.results.progress import Progress, Reports, Snapshot
+from modelcheck.core.results.progress import Snapshot
 from modelcheck.engines.reference.safety import Safety
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.support.deadline import Deadline
@@ -79,14 +80,13 @@ def explore(
     semantics: Semantics,
     limits: Limits,
     decided: Callable[[Exploration], bool],
-    progress: Progress | None = None,
-    deadline: Deadline | None = None,
+    control: Control | None = None,
     runs: Sequence[Sequence[State]] | None = None,
 ) -> Exploration:
     """Search the reachable states breadth first within the limits, checking safety properties.
 
     decided   called after every level; the search stops if it returns true
-    deadline  replaces `limits.seconds`, if the time began to run before this search
+    control   has the time limit; by default `limits.seconds` from now
     runs      if given, the search begins as these runs do, and checks and expands only their states
 
     A limit may end it in the middle of a state. That state has only some of its edges, and is not
@@ -95,14 +95,14 @@ def explore(
     safety = Safety(semantics)
     found = Exploration(semantics, StateGraph(), safety, enabled=[0] * len(semantics.model.actions))
     found.at_limits = [0] * semantics.model.limit_counts
-    search = _ReferenceSearch(
-        found, limits, decided, progress, deadline or Deadline(limits.seconds), runs
-    )
+    control = control or Control(Deadline(limits.seconds))
+    search = _ReferenceSearch(found, limits, decided, control, runs)
     try:
-        with stopping_when(search.deadline.is_over):
+        with stopping_when(search.is_stopped):
             search.run()
     except OutOfTime:
-        found.limits += (search.deadline.reason,)
+        if control.decided is None:
+            found.limits += (control.deadline.reason,)
     return found
 
 
@@ -119,8 +119,7 @@ class _ReferenceSearch:
         found: Exploration,
         limits: Limits,
         decided: Callable[[Exploration], bool],
-        progress: Progress | None,
-        deadline: Deadline,
+        control: Control,
         runs: Sequence[Sequence[State]] | None,
     ) -> None:
         self.starts = found.semantics.combinations() if runs is None else (run[0] for run in runs)
@@ -129,8 +128,7 @@ class _ReferenceSearch:
         self.limits = limits
         self.memory = MemoryWatch(limits.memory)
         self.decided = decided
-        reports = Reports(progress)
-        self.deadline = deadline.interrupted_by(lambda: reports.report(self._snapshot))
+        self.control = control
         self.level = range(0)
         self.expanded = 0
         self.numbers: dict[State, int] = {}
@@ -194,11 +192,15 @@ class _ReferenceSearch:
                 self._expand(number, steps)
         return True
 
+    def is_stopped(self) -> bool:
+        """Report progress, and return true if the control ends the search."""
+        self.control.report(self._snapshot)
+        return self.control.reason is not None
+
     def _must_end(self) -> bool:
-        """Return true, and record the reason, after an interruption or without time or memory."""
-        if self.deadline.is_over():
-            self.found.limits += (self.deadline.reason,)
-            return True
+        """Return true, and record the limit, if memory is full. Raises OutOfTime if stopped."""
+        if self.is_stopped():
+            raise OutOfTime
         if self.memory.is_exceeded():
             self.found.limits += (Stop(StopReason.MEMORY, self.limits.memory),)
             return True

@@ -22,7 +22,8 @@ from typing import TYPE_CHECKING
 from attrs import evolve
 
 from modelcheck.core.linearizability.numbering import tracker_of, with_new_history
-from modelcheck.core.model.model import Check
+from modelcheck.core.model.model import Check, Reachable
+from modelcheck.core.results.control import STATES_OF_A_FAILED_CHECK
 from modelcheck.core.results.expectations import (
     all_decided,
     foresees,
@@ -32,7 +33,7 @@ from modelcheck.core.results.expectations import (
 )
 from modelcheck.core.results.notes import note
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
-from modelcheck.core.results.progress import NOTHING, STATES_OF_A_FAILED_CHECK, Progress, Snapshot
+from modelcheck.core.results.progress import NOTHING, Snapshot
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.engines.native.options import Hunting, SearchOptions
 from modelcheck.engines.search.capacities import KeepsGrowing
@@ -68,22 +69,23 @@ class Hunt:
 
     `_so_far` is the search's latest progress report.
 
-    progress  the caller's own callback. Its reports list the hunt's violations as `sampled`
+    deadline  that of the search
     found     the violations so far, all confirmed by the reference engine
     """
 
     def __init__(
-        self, check: Check, options: SearchOptions, hunting: Hunting, progress: Progress | None
+        self, check: Check, options: SearchOptions, hunting: Hunting, deadline: Deadline
     ) -> None:
         self.found: tuple[PropertyResult, ...] = ()
         self._check = check
         self._options = options
         self._hunting = hunting
-        self._progress = progress
+        self._of_search = deadline.within(options.limits.seconds)
+        self._has_decided = False
         self._so_far = NOTHING
         self._began = time.process_time()
         # Each `is_over` of this deadline calls `_wait_for_turn`, which is how the hunt sleeps.
-        self._deadline = Deadline(options.limits.seconds).interrupted_by(self._wait_for_turn)
+        self._deadline = Deadline().interrupted_by(self._wait_for_turn)
         self._grace: Deadline | None = None  # begins when a run makes the check fail
         self._closed = Event()
         self._thread: Thread | None = None
@@ -94,14 +96,14 @@ class Hunt:
 
     # --- in the thread of the search ---
 
-    def beside(self, search: Callable[[Progress], Outcome]) -> Outcome:
-        """Call `search` with a progress callback. If it is stopped, add the runs' violations.
+    def beside(self, search: Callable[[], Outcome]) -> Outcome:
+        """Call `search`, and end the runs. If it is stopped, add the runs' violations.
 
         Raises what `search` raises, and NotConfirmed.
         """
         try:
             with closing(self):
-                outcome = search(self._on_progress)
+                outcome = search()
         except KeepsGrowing as unbounded:
             # A value has outgrown the largest inferred bounds. A violation is real all the same,
             # and is reported in place of that error.
@@ -111,22 +113,52 @@ class Hunt:
             return outcome
         sampled = _with_sampled(outcome, self.found)
         is_open = outcome.as_expected is None and not outcome.complete
-        endings = (UndecidedReason.DECIDED_BY_RUNS, UndecidedReason.CHECK_FAILED)
-        was_ended = any(result.reason in endings for result in outcome.results)
+        has_failed = any(each.reason is UndecidedReason.CHECK_FAILED for each in outcome.results)
+        was_ended = (self._has_decided and not outcome.complete) or has_failed
         # The runs count only if a limit, an interruption or a violation has cut the search short.
         # Otherwise the outcome must not depend on how far they got.
         return sampled if outcome.stop_reasons or is_open or was_ended else outcome
 
-    def met(self) -> list[str]:
+    def start_if_due(self, so_far: Snapshot) -> None:
+        """Start the runs if the search is long enough."""
+        self._so_far = so_far
+        if self._thread is None and so_far.seconds >= self._hunting.after and self._may_run(0.0):
+            self._thread = Thread(target=self._hunt, name="hunt")
+            with suppress(RuntimeError):  # the system has no thread left
+                self._thread.start()
+            if self._hunting.runs is not None:
+                self._join()
+
+    def decides(self, so_far: Snapshot) -> bool:
+        """Return true if, with what the search has found, the runs make the check pass or fail."""
+        check = self._check
+        options = self._options
+        # With these options, the check's expectations do not decide when the search ends.
+        if options.keep_going or options.until or not (met := self._met(so_far)):
+            return False
+        goals = {prop.name for prop in check.model.properties if isinstance(prop, Reachable)}
+        found = {*met, *so_far.seen, *goals.difference(so_far.goals)}
+        # A random run need not be a shortest one, so its length is not compared here. Hence
+        # `should_hold`, which is true if a violation of any length fails the check.
+        has_failed = options.stop_at_failure and any(should_hold(check, name) for name in met)
+        self._has_decided = has_failed or all_decided(check, found.__contains__)
+        return self._has_decided
+
+    def with_findings(self, so_far: Snapshot) -> Snapshot:
+        """Note how far the search is, and add the runs' violations unless they end it."""
+        self._so_far = so_far
+        return so_far if self._has_decided else evolve(so_far, sampled=self._refuting())
+
+    def _met(self, so_far: Snapshot) -> list[str]:
         """Return the names of the violations that the search need not find any more.
 
         A search that is about to finish is worth waiting for, because its result is the same on
         every machine.
         """
-        found = () if _is_near_its_end(self._so_far) else self._refuting()
+        found = () if _is_near_its_end(so_far) else self._refuting()
         # A run says nothing about the length of the shortest trace.
         names = [result.name for result in found if foresees(self._check, result.name, None)]
-        is_large = self._so_far.distinct >= STATES_OF_A_FAILED_CHECK
+        is_large = so_far.distinct >= STATES_OF_A_FAILED_CHECK
         # An unexpected violation ends only a large search, and only after that has had the grace
         # period to find a shortest trace.
         if is_large and self._options.stop_at_failure and self._grace and self._grace.has_expired:
@@ -136,28 +168,6 @@ class Hunt:
     def _refuting(self) -> tuple[PropertyResult, ...]:
         """Return the violations that rely on no `limit`. Only the search can settle the others."""
         return tuple(result for result in self.found if result.is_refuted)
-
-    def _is_ending(self) -> bool:
-        """Return true if the violations so far end the search, so that they are no news."""
-        # With these options, the check's expectations do not decide when the search ends.
-        if self._options.keep_going or self._options.until:
-            return False
-        return all_decided(self._check, {*self.met(), *self._so_far.seen}.__contains__)
-
-    def _on_progress(self, so_far: Snapshot) -> bool:
-        """Pass on a report of the search, and start the hunt if it is due; true ends the search."""
-        self._so_far = so_far
-        if self._thread is None and so_far.seconds >= self._hunting.after and self._may_run(0.0):
-            self._thread = Thread(target=self._hunt, name="hunt")
-            with suppress(RuntimeError):  # the system has no thread left
-                self._thread.start()
-            if self._hunting.runs is not None:
-                self._join()
-        sampled = () if self._is_ending() else self._refuting()
-        if self._progress is not None and self._progress(evolve(so_far, sampled=sampled)):
-            self._deadline.cancel()
-            return True
-        return False
 
     def close(self) -> None:
         """End the hunt. A violation that it has just met gets a second for its trace.
@@ -184,12 +194,12 @@ class Hunt:
         return is_useful(self._so_far) and self._hunting.allows(spent, total)
 
     def _wait_for_turn(self) -> bool:
-        """Sleep until the hunt is within its budget, or must end; return false."""
-        while not (
-            self._may_run(self._spent() + self._for_optimiser) or self._deadline.has_expired
-        ):
+        """Sleep until the hunt is within its budget; return true if it must end instead."""
+        while not (self._closed.is_set() or self._of_search.has_expired):
+            if self._may_run(self._spent() + self._for_optimiser):
+                return False
             self._closed.wait(_SLICE_SECONDS)
-        return False
+        return True
 
     # --- in the thread of the hunt ---
 
@@ -251,8 +261,7 @@ class Hunt:
         code.spent = sampler.simulation.processor_seconds
         if code.is_due():
             self._for_optimiser += code.cost
-            self._wait_for_turn()  # in advance, because the optimiser's process cannot sleep
-        if not self._deadline.has_expired:
+        if not self._wait_for_turn():  # in advance, because the optimiser's process cannot sleep
             code.advance(memory)
 
     def _collect(self, sampler: Sampler) -> None:
@@ -271,7 +280,7 @@ class Hunt:
                     self.found += (result,)
                     fails_check = result.is_refuted and should_hold(self._check, name)
                     if self._grace is None and fails_check:
-                        self._grace = Deadline(self._hunting.grace)
+                        self._grace = self._of_search.within(self._hunting.grace)
 
 
 def is_useful(so_far: Snapshot) -> bool:

@@ -21,8 +21,9 @@ from modelcheck.core.linearizability.numbering import with_new_history
 from modelcheck.core.model.model import ERROR_KINDS, Check, Obligation, Refinement
 from modelcheck.core.model.values import Binding, State
 from modelcheck.core.results.conclude import broken_off, conclude, outgrown
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome, PropertyResult
-from modelcheck.core.results.progress import NOTHING, Progress
+from modelcheck.core.results.progress import NOTHING
 from modelcheck.core.results.reasons import NoTimeForTrace, NotInitial
 from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.cluster.exchange import NoCluster
@@ -34,7 +35,6 @@ from modelcheck.engines.native.symmetry import symmetry_of
 from modelcheck.engines.reference.replay import with_own_histories
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.search.spot_check import spot_check
-from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.support.effort import charged_to, count_one
 
@@ -64,19 +64,11 @@ def rejecting_uncompiled() -> Iterator[None]:
 
 
 @rejecting_uncompiled()
-def native(
-    check: Check,
-    options: SearchOptions,
-    progress: Progress | None = None,
-    deadline: Deadline | None = None,
-) -> Outcome:
-    """Search a check with the native engine, and return the outcome. Raises SpecError.
-
-    deadline  replaces `options.limits.seconds`, if the time began to run before this search
-    """
-    deadline = deadline or Deadline(options.limits.seconds)
+def native(check: Check, options: SearchOptions, control: Control | None = None) -> Outcome:
+    """Search a check with the native engine, and return the outcome. Raises SpecError."""
+    control = (control or Control()).part(seconds=options.limits.seconds)  # for both searches
     try:
-        return _freed(_search(check, options, progress, deadline))
+        return _freed(_search(check, options, control))
     except OrderMatters, Unsupported:  # perhaps only symmetry reduction is unsupported
         if not (options.symmetry and symmetry_of(check.model)):
             raise
@@ -84,7 +76,7 @@ def native(
     # cannot always stand for its renamings. The search is then repeated on all of them.
     gc.collect()
     plain = evolve(options, symmetry=False)
-    return _freed(_search(check, plain, progress, deadline))
+    return _freed(_search(check, plain, control))
 
 
 def _freed(outcome: Outcome) -> Outcome:
@@ -94,9 +86,7 @@ def _freed(outcome: Outcome) -> Outcome:
     return outcome
 
 
-def _search(
-    check: Check, options: SearchOptions, progress: Progress | None, deadline: Deadline
-) -> Outcome:
+def _search(check: Check, options: SearchOptions, control: Control) -> Outcome:
     # A state refers to its history of operations by a number. A checkpoint or a cluster shares
     # these numbers with other processes, so the search starts a new numbering, and its outcome is
     # converted back at the end.
@@ -106,12 +96,12 @@ def _search(
     try:
         with (
             charged_to("searching"),
-            closing(NativeRun(searched, options, progress, deadline)) as run,
+            closing(NativeRun(searched, options, control)) as run,
         ):
             outcome = _outcome(run)
             if options.is_reported:
                 with charged_to("concluding"):
-                    spot_check(run, outcome, deadline)
+                    spot_check(run, outcome, control.deadline)
     except NotCompiled as stopped:
         # A limit or an interruption has ended the compilation, so nothing is decided.
         outcome = broken_off(searched, NOTHING, stopped.limit)

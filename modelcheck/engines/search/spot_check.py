@@ -68,7 +68,7 @@ def spot_check(run: NativeRun, outcome: Outcome, deadline: Deadline) -> None:
 
 @contextmanager
 def _within(work: int, deadline: Deadline) -> Iterator[None]:
-    with suppress(OutOfTime), WorkLimit(deadline.is_over, work).applied():
+    with suppress(OutOfTime), WorkLimit(lambda: deadline.has_expired, work).applied():
         yield
 
 

@@ -10,6 +10,7 @@ from functools import partial
 from typing import TypeAlias
 
 from modelcheck.core.model.model import Check
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Verdict
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.search.small_searches import MOST_INTERPRETED, interpreted_if_small
@@ -77,7 +78,7 @@ def _search(baseline: Check) -> BaselineVerdicts:
         is_reported=False,
     )
     deadline = Deadline().interrupted_by(current_condition())
-    search = partial(dispatch.search, baseline, deadline=deadline)
+    search = partial(dispatch.search, baseline, control=Control(deadline))
     try:
         outcome = interpreted_if_small(search, options, MOST_INTERPRETED)
     except SpecError, MemoryError:

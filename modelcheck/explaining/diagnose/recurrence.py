@@ -13,6 +13,7 @@ from attrs import evolve
 
 from modelcheck.core.model.model import Check, ExpectHolds, Model
 from modelcheck.core.model.values import State
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import VIOLATED, PropertyResult, Verdict
 from modelcheck.core.results.trace import Step
 from modelcheck.engines.reference.confirm import checked_at_end
@@ -65,7 +66,7 @@ def _recurs_in_graph(model: Model, name: str, allowed: set[str]) -> bool | None:
     check = Check(name, evolve(model, scenarios=()), (ExpectHolds(),))
     deadline = Deadline(None).interrupted_by(current_condition())
     limits = Limits(states=_MOST_IN_GRAPH)
-    found = engine.check(check, limits, keep_going=True, deadline=deadline)[name]
+    found = engine.check(check, limits, keep_going=True, control=Control(deadline))[name]
     if found.verdict in VIOLATED and found.trace is not None:
         return all(step.action.name in allowed for step in found.trace.steps)
     return False if found.verdict is Verdict.HOLDS else None

@@ -90,6 +90,7 @@ def audit(
         checks,
         options,
         progress=lambda so_far: relay.progress(so_far.stage, so_far.done, so_far.total),
+        should_stop=relay.should_stop,
         on_section=lambda so_far, _section: relay.partial_result(_still_running(so_far)),
     )
 

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from contextlib import AbstractContextManager, nullcontext
-from functools import partial
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from pathlib import Path
 from typing import Concatenate, Literal, Protocol, cast, get_args, overload
 
@@ -14,7 +13,8 @@ from modelcheck.checking.options import CheckOptions, Vacuity
 from modelcheck.core.model.model import Check
 from modelcheck.core.model.settings import Settings, SettingsLike
 from modelcheck.core.results.check_result import CheckResult
-from modelcheck.core.results.progress import Progress
+from modelcheck.core.results.control import Control
+from modelcheck.core.results.progress import Snapshot
 from modelcheck.engines.native.options import default_search_options
 from modelcheck.frontends.api.arguments import (
     StrPath,
@@ -207,12 +207,17 @@ class _RelayingReporter(RunReporter):
 
     relay: Relay
 
-    def searching(self, label: str, seconds: float | None) -> AbstractContextManager[Progress]:
-        return nullcontext(lambda so_far: self.relay.progress(label, so_far.distinct))
+    @contextmanager
+    def searching(self, label: str, seconds: float | None, deadline: Deadline) -> Iterator[Control]:
+        def advance(so_far: Snapshot) -> None:
+            self.relay.progress(label, so_far.distinct)
+
+        self.relay.progress(label)  # compiling comes first, and reports nothing
+        yield Control(deadline.interrupted_by(self.relay.should_stop), advance)
 
     def verdict(self, file: File, outcome: CheckResult) -> None:
         self.relay.partial_result(outcome)
 
     def finding_causes(self, name: str, deadline: Deadline) -> AbstractContextManager[Deadline]:
-        report = partial(self.relay.progress, f"causes of {name}")
-        return nullcontext(deadline.interrupted_by(report))
+        self.relay.progress(f"causes of {name}")
+        return nullcontext(deadline.interrupted_by(self.relay.should_stop))

@@ -125,7 +125,7 @@ def drive(
         overlap=overlap,
         schedule=_as_schedule(schedule),
         reproduce=reproduce,
-        should_stop=lambda: relay.is_stopped,
+        should_stop=relay.should_stop,
     )
     try:
         result = _run(subject, arguments, options, settings, relay)

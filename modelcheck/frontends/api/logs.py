@@ -86,5 +86,6 @@ def conform(
         settings=Settings.of(settings),
         limits=as_limits(states=states, seconds=seconds, memory=memory),
         progress=lambda so_far: relay.progress(*so_far),
+        should_stop=relay.should_stop,
         on_verdict=relay.partial_result,
     )

@@ -100,7 +100,8 @@ def prove(
     waivers = as_names(waive)
 
     def report(stage: str) -> None:
-        if relay.progress(stage):
+        relay.progress(stage)
+        if relay.should_stop():
             options.deadline.cancel()  # the deadline of each proof is derived from this one
 
     def prove_one(proof: str | None) -> ProofResult:
@@ -131,9 +132,14 @@ def prove(
 @contextmanager
 def _holding_solver(relay: Relay) -> Iterator[None]:
     """Wait until no other thread uses the solver. Raises TimeoutError if the reporter ends that."""
+
+    def must_end() -> bool:
+        relay.progress("waiting for another thread's proof")
+        return relay.should_stop()
+
     with ExitStack() as held:
         try:
-            with stopping_when(lambda: relay.progress("waiting for another thread's proof")):
+            with stopping_when(must_end):
                 held.enter_context(holding_main_context())
         except OutOfTime:
             raise TimeoutError("stopped while waiting for another thread's proof") from None

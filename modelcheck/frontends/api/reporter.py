@@ -25,27 +25,35 @@ class Reporter:
         """Receive what is known so far, before further work that may take long."""
 
     def should_stop(self) -> bool:
-        """Return true to end the work as a time limit would. It is asked after each `progress`."""
+        """Return true to end the work as a time limit would.
+
+        It is asked after each `progress`, and also during work that has no progress to report.
+        """
         return False
 
 
 class Relay:
-    """Passes the events of one call to the user's reporter, under the user's recursion limit.
-
-    is_stopped  true once the reporter has asked to stop. That also ends all later stages
-    """
+    """Passes the events of one call to the user's reporter, under the user's recursion limit."""
 
     def __init__(self, reporter: Reporter | None) -> None:
         if reporter is not None and not isinstance(reporter, Reporter):
             raise TypeError(f"`reporter` must be a modelcheck.Reporter, not {reporter!r}")
         self._reporter = reporter
+        self._has_reported = False
         self.is_stopped = False
 
-    def progress(self, stage: str, done: int = 0, total: int | None = None) -> bool:
-        """Report progress, and return true if the work must end."""
+    def progress(self, stage: str, done: int = 0, total: int | None = None) -> None:
+        """Report progress, unless the reporter has asked to stop."""
         if self._reporter is not None and not self.is_stopped:
             with users_recursion_limit():
                 self._reporter.progress(stage, done, total)
+            self._has_reported = True
+            self.should_stop()
+
+    def should_stop(self) -> bool:
+        """Return true once the reporter has asked to stop. That also ends all later stages."""
+        if self._reporter is not None and self._has_reported and not self.is_stopped:
+            with users_recursion_limit():
                 if self._reporter.should_stop():
                     self.is_stopped = True
         return self.is_stopped

@@ -94,7 +94,8 @@ def simulate(
         check = loaded.instance(_only_check(loaded) if name is None else name, settings)
 
     def report(finished_runs: int, _steps: int) -> None:
-        if relay.progress(check.name, finished_runs, options.wanted):
+        relay.progress(check.name, finished_runs, options.wanted)
+        if relay.should_stop():
             raise KeyboardInterrupt  # the simulation catches it, and returns what it has found
 
     result = run_simulation(check, options, report, begun)

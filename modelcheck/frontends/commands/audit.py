@@ -39,9 +39,9 @@ def audit_file(
     with out.guarded(f"audit of {file.path}"):
         with stages(called) as bar:
 
-            def advance(so_far: AuditProgress) -> bool:
+            def advance(so_far: AuditProgress) -> None:
                 done = None if so_far.total is None else so_far.done
-                return bar.show(so_far.stage, done, so_far.total)
+                bar.show(so_far.stage, done, so_far.total)
 
             def show(so_far: Audit, section: Section) -> None:
                 bar.show("")
@@ -50,7 +50,14 @@ def audit_file(
                     for paragraph in paragraphs_of(so_far, section, out.report_options, command):
                         out.say_apart(paragraph)
 
-            result = run_audit(file, checks, settings, progress=advance, on_section=show)
+            result = run_audit(
+                file,
+                checks,
+                settings,
+                progress=advance,
+                should_stop=interruption.acknowledge,
+                on_section=show,
+            )
         with interruption.held():
             report = audit_report(result, out.report_options, command)
             out.record(report)

@@ -10,14 +10,14 @@ from attrs import evolve
 
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.results.check_result import CheckResult, Proposal
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome
-from modelcheck.core.results.progress import Progress
 from modelcheck.core.results.result import Status
 from modelcheck.core.results.runs.wanted import Wanted
 from modelcheck.frontends.commands.console import Console
 from modelcheck.frontends.commands.events import Counted, Listed, Noted, Remark
 from modelcheck.frontends.commands.interruption import interruption
-from modelcheck.frontends.commands.terminal import NOT_AS_EXPECTED, line_width, stages
+from modelcheck.frontends.commands.terminal import NOT_AS_EXPECTED, complain, line_width, stages
 from modelcheck.frontends.running.reporter import RunReporter
 from modelcheck.frontends.running.reports import (
     failed_larger_instance,
@@ -66,16 +66,18 @@ class TerminalReporter(RunReporter):
     def warning(self, warning: Diagnostic) -> None:
         self.out.report([warning])
 
-    def searching(self, label: str, seconds: float | None) -> AbstractContextManager[Progress]:
-        interruption.start_item(seconds)  # the report shares the time limit of its search
-        return self.out.progress(label)
+    @contextmanager
+    def searching(self, label: str, seconds: float | None, deadline: Deadline) -> Iterator[Control]:
+        interruption.start_item(seconds, deadline)  # the report shares the time limit of its search
+        with self.out.progress(label) as advance:
+            yield Control(deadline.interrupted_by(interruption.acknowledge), advance)
 
     def smaller_instance_failed(self, check: LoadedCheck, smaller: Proposal) -> None:
         options = self.options.with_settings(smaller.sizes)
         command = partial(options.command_for, shipped.called(check.file.path), smaller.outcome)
-        self.out.say_apart(early_failure_line(check, smaller))
-        for text in leading_paragraphs(smaller.outcome, command, self.out.report_options.width):
-            self.out.say_apart(text)
+        paragraphs = leading_paragraphs(smaller.outcome, command, self.out.report_options.width)
+        # Whether a search is long enough for this can depend on the machine. The report must not.
+        complain("\n" + "\n\n".join([early_failure_line(check, smaller), *paragraphs]) + "\n")
 
     def searched(self, outcome: Outcome) -> None:
         self.out.count(outcome)
@@ -99,14 +101,19 @@ class TerminalReporter(RunReporter):
     @contextmanager
     def finding_causes(self, name: str, deadline: Deadline) -> Iterator[Deadline]:
         with stages(name) as bar:
-            yield deadline.interrupted_by(partial(bar.show, "looking for other causes"))
+
+            def is_interrupted() -> bool:
+                bar.show("looking for other causes")  # the line has a clock
+                return interruption.acknowledge()
+
+            yield deadline.interrupted_by(is_interrupted)
 
     def check_finished(self, file: File, outcome: CheckResult) -> None:
         stage = f"report of {outcome.check.name} of {file.path}"
         has_news = outcome is not self._shown
         self.out.count(outcome)
         try:
-            if has_news or outcome.kept_messages is not None or outcome.began is not None:
+            if has_news or outcome.kept_messages or outcome.smaller_instances or outcome.began:
                 with self.guard_optional(stage):
                     self._show_new_causes(outcome)
                     self._show_other_sizes(file, outcome)

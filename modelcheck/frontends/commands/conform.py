@@ -74,6 +74,7 @@ class Conforming:
                     settings=self.options.settings,
                     limits=self.options.limits,
                     progress=lambda so_far: bar.show(*so_far),
+                    should_stop=interruption.acknowledge,
                     on_verdict=show_verdict,
                 )
             # The report gets its own time, even if the search has used up its own.

@@ -68,12 +68,14 @@ class StopSignals:
         _wake_after(0.0)
         return True
 
-    def start_item(self, seconds: float | None) -> None:
+    def start_item(self, seconds: float | None, within: Deadline | None = None) -> None:
         """Begin a piece of work that `--seconds` limits: loading a file, an instance, a search.
 
         Searches watch the limit by themselves. This is for all that is evaluated around them.
+
+        within  a deadline whose end and pauses apply to the work too
         """
-        self._item_deadline = Deadline(seconds, clock=self._clock)
+        self._item_deadline = (within or Deadline(clock=self._clock)).within(seconds)
         if not self.item_is_over():  # or each item would extend the grace of a stopped command
             renew_condition(self.item_is_over)
 

@@ -170,8 +170,7 @@ def _wraps_lines() -> bool:
 def progress(label: str, *, is_unlimited: bool = False) -> Iterator[Progress]:
     """Provide a search progress callback that reports on standard error.
 
-    The callback prints violations as they are found, and on a terminal also a progress line. It
-    ends the search when the process is interrupted.
+    The callback prints violations as they are found, and on a terminal also a progress line.
 
     is_unlimited  true if there is no `--seconds`; a long search then gets a note on what to try,
                   and one as soon as some properties are known to hold
@@ -185,7 +184,7 @@ def progress(label: str, *, is_unlimited: bool = False) -> Iterator[Progress]:
         else:
             bar.write(_fitted(_without_controls(line), sys.stderr), file=sys.stderr)
 
-    def advance(so_far: Snapshot) -> bool:
+    def advance(so_far: Snapshot) -> None:
         nonlocal needs_advice, needs_decided
         for line in _news(label, so_far, reported):
             show(line)
@@ -200,7 +199,6 @@ def progress(label: str, *, is_unlimited: bool = False) -> Iterator[Progress]:
             line = progress_line(label, so_far, bar.ncols or terminal_width())
             bar.set_description_str(line, refresh=False)
             bar.update()
-        return interruption.acknowledge()
 
     with _bar(label, "{desc}") as bar, _logging_to(show, label):
         yield advance
@@ -272,8 +270,8 @@ class StageBar:
         self._unit = unit
         self._bar = bar  # None without a terminal
 
-    def show(self, stage: str, done: int | None = None, total: int | None = None) -> bool:
-        """Show a stage, or clear the line for "". Return true if the process is interrupted."""
+    def show(self, stage: str, done: int | None = None, total: int | None = None) -> None:
+        """Show a stage, or clear the line for an empty one."""
         if self._bar is not None and not stage:
             self._bar.clear()
         elif self._bar is not None:
@@ -285,12 +283,11 @@ class StageBar:
             self._bar.mininterval = 0 if done is None else 0.1
             self._bar.set_description_str(text, refresh=False)
             self._bar.update()
-        return interruption.acknowledge()
 
     def show_or_leave(self, stage: str, done: int | None = None, total: int | None = None) -> None:
         """Do as `show` does, for work that is stopped by KeyboardInterrupt."""
-        if self.show(stage, done, total):
-            raise KeyboardInterrupt
+        self.show(stage, done, total)
+        interruption.leave()
 
 
 @contextmanager

@@ -11,6 +11,7 @@ from modelcheck.checking.action_names import action_named
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.model.model import Action, Check, Model
 from modelcheck.core.model.values import State, show
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.itf import encode, encode_state
 from modelcheck.core.results.runs.cells import step_name
 from modelcheck.core.results.trace import Trace
@@ -49,6 +50,7 @@ from modelcheck.report.checks import summary
 from modelcheck.report.checks.why_not import reasons
 from modelcheck.report.reasons import reason_text
 from modelcheck.report.trace.table import table
+from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.lazy_attrs import define, frozen
 from modelcheck.support.stopping import OutOfTime
@@ -202,7 +204,8 @@ class WhyNot:
         threads = self.options.search.threads
         self.out.start_item()
         with progress(check.name) as advance:
-            enabling = first_taken(check, action, wanted, limits, threads, advance)
+            control = Control(Deadline().interrupted_by(interruption.acknowledge), advance)
+            enabling = first_taken(check, action, wanted, limits, threads, control)
         if enabling.trace is None:
             self._never(Semantics(check.model), action, wanted, enabling, name)
             return

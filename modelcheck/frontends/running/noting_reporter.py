@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
-from modelcheck.core.results.progress import Progress, Snapshot
+from modelcheck.core.results.control import Control
+from modelcheck.core.results.progress import Snapshot
 from modelcheck.frontends.running.reporter import RunReporter
 from modelcheck.report.checks.unfinished import decided_note
+from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import frozen
 
 
@@ -18,7 +20,7 @@ class NotingReporter(RunReporter):
     say: Callable[[str], None]
 
     @contextmanager
-    def searching(self, label: str, seconds: float | None) -> Iterator[Progress]:
+    def searching(self, label: str, seconds: float | None, deadline: Deadline) -> Iterator[Control]:
         has_said = False
 
         def advance(so_far: Snapshot) -> None:
@@ -27,4 +29,4 @@ class NotingReporter(RunReporter):
                 has_said = True
                 self.say(f"note: {label}: {note}")
 
-        yield advance
+        yield Control(deadline, advance)

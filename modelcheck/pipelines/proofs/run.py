@@ -12,6 +12,7 @@ from modelcheck.core.model.model import Check, ExpectHolds, Model
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.settings import Settings, SettingsLike
 from modelcheck.core.model.view import outermost
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.core.results.proof import ProofResult
@@ -145,7 +146,7 @@ def _search(check: Check, options: ProofOptions, progress: Callable[[str], None]
         progress(f"checking, {so_far.distinct:,} states")
 
     limited = SearchOptions(limits=Limits(states=_MOST_STATES), threads=options.threads)
-    outcome = search(check, limited, advance, options.deadline)
+    outcome = search(check, limited, Control(options.deadline, advance))
     if INTERRUPTION in outcome.limits and not options.deadline.is_over():
         raise KeyboardInterrupt
     return explained(outcome, options.deadline)

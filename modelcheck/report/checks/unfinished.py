@@ -30,6 +30,7 @@ from modelcheck.report.status import INDENT
 from modelcheck.support.limits import StopReason
 from modelcheck.support.text import listed, plural, visible
 
+_MAY_NEED_LARGER_SIZE = "  note: this may be a bug, or the design may need the larger size"
 _EXPLAIN = "`modelcheck explain does-not-finish`"
 
 _MOST_VARIABLES = 3
@@ -87,8 +88,9 @@ def spread_lines(outcome: Outcome, *, in_full: bool) -> list[str]:
 
 def early_failure_line(check: Check, smaller: Proposal) -> str:
     """Announce the failure of a smaller instance while the search of the check goes on."""
-    failure = _proposed(smaller, "FAILS", _violations(smaller))[0]
-    return visible(f"note: the search of `{check.name}` goes on, but {failure}")
+    failure = _proposed(smaller, "fails", _violations(smaller))[0]
+    line = visible(f"note: the search of `{check.name}` goes on, but {failure}")
+    return f"{line}\n{_MAY_NEED_LARGER_SIZE}"
 
 
 def interruption_line(*, can_keep_messages: bool) -> str:
@@ -230,7 +232,7 @@ def _smaller_instances_lines(first: Outcome, smaller: SmallerInstances) -> list[
         lines += _proposed(fits, does, cost)
         lines += (f"  note: {note}" for note in _notes(fits.outcome, first))
     if failed := smaller.failed:
-        lines += _proposed(failed, "FAILS", _violations(failed))
+        lines += [*_proposed(failed, "fails", _violations(failed)), _MAY_NEED_LARGER_SIZE]
     if smaller.tried and not lines:
         lines.append(
             f"no smaller instance to propose: {smaller.tried} tried, each too large or too small"

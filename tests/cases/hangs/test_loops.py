@@ -9,6 +9,7 @@ import pytest
 import modelcheck
 from modelcheck.checking import hang_proofs
 from modelcheck.checking.search import ENGINES, search
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Verdict
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.support.deadline import Deadline
@@ -126,7 +127,7 @@ def test_no_property_holds_if_the_search_for_its_loop_is_interrupted(monkeypatch
         return prove(*arguments)
 
     monkeypatch.setattr(hang_proofs.BeyondLimits, "prove", interrupted)
-    outcome = search(load(text_of("endless_retry"))["bug"], REFERENCE, deadline=deadline)
+    outcome = search(load(text_of("endless_retry"))["bug"], REFERENCE, Control(deadline))
     assert outcome.as_expected is None and outcome["Commits"].verdict is Verdict.UNDECIDED
     assert outcome.stop_reasons == {StopReason.INTERRUPTED}
 

@@ -155,7 +155,9 @@ def test_each_change_has_the_whole_time_limit(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     limits = list[float | None]()
-    monkeypatch.setattr(type(interruption), "start_item", lambda _, limit: limits.append(limit))
+    monkeypatch.setattr(
+        type(interruption), "start_item", lambda _, limit, *__: limits.append(limit)
+    )
     _, output = printed(tmp_path, "matrix", "--seconds", "500")
     assert "Tried 6 settings" in output and limits.count(500) > 6
 

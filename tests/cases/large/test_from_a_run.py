@@ -93,10 +93,8 @@ def test_random_runs_beside_the_search_begin_there_too():
 
 
 def test_progress_reports_count_the_given_steps():
-    seen = []
-    progress = counting_given_steps(seen.append, [Trace((), (None, None))])
-    progress(evolve(NOTHING, violated=(PropertyResult("P", "invariant", Verdict.FAILS, 3),)))
-    assert seen[0].violated[0].steps == 5
+    so_far = evolve(NOTHING, violated=(PropertyResult("P", "invariant", Verdict.FAILS, 3),))
+    assert counting_given_steps([Trace((), (None, None))], so_far).violated[0].steps == 5
 
 
 def test_a_search_from_there_that_is_stopped_says_what_to_try():

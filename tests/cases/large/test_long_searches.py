@@ -80,7 +80,7 @@ def test_ending_a_level_does_not_drop_the_states_that_are_being_checked(monkeypa
 def test_an_interruption_does_not_cost_the_trace(monkeypatch):
     monkeypatch.setattr(breadth_first, "QUICK_WORK", 10**15)
     check = load_once(HERE / "lost_trace.model")["large"]
-    outcome = plain_search(check, progress=lambda so_far: so_far.distinct > 5_000_000)
+    outcome = plain_search(check, stop_when=lambda so_far: so_far.distinct > 5_000_000)
     assert outcome.limits and len(outcome["Spread"].trace.steps) == 3
 
 
@@ -103,10 +103,10 @@ def test_a_long_search_shows_the_failure_of_fewer_members_and_goes_on(monkeypatc
     ran = run(
         "check", str(ELECTION), "-D", "MAX=1", "-D", "Node=7", "--depth", "10", "--hunt", "off"
     )
-    early, verdict = ran.out.split("UNDECIDED")
-    assert ran.code == 3 and "a smaller instance FAILS, with Node = 3" in early
+    early = ran.err
+    assert ran.code == 3 and "goes on, but a smaller instance fails, with Node = 3" in early
     assert "crash(" in early and "violated[invariant]: OneLeader" in early
-    assert "Node = 7" in verdict
+    assert ran.out.startswith("UNDECIDED") and "Node = 7" in ran.out
 
 
 @pytest.mark.parametrize(

@@ -90,7 +90,7 @@ class FakeClock:
             patch.setattr(interruption.interruption, "deadline", Deadline())
             patch.setattr(interruption, "_wake_after", lambda _: True)
             patch.setattr("modelcheck.support.stopping._BETWEEN_CHECKS_SECONDS", 0)
-            patch.setattr("modelcheck.core.results.progress._BETWEEN_REPORTS_SECONDS", 0)
+            patch.setattr("modelcheck.core.results.control._BETWEEN_REPORTS_SECONDS", 0)
             yield
 
 

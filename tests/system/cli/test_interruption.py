@@ -115,8 +115,8 @@ def started(here: Path, *command: str) -> subprocess.Popen[str]:
 
 
 UNBOUNDED = (
-    "import runpy; from modelcheck.core.results import progress, word_steps\n"
-    "progress.STATES_OF_A_FAILED_CHECK = word_steps.QUICK_WORK = 10**12\n"
+    "import runpy; from modelcheck.core.results import control, word_steps\n"
+    "control.STATES_OF_A_FAILED_CHECK = word_steps.QUICK_WORK = 10**12\n"
     "runpy.run_module('modelcheck', run_name='__main__')"
 )
 """Runs a command whose searches go on after a failure. Not every command has `--keep-going`."""

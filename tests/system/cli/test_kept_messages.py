@@ -281,7 +281,7 @@ def test_an_interrupted_search_gives_the_next_step(
     guard: str, steps: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def interrupt(*_: object) -> bool:
-        monkeypatch.setattr(interruption, "acknowledge", lambda: True)
+        monkeypatch.setattr(interruption, "_other_reason", lambda: True)
         return False
 
     monkeypatch.setattr("modelcheck.core.results.progress.Snapshot.is_long", property(interrupt))

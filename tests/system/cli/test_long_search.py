@@ -19,8 +19,9 @@ from modelcheck.checking.long_search import KeptMessagesAttempt
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.analysis.exits import with_exits
 from modelcheck.core.model.model import Model
-from modelcheck.core.results import progress
+from modelcheck.core.results import control
 from modelcheck.core.results.conclude import broken_off
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import PropertyResult, Verdict
 from modelcheck.core.results.progress import NOTHING, Decided, Snapshot
 from modelcheck.engines.native.options import SearchOptions
@@ -112,7 +113,7 @@ def make_long(monkeypatch: pytest.MonkeyPatch, work: float = 1) -> None:
 
 def report_always(monkeypatch: pytest.MonkeyPatch) -> None:
     """Let the engines report their progress at every chance, as on a very slow machine."""
-    monkeypatch.setattr(progress, "_BETWEEN_REPORTS_SECONDS", -1)
+    monkeypatch.setattr(control, "_BETWEEN_REPORTS_SECONDS", -1)
 
 
 def interrupt_after(monkeypatch: pytest.MonkeyPatch, owner: object, name: str) -> None:
@@ -171,7 +172,7 @@ def test_work_decides_the_report_and_the_speed_of_the_machine_does_not(
     make_long(monkeypatch, before)
     monkeypatch.setattr(long_search, "WORK_OF_ATTEMPT", allowed)
     for seconds_between_reports in (-1, inf):
-        monkeypatch.setattr(progress, "_BETWEEN_REPORTS_SECONDS", seconds_between_reports)
+        monkeypatch.setattr(control, "_BETWEEN_REPORTS_SECONDS", seconds_between_reports)
         ran = check(SMALL, "--engine", engine)
         assert ran.code == 0 and line in ran.out and "note" not in ran.err
 
@@ -269,29 +270,26 @@ def test_when_the_attempt_is_made(
     so_far: Snapshot, limits: Limits, holding: tuple[str, ...]
 ) -> None:
     options = SearchOptions(engine="reference", limits=limits)
-    attempt = KeptMessagesAttempt(load(OVER_NETWORK)["main"], CheckOptions(search=options))
     reports: list[Snapshot] = []
-    report = attempt.adding_to(reports.append)
-    report(so_far)
-    assert reports == [so_far] and attempt.result is None  # reporting starts no search
-    reports.clear()
-    attempt.make_if_due(so_far, reports.append)
-    report(so_far)
-    *meanwhile, last = reports
-    assert last == evolve(so_far, decided=Decided(holding, ()) if holding else None)
+    attempt = KeptMessagesAttempt(
+        load(OVER_NETWORK)["main"], CheckOptions(search=options), Control(observer=reports.append)
+    )
+    assert attempt.with_findings(so_far) == so_far
+    assert attempt.result is None  # reporting starts no search
+    attempt.make_if_due(so_far)
+    assert attempt.with_findings(so_far).decided == (Decided(holding, ()) if holding else None)
     # The progress line goes on during the attempt, and there is no second one.
-    assert {report.checking for report in meanwhile} == (
+    assert {report.checking for report in reports} == (
         {"with messages that stay"} if holding else set()
     )
     reports.clear()
-    attempt.make_if_due(so_far, reports.append)
-    report(so_far)
-    assert reports == [last]
+    attempt.make_if_due(so_far)
+    assert not reports
 
 
 def test_a_search_from_the_cache_has_the_same_report(monkeypatch: pytest.MonkeyPatch) -> None:
     make_long(monkeypatch)
-    monkeypatch.setattr(progress, "_BETWEEN_REPORTS_SECONDS", inf)  # the search gets to its end
+    monkeypatch.setattr(control, "_BETWEEN_REPORTS_SECONDS", inf)  # the search gets to its end
     first, second = (
         check(SMALL, "main", "--engine", "reference", "--cache", "cache") for _ in range(2)
     )

@@ -68,7 +68,8 @@ def test_json_has_the_same() -> None:
 
 def test_a_violation_in_a_smaller_instance_is_told_and_leaves_the_exit_code() -> None:
     out = check("--states", "100", more="invariant SomeOff\n  exists n in Node: not n.on")
-    assert "a smaller instance FAILS, with Node = 4: SomeOff fails after 4 steps" in out
+    assert "a smaller instance fails, with Node = 4: SomeOff fails after 4 steps" in out
+    assert "the design may need the larger size" in out
     assert "instance holds" not in out
 
 
@@ -78,12 +79,13 @@ def test_a_violation_in_a_smaller_instance_is_told_and_leaves_the_exit_code() ->
         "action rest\n  when (count n in Node: true) >= 7\n  for n in Node\n    n.on := false",
         "invariant Many\n  (count n in Node: true) >= 7 implies lit >= 0",
         "reachable Seven\n  lit == 7",
+        "liveness Quorum\n  eventually size(Node) >= 7",
     ],
-    ids=["an action is lost", "a condition is lost", "a goal is lost"],
+    ids=["an action is lost", "a condition is lost", "a goal is lost", "a quorum is lost"],
 )
 def test_an_instance_that_is_too_small_is_not_proposed(more: str) -> None:
     out = check("--states", "100", more=more)
-    assert "no smaller instance to propose" in out and "FAILS" not in out
+    assert "no smaller instance to propose" in out and "instance fails" not in out
 
 
 def test_a_property_that_never_came_up_is_named() -> None:

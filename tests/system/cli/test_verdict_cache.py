@@ -141,7 +141,7 @@ def test_another_version_is_another_search(tmp_path: Path, monkeypatch: pytest.M
 
 
 @pytest.mark.parametrize(
-    "how", [{"limits": Limits(seconds=0)}, {"limits": Limits(memory=1)}, {"progress": bool}]
+    "how", [{"limits": Limits(seconds=0)}, {"limits": Limits(memory=1)}, {"stop_when": bool}]
 )
 def test_what_was_stopped_is_not_kept(how: dict[str, object], tmp_path: Path) -> None:
     check = loader.load("fencing/fenced_leader")["fenced"]
@@ -223,6 +223,6 @@ refines Consensus with (Value = V, outcome.chosen = w.chosen)
 check c
   expect Few fails
 """
-    (stopped,) = run(text, tmp_path, progress=lambda so_far: so_far.checking is not None)
+    (stopped,) = run(text, tmp_path, stop_when=lambda so_far: so_far.checking is not None)
     assert "interruption" in reason_text(stopped["Consensus"].reason)
     assert run(text, tmp_path)[0]["Consensus"].steps == 2

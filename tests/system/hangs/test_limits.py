@@ -13,8 +13,10 @@ import pytest
 import modelcheck
 from modelcheck.auditing.tolerance.search import BudgetSearch
 from modelcheck.core.results.outcome import Verdict
+from modelcheck.core.results.progress import NOTHING
 from modelcheck.engines.native.options import Hunting, SearchOptions
 from modelcheck.engines.search.hunt import Hunt
+from modelcheck.support.deadline import Deadline
 from modelcheck.support.effort import effort_so_far
 from modelcheck.support.limits import Limits
 from tests.command import run
@@ -295,9 +297,9 @@ def test_a_simulation_is_undecided_at_a_limit() -> None:
 
 def test_a_random_run_at_a_limit_does_not_end_a_search() -> None:
     check = load(model("failover", THREE_CRASHES, ("expect holds", "expect Finishes fails")))
-    hunt = Hunt(check["correct"], SearchOptions(), Hunting(after=0, runs=500), None)
-    hunt.beside(lambda progress: plain_search(check["correct"], progress=progress))
-    assert [result.name for result in hunt.found] == ["Finishes"] and hunt.met() == []
+    hunt = Hunt(check["correct"], SearchOptions(), Hunting(after=0, runs=500), Deadline())
+    hunt.start_if_due(NOTHING)
+    assert [result.name for result in hunt.found] == ["Finishes"] and not hunt.decides(NOTHING)
 
 
 def test_a_run_at_a_limit_is_no_cause_of_a_failure() -> None:

@@ -7,7 +7,7 @@ from unittest.mock import patch
 import pytest
 
 from modelcheck.checking import long_search
-from modelcheck.core.results import progress
+from modelcheck.core.results import control
 from modelcheck.engines.search import native
 from modelcheck.report.checks import report as check_report
 from modelcheck.support.stopping import poll
@@ -77,7 +77,7 @@ def test_a_limit_stops_a_scenario(project: pytest.Pytester, limit: str) -> None:
 def test_a_long_search_says_at_once_what_holds(
     prop: str, notes: list[str], project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(progress, "_BETWEEN_REPORTS_SECONDS", -1)
+    monkeypatch.setattr(control, "_BETWEEN_REPORTS_SECONDS", -1)
     monkeypatch.setattr(long_search, "WORK_BEFORE_ATTEMPT", 0)
     project.makefile(".model", pings=OVER_NETWORK.replace("check main", f"{prop}check main"))
     result = project.runpytest_inprocess("pings.model", "-rP")

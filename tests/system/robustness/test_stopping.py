@@ -11,7 +11,7 @@ import os
 import signal
 import subprocess
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from itertools import combinations, count
 from pathlib import Path
 
@@ -23,7 +23,7 @@ from modelcheck.checking.simulation import run_simulation
 from modelcheck.core.interpreter.choices import subsets
 from modelcheck.core.model.model import Check
 from modelcheck.core.results.outcome import VIOLATED, Outcome, Verdict
-from modelcheck.core.results.progress import Progress
+from modelcheck.core.results.progress import Snapshot
 from modelcheck.core.results.reasons import NoTimeForTrace
 from modelcheck.engines.native import engine as native_engine
 from modelcheck.engines.native.cluster import driver
@@ -86,7 +86,7 @@ def command(text: str, name: str, *arguments: str) -> Ran:
     return run(*words)
 
 
-def once_stored(states: int) -> Progress:
+def once_stored(states: int) -> Callable[[Snapshot], bool]:
     """Ends a search a few reports after it has so many states, however slow the machine is."""
     reports = count()
     return lambda so_far: so_far.distinct >= states and next(reports) >= 2
@@ -123,7 +123,7 @@ def test_the_time_limit_ends_a_refinement(where: str, engine: str, no_grace) -> 
 @engines
 def test_a_state_whose_choices_were_cut_short_is_no_deadlock(engine: str) -> None:
     outcome = plain_search(
-        check_of(IN_STATES["the only action"]), None, engine, progress=once_stored(1)
+        check_of(IN_STATES["the only action"]), None, engine, stop_when=once_stored(1)
     )
     assert_unfinished(outcome)
     assert (outcome.complete, outcome.stats.distinct) == (False, 1)
@@ -139,7 +139,7 @@ def test_with_few_choices_that_state_is_a_deadlock(engine: str) -> None:
 @engines
 def test_a_state_whose_invariant_was_cut_short_is_not_counted(engine: str, no_grace) -> None:
     check = check_of(IN_STATES["an invariant of a later state"])
-    outcome = plain_search(check, None, engine, progress=once_stored(2))
+    outcome = plain_search(check, None, engine, stop_when=once_stored(2))
     assert_unfinished(outcome)
     assert (outcome.stats.distinct, outcome.stats.depth, outcome.outside) == (2, 2, 0)
 
@@ -147,13 +147,13 @@ def test_a_state_whose_invariant_was_cut_short_is_not_counted(engine: str, no_gr
 @engines
 def test_a_violation_in_a_state_that_was_cut_short_is_reported(engine: str, no_grace) -> None:
     text = endless.protocol(f"invariant Low\n  s.x < 2\n\ninvariant Slow\n  s.x < 2 or {TRUE}")
-    outcome = plain_search(check_of(text), None, engine, progress=once_stored(2))
+    outcome = plain_search(check_of(text), None, engine, stop_when=once_stored(2))
     assert (outcome["Low"].verdict, outcome["Low"].steps) == (Verdict.FAILS, 2)
     assert outcome["Slow"].verdict is Verdict.UNDECIDED
 
 
 def test_a_violation_is_reported_without_a_trace_that_takes_too_long(no_grace) -> None:
-    outcome = plain_search(check_of(endless.SLOW_TRACE), progress=once_stored(2))
+    outcome = plain_search(check_of(endless.SLOW_TRACE), stop_when=once_stored(2))
     found = outcome["Low"]
     assert (found.verdict, found.steps, found.trace) == (Verdict.FAILS, 1, None)
     assert found.reason == NoTimeForTrace()
@@ -164,7 +164,7 @@ def test_a_checkpoint_has_no_level_that_was_cut_short(tmp_path: Path) -> None:
     slow = f"action slow({CHOICES})\n  when s.x == 3\n  when {NEVER}\n  s.x := 0"
     check = check_of(endless.protocol(slow))
     for _ in range(2):
-        outcome = plain_search(check, checkpoint=tmp_path / "kept", progress=once_stored(4))
+        outcome = plain_search(check, checkpoint=tmp_path / "kept", stop_when=once_stored(4))
         assert_unfinished(outcome)
         assert (outcome.complete, outcome.stats.distinct) == (False, 4)
 
@@ -176,7 +176,7 @@ def test_a_search_in_parts_is_ended_within_a_state(name: str, no_grace) -> None:
 
 
 def test_a_search_after_a_stopped_one_is_not_disturbed() -> None:
-    assert_unfinished(plain_search(check_of(IN_STATES["a guard"]), progress=once_stored(1)))
+    assert_unfinished(plain_search(check_of(IN_STATES["a guard"]), stop_when=once_stored(1)))
     check = check_of(IN_STATES["a guard"].replace("1..16", "1..6"))
     assert lower(check.model, 0).module.polls
     assert plain_search(check).verdict == "holds"

@@ -11,6 +11,7 @@ from modelcheck.checking.scenarios import run_scenarios
 from modelcheck.checking.search import ENGINES, search
 from modelcheck.checking.too_large import is_too_large
 from modelcheck.core.model.model import Check
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import PropertyResult, Verdict
 from modelcheck.core.results.reasons import Stopped
 from modelcheck.core.results.result import Status
@@ -88,7 +89,9 @@ def test_the_search_continues_with_the_time_that_the_scenarios_have_left(
 
     monkeypatch.setattr("modelcheck.checking.scenarios.run_scenarios", slow_scenarios)
     options = SearchOptions(limits=Limits(seconds=1000), engine="reference")
-    outcome = search(digits(1, expect="expect holds"), options, None, Deadline(clock=lambda: now))
+    outcome = search(
+        digits(1, expect="expect holds"), options, Control(Deadline(clock=lambda: now))
+    )
     assert outcome["scenario-1"].verdict is Verdict.HOLDS
     assert outcome.limits == (Stop(StopReason.SECONDS, 1000),)
 
@@ -104,7 +107,7 @@ def test_the_deadline_of_the_caller_ends_a_search_and_is_named(
     deadline = deadline.interrupted_by(lambda: seen[-1] and is_interrupted)
     check = digits(12, "= 0", expect="expect holds")
     options = SearchOptions(engine=engine)
-    outcome = search(check, options, lambda so_far: seen.append(so_far.distinct), deadline)
+    outcome = search(check, options, Control(deadline, lambda so_far: seen.append(so_far.distinct)))
     assert outcome.limits == (INTERRUPTION if is_interrupted else Stop(StopReason.SECONDS, 1000),)
 
 

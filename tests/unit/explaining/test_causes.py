@@ -14,8 +14,8 @@ from modelcheck.checking.options import CheckOptions
 from modelcheck.checking.search import ENGINES
 from modelcheck.core.model.model import Check
 from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.control import STATES_OF_A_FAILED_CHECK
 from modelcheck.core.results.outcome import Verdict
-from modelcheck.core.results.progress import STATES_OF_A_FAILED_CHECK
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.explaining.faults import minimal_sets

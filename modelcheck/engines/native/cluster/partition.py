@@ -24,7 +24,8 @@ from attrs import evolve
 
 from modelcheck.core.linearizability.numbering import with_new_history
 from modelcheck.core.model.model import Refinement
-from modelcheck.core.results.progress import NOTHING, Reports
+from modelcheck.core.results.control import Control
+from modelcheck.core.results.progress import NOTHING
 from modelcheck.engines.native.cluster.exchange import NoCluster, WorkerContext
 from modelcheck.engines.native.cluster.owners import Owners
 from modelcheck.engines.native.histories import histories_of
@@ -341,7 +342,7 @@ class ClusterPartition:
         if first >= end:
             return None
         checker = self._checker(name)
-        with checker.passes(self.searcher.store, PassMonitor(Reports(None), NOTHING)) as passes:
+        with checker.passes(self.searcher.store, PassMonitor(Control(), NOTHING)) as passes:
             seen = checker.level(self.searcher.levels.between(first, end), steps, passes)
         self._raise_if_broken()
         return seen

@@ -60,9 +60,10 @@ def search_again(
     def decided(first_hit: Sequence[int]) -> bool:
         return until is not None and first_hit[until] != NEVER
 
-    limits = Limits(seconds=monitor.deadline.remaining(), memory=run.store.spare_memory())
+    limits = Limits(memory=run.store.spare_memory())
+    control = monitor.control.child(monitor.with_search)
     with closing(
-        BreadthFirstSearch(program, limits, decided, run.options.threads, monitor.report)
+        BreadthFirstSearch(program, limits, decided, run.options.threads, control)
     ) as search:
         explored = search.run(initial, pinned)
     if not (explored.complete or decided(explored.first_hit)):

@@ -29,9 +29,9 @@ from modelcheck.core.model.model import (
     Refinement,
 )
 from modelcheck.core.results import reasons
+from modelcheck.core.results.control import ANY_VIOLATION, Control
 from modelcheck.core.results.obligations import as_reported, refined_liveness_result
 from modelcheck.core.results.outcome import KINDS, VIOLATED, PropertyResult, Verdict
-from modelcheck.core.results.progress import ANY_VIOLATION, Reports
 from modelcheck.core.results.reasons import (
     IN_INIT,
     Evaluated,
@@ -104,8 +104,8 @@ class GraphChecker:
         """For each property, the predicates that may have raised runtime errors."""
         self._mappings: list[str] = []
         began = time.monotonic()
-        deadline = run.deadline.at_least(_LEAST_SECONDS)
-        self._monitor = PassMonitor(Reports(run.watch.progress), run.explored.snapshot, deadline)
+        control = Control(run.control.deadline.at_least(_LEAST_SECONDS), run.control.forward)
+        self._monitor = PassMonitor(control, run.explored.snapshot)
         self._check_all()
         self.seconds = time.monotonic() - began
 
@@ -172,23 +172,24 @@ class GraphChecker:
         """
         self._monitor.about = about = properties[0].name
         self._unseen[about] = frozenset(ERROR_KINDS)
+        deadline = self._monitor.control.deadline
         try:
             self._monitor.check()
-            budget = Budget(self._monitor.deadline, self.run.store.budget)
+            budget = Budget(deadline, self.run.store.budget)
             with budget.applied(), stopping_when(self._monitor.is_over):
                 run_check()
             return
         except OutOfTime, RebuildStopped:
-            stop = self._monitor.stop
+            stop = deadline.reason
         except OutOfMemory:
             stop = Stop(StopReason.MEMORY, self.run.store.budget)
         except StatesLost as lost:
-            stop = self._monitor.stop if self._monitor.is_over() else lost.stop
+            stop = deadline.reason if self._monitor.is_over() else lost.stop
         except KeyboardInterrupt:
-            # If the progress callback confirms the request to stop, the results so far are kept.
-            if not self._monitor.reports.ask(self._monitor.snapshot):
+            # If the caller has asked to stop, the results so far are kept.
+            if not deadline.is_interrupted():
                 raise
-            stop = self._monitor.stop
+            stop = deadline.reason
         if stop == INTERRUPTION:
             stop_optimising()
         self.cut = reasons.Stopped((stop,))

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import time
 
-from attrs import Factory, evolve, field
+from attrs import evolve, field
 
-from modelcheck.core.results.progress import Reports, Snapshot
+from modelcheck.core.results.control import Control
+from modelcheck.core.results.progress import Snapshot
 from modelcheck.engines.native.budget import OutOfTime
-from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import define
-from modelcheck.support.limits import INTERRUPTION, Stop
 
 
 @define(eq=False)
@@ -22,22 +21,17 @@ class PassMonitor:
     done    the states that the current pass or walk has processed, out of `total`
     """
 
-    reports: Reports
+    control: Control
     so_far: Snapshot
-    deadline: Deadline = Factory(Deadline)
     about: str = ""
     done: int = 0
     total: int = 0
     _began: float = field(factory=time.monotonic, init=False)
 
-    @property
-    def stop(self) -> Stop:
-        """The reason why the passes had to stop: an interruption, or the time limit."""
-        return INTERRUPTION if self.reports.ended else self.deadline.reason
-
     def is_over(self) -> bool:
         """Report progress, and return true if the passes were interrupted or are out of time."""
-        return self.reports.report(self.snapshot) or self.deadline.has_expired
+        self.control.report(self.snapshot)
+        return self.control.reason is not None
 
     def check(self) -> None:
         """Report progress, and raise OutOfTime if the passes must stop."""
@@ -54,7 +48,7 @@ class PassMonitor:
             checking=self.about,
         )
 
-    def report(self, search: Snapshot) -> bool:
-        """Record the progress of an auxiliary search, and return true if that search must stop."""
+    def with_search(self, search: Snapshot) -> Snapshot:
+        """Return the progress of an auxiliary search as that of the current pass."""
         self.done = search.stored
-        return self.is_over()
+        return self.snapshot()

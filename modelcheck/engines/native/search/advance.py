@@ -26,6 +26,9 @@ FULL = _Signal.FULL
 FOUND_ENOUGH = Stop(StopReason.INTERRUPTED, 0)
 """Stops a store within a level that is not needed. It is no limit, and reaches no outcome."""
 
+NOT_NEEDED = Stop(StopReason.INTERRUPTED, 1)
+"""The same once other work has decided the check. The store may then stop within a state."""
+
 Advance: TypeAlias = _Signal | Stopped
 """FINISHED, FULL, or `Stopped` with the limits that end the search."""
 

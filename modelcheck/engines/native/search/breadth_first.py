@@ -15,9 +15,10 @@ from typing import NamedTuple, Protocol
 from attrs import evolve
 
 from modelcheck.core.analysis.members import Member
+from modelcheck.core.results.control import STATES_OF_A_FAILED_CHECK, Control
 from modelcheck.core.results.estimate import Estimate
-from modelcheck.core.results.progress import STATES_OF_A_FAILED_CHECK, Progress, Reports, Snapshot
-from modelcheck.core.results.reasons import Stopped
+from modelcheck.core.results.progress import Snapshot
+from modelcheck.core.results.reasons import Stopped, UndecidedReason
 from modelcheck.core.results.word_steps import QUICK_WORK
 from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.search.advance import (
@@ -25,6 +26,7 @@ from modelcheck.engines.native.search.advance import (
     FOUND_ENOUGH,
     FULL,
     NO_LIMIT,
+    NOT_NEEDED,
     Advance,
     Ended,
 )
@@ -36,8 +38,7 @@ from modelcheck.engines.native.search.searcher import Counts
 from modelcheck.engines.native.search.tally import Decided, LevelTally
 from modelcheck.engines.native.tier_up import TieredCode
 from modelcheck.support.callbacks import never, no_bytes
-from modelcheck.support.deadline import Deadline
-from modelcheck.support.limits import INTERRUPTION, Limits, Stop, StopReason
+from modelcheck.support.limits import Limits, Stop, StopReason
 
 _ENDED_EARLY = Stopped(())
 """The end of a search that has found enough: no limit was reached, but states are left."""
@@ -85,8 +86,8 @@ class BreadthFirstSearch:
 
     decided     called after the initial states, after every level that saw a new event, and within
                 a long level
+    control     has the time limit, so `limits.seconds` is not used
     beside      returns the bytes used outside the store, which count against the budget
-    deadline    replaces `limits.seconds`, if the time began to run before this search
     checkpoint  its levels are loaded instead of searched, and new levels are written to it
     fallback    without one, a full memory ends the search
 
@@ -100,16 +101,14 @@ class BreadthFirstSearch:
         limits: Limits,
         decided: Decided,
         threads: int,
-        progress: Progress | None,
+        control: Control,
         beside: Callable[[], int] = no_bytes,
-        deadline: Deadline | None = None,
         checkpoint: Checkpoint | None = None,
         fallback: Fallback | None = None,
     ) -> None:
         self._limits = limits
         self._decided = decided
-        self._reports = Reports(progress)
-        self._deadline = deadline or Deadline(limits.seconds)
+        self._control = control
         self._fallback = fallback
         self._shape = program.shape
         self._has_failed: Callable[[], bool] = never
@@ -154,7 +153,7 @@ class BreadthFirstSearch:
             result = FULL
         except Ended as ended:
             result = Stopped(ended.stops)
-        if result == Stopped((FOUND_ENOUGH,)):
+        if result in (Stopped((FOUND_ENOUGH,)), Stopped((NOT_NEEDED,))):
             result = _ENDED_EARLY
         self._memory.saved.wait()
         return self._explored(result)
@@ -193,11 +192,10 @@ class BreadthFirstSearch:
         return tuple(stops)
 
     def _ending(self) -> Stop | None:
-        """Report progress; return the reason to stop, if interrupted or out of time."""
-        if self._reports.report(lambda: evolve(self._store.snapshot(), words=self._shape.words)):
-            return INTERRUPTION
-        if self._deadline.has_expired:
-            return self._deadline.reason
+        """Report progress; return the reason to stop within a level, if there is one."""
+        self._control.report(lambda: evolve(self._store.snapshot(), words=self._shape.words))
+        if (reason := self._control.reason) is not None:
+            return NOT_NEEDED if isinstance(reason, UndecidedReason) else reason
         self._has_found_enough = self._has_found_enough or self._is_level_needless()
         return FOUND_ENOUGH if self._has_found_enough else None
 

@@ -22,6 +22,7 @@ from modelcheck.core.model.types import Bool, Int, Range, Sort
 from modelcheck.core.model.values import State
 from modelcheck.core.model.variables import Variable
 from modelcheck.core.model.visit import rebuilt, walk
+from modelcheck.core.results.control import Control
 from modelcheck.engines.native.engine import NativeRun, NotCompiled, OrderMatters
 from modelcheck.engines.native.kernel.abi import KernelStatus
 from modelcheck.engines.native.layout import Unsupported
@@ -316,7 +317,7 @@ def _searched(
         limits=Limits(states=most), symmetry=symmetry, keep_going=True, is_reported=False
     )
     check = Check("lemmas", model, ())
-    with closing(NativeRun(check, search_options, deadline=options.deadline.only_time())) as run:
+    with closing(NativeRun(check, search_options, Control(options.deadline))) as run:
         if any(run.is_seen(prop.name) for prop in model.properties):
             raise Violated(sizes)
         levels = range(len(run.explored.levels))

@@ -14,8 +14,9 @@ from modelcheck.core.model.model import (
     Invariant,
     Model,
 )
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
-from modelcheck.core.results.progress import Progress, Snapshot
+from modelcheck.core.results.progress import Snapshot
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.search.whole_traces import with_whole_traces
 
@@ -31,8 +32,8 @@ def is_reducible(check: Check) -> bool:
 def search_by_stages(
     check: Check,
     options: SearchOptions,
-    progress: Progress | None,
-    search: Callable[[Check, SearchOptions, Progress | None], Outcome],
+    control: Control,
+    search: Callable[[Check, SearchOptions, Control], Outcome],
 ) -> Outcome:
     """Run `search` on the reduced model if there is one, and return an outcome of the whole check.
 
@@ -40,11 +41,10 @@ def search_by_stages(
     """
     reduced = _reduced(check, options)
     if reduced is None:
-        return search(check, options, progress)
-    filtered = None if progress is None else lambda so_far: progress(_trustworthy(so_far))
-    outcome = search(evolve(check, model=reduced), options, filtered)
+        return search(check, options, control)
+    outcome = search(evolve(check, model=reduced), options, control.part(_trustworthy))
     if any(r.kind in _NEED_WHOLE_MODEL and r.verdict is Verdict.FAILS for r in outcome.results):
-        return search(check, options, progress)
+        return search(check, options, control)
     results = tuple(_with_own_part(result, reduced, check.model) for result in outcome.results)
     entries = len(check.model.variables) + len(check.model.counters)
     outcome = evolve(outcome, results=results, stats=evolve(outcome.stats, by_stages=True))

@@ -152,13 +152,13 @@ class _TaskLoop:
         """Make a search leave the cores and the memory to the task whose turn it is."""
         turns = self._turns
 
-        def paced(so_far: Snapshot) -> bool | None:
+        def paced(so_far: Snapshot) -> None:
             is_long = so_far.seconds >= _LONG_SECONDS
             is_large = so_far.bytes > self._workload.bytes_ahead
             turns.wait_while(lambda: is_large or (is_long and turns.needs_all_cores()))
             if is_long and not turns.is_ahead():
                 turns.long_search.value = turns.own
-            return advance(so_far)
+            advance(so_far)
 
         try:
             yield paced

@@ -26,9 +26,6 @@ def test_only_options_that_cannot_change_a_result_are_left_out() -> None:
         "cluster",
         "hand_over",
         "hunt",
-        "met",
-        "while_searching",  # it can end a search only through `needs_only_goals`
-        "needs_only_goals",  # a search that it ends is not stored
         "loops_of",  # loops are sought after the cache has answered
         "samples_states",  # it only measures
     }

@@ -16,6 +16,7 @@ from modelcheck.core.model.model import (
 from modelcheck.core.model.statements import Bind
 from modelcheck.core.model.terms import Arithmetic, Next, Or, SeqOf, Values
 from modelcheck.core.model.types import INT, Seq
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Verdict
 from modelcheck.engines.reference.replay import replay
 from modelcheck.engines.reference.semantics import Semantics
@@ -292,7 +293,7 @@ def test_progress_is_told_and_an_interrupt_passes_through():
     x = b.number("x", 0, 30_000)
     b.action("up", when(less(read(x), 30_000)), add(x, 1))
     with pytest.raises(KeyboardInterrupt):
-        check(Check("c", b.model(), (ExpectHolds(),)), progress=interrupt)
+        check(Check("c", b.model(), (ExpectHolds(),)), control=Control(observer=interrupt))
 
 
 # --- constraint --------------------------------------------------------------------

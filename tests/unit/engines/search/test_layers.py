@@ -9,13 +9,13 @@ import pytest
 from attrs import evolve
 
 from modelcheck.core.model.model import Check
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome, Verdict
-from modelcheck.core.results.progress import NOTHING, LatestProgress, Progress, only_counts
+from modelcheck.core.results.progress import NOTHING
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference import engine as reference
 from modelcheck.engines.search import dispatch
 from modelcheck.engines.search.dispatch import Layers
-from modelcheck.support.deadline import Deadline
 from modelcheck.support.limits import INTERRUPTION, Limits
 from modelcheck.support.stopping import OutOfTime
 from tests.loading import load
@@ -52,7 +52,7 @@ def replace(monkeypatch: pytest.MonkeyPatch) -> Replace:
     def replace_layer(name: str) -> list[Check]:
         given = []
 
-        def search(_: Layers, check: Check, options: SearchOptions, progress: Progress) -> Outcome:
+        def search(_: Layers, check: Check, options: SearchOptions, control: Control) -> Outcome:
             given.append(check)
             return reference.check(check, options.limits, options.keep_going)
 
@@ -63,7 +63,7 @@ def replace(monkeypatch: pytest.MonkeyPatch) -> Replace:
 
 
 def layers_of(check: Check) -> Layers:
-    return Layers(check, REFERENCE, LatestProgress(None), Deadline())
+    return Layers(check, REFERENCE, Control())
 
 
 def test_a_search_that_exceeds_an_inferred_bound_is_repeated(
@@ -78,7 +78,7 @@ def test_a_search_that_exceeds_an_inferred_bound_is_repeated(
 def test_an_unread_ghost_is_not_searched_but_is_in_the_trace(replace: Replace) -> None:
     check = load(QUEUE.replace("seq of bool", "seq of bool up to 5"))["c"]
     given = replace("by_stages")
-    outcome = layers_of(check).without_ghosts(check, REFERENCE, LatestProgress(None))
+    outcome = layers_of(check).without_ghosts(check, REFERENCE, Control())
     (searched,) = given
     assert reference.check(searched)["Short"].trace.states[-1][-1] is not True
     assert outcome.check is check and outcome["Short"].trace.states[-1][-1] is True
@@ -89,7 +89,7 @@ def test_a_model_that_is_no_pipeline_passes_the_stages_unchanged(
 ) -> None:
     """`test_stages.py` has the pipelines."""
     given = replace("cached")
-    outcome = layers_of(check).by_stages(check, REFERENCE, LatestProgress(None))
+    outcome = layers_of(check).by_stages(check, REFERENCE, Control())
     (searched,) = given
     assert searched is check and not outcome.stats.by_stages
 
@@ -101,7 +101,7 @@ def test_only_a_finished_search_is_taken_from_the_cache(
     check = load(QUEUE.replace("seq of bool", "seq of bool up to 5"))["c"]
     given = replace("by_engine")
     options = evolve(REFERENCE, limits=limits, cache=tmp_path)
-    first, second = (layers_of(check).cached(check, options, None) for _ in range(2))
+    first, second = (layers_of(check).cached(check, options, Control()) for _ in range(2))
     assert len(given) == searches and first.results == second.results
 
 
@@ -109,7 +109,7 @@ def test_nothing_holds_after_a_layer_has_run_out_of_time(
     check: Check, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def slow(layers: Layers) -> Outcome:
-        layers.progress(evolve(NOTHING, distinct=7))
+        layers.control.forward(evolve(NOTHING, distinct=7))
         raise OutOfTime
 
     monkeypatch.setattr(Layers, "with_inferred_bounds", slow)
@@ -119,6 +119,6 @@ def test_nothing_holds_after_a_layer_has_run_out_of_time(
 
 
 def test_the_violations_of_a_changed_check_are_not_reported(check: Check) -> None:
-    latest = LatestProgress(None)
-    only_counts(latest)(evolve(NOTHING, distinct=7, violated=reference.check(check).results))
-    assert latest.last == evolve(NOTHING, distinct=7)
+    control = Control()
+    control.child().forward(evolve(NOTHING, distinct=7, violated=reference.check(check).results))
+    assert control.latest == evolve(NOTHING, distinct=7)

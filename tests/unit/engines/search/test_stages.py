@@ -210,12 +210,12 @@ def test_progress_reports_no_length_that_a_broken_condition_has_made_wrong(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """An interrupted check takes its verdicts from the last report."""
-    monkeypatch.setattr("modelcheck.core.results.progress._BETWEEN_REPORTS_SECONDS", -1)
+    monkeypatch.setattr("modelcheck.core.results.control._BETWEEN_REPORTS_SECONDS", -1)
     # Stage by stage, only the second line is violated, after five steps.
     lines = "b.has_started implies b.result == a.result\n  not c.has_started"
     check = check_of(*SLIPS_LATE, f"invariant Same\n  {lines}")
     reports: list[Snapshot] = []
-    plain_search(check, engine="reference", progress=reports.append)
+    plain_search(check, engine="reference", stop_when=reports.append)
     assert {each.steps for report in reports for each in report.violated} == {4}
 
 

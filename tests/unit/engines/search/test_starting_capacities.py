@@ -13,8 +13,9 @@ import pytest
 
 from modelcheck.core.model.capacities import Inferred
 from modelcheck.core.model.model import Check
+from modelcheck.core.results.control import Control
 from modelcheck.engines.native.options import SearchOptions
-from modelcheck.engines.search import guessed_capacities
+from modelcheck.engines.search import dispatch, guessed_capacities
 from modelcheck.engines.search import native as search
 from modelcheck.engines.search.remembered_capacities import RememberedCapacities
 from modelcheck.language.loading import loader
@@ -270,14 +271,16 @@ def test_a_guess_after_a_miss_is_dropped_for_an_error_of_the_protocol() -> None:
 
 
 def test_a_search_with_larger_bounds_gets_no_new_time(monkeypatch: pytest.MonkeyPatch) -> None:
-    deadlines: list[object] = []
+    left: list[float] = []
+    now = [0.0]
     native = search.native
 
     def noting(*arguments: Any) -> object:
-        deadlines.append(arguments[-1])
+        left.append(arguments[-1].deadline.remaining())
+        now[0] += 1000
         return native(*arguments)
 
     monkeypatch.setattr(search, "native", noting)
-    plain_search(late(), Limits(seconds=1e6))
-    first, second = deadlines
-    assert isinstance(first, Deadline) and second is first
+    control = Control(Deadline(clock=lambda: now[0]))
+    dispatch.search(late(), SearchOptions(limits=Limits(seconds=5000)), control)
+    assert left == [5000, 4000]

@@ -152,7 +152,7 @@ def test_an_interrupted_search_keeps_the_violations_that_it_has_found(
         if re.fullmatch(r"searching .*, \d\d states", text):
             interrupt()
 
-    monkeypatch.setattr("modelcheck.core.results.progress._BETWEEN_REPORTS_SECONDS", -1.0)
+    monkeypatch.setattr("modelcheck.core.results.control._BETWEEN_REPORTS_SECONDS", -1.0)
     with pytest.raises(Interrupted) as raised:
         run_proofs(opened(COUNTER), progress=told)
     found = raised.value.proof_result.goal_results[0].counterexample

@@ -300,7 +300,7 @@ def test_a_part_that_hangs_in_a_refinement_leaves_it_undecided(
     check = loader.load_source(Source("chooser.model", CHOOSER.replace("MAPPED", "1")))["small"]
     partitions = Hanging()
     outcome = plain_search(
-        check, cluster=partitions, hand_over=1, progress=lambda _: bool(partitions.fatal)
+        check, cluster=partitions, hand_over=1, stop_when=lambda _: bool(partitions.fatal)
     )
     assert outcome.as_expected is None and "interruption" in reason_text(
         outcome["Consensus"].reason
@@ -366,10 +366,10 @@ def test_a_part_that_hangs_does_not_outlast_the_end(
 
     monkeypatch.setattr(driver, "GRACE_SECONDS", 0.05)
     monkeypatch.setattr(partition, "OUTBOX_WORDS", 10)
-    monkeypatch.setattr("modelcheck.core.results.progress._BETWEEN_REPORTS_SECONDS", -1)
+    monkeypatch.setattr("modelcheck.core.results.control._BETWEEN_REPORTS_SECONDS", -1)
     partitions = Hanging()
     outcome = plain_search(
-        two_phase("n6"), symmetry=False, cluster=partitions, hand_over=1, progress=is_enough
+        two_phase("n6"), symmetry=False, cluster=partitions, hand_over=1, stop_when=is_enough
     )
     assert partitions.fatal and (outcome.verdict, stop_texts(outcome.limits)) == (
         "undecided",
@@ -416,9 +416,9 @@ def test_a_violation_stays_when_its_states_are_lost_for_good(end: str) -> None:
         return end == "interruption" and bool(partitions.fatal)
 
     check, partitions = evolve(check_of("violated"), expectations=(ExpectHolds(),)), Failing()
-    with patch("modelcheck.core.results.progress._BETWEEN_REPORTS_SECONDS", -1):
+    with patch("modelcheck.core.results.control._BETWEEN_REPORTS_SECONDS", -1):
         outcome = plain_search(
-            check, keep_going=True, cluster=partitions, hand_over=1, progress=is_enough
+            check, keep_going=True, cluster=partitions, hand_over=1, stop_when=is_enough
         )
     assert (outcome.verdict, outcome.as_expected, outcome.complete) == ("violated", False, False)
     assert outcome["Consistent"].steps == 11 and partitions.calls.count("expand") == 12
@@ -501,7 +501,7 @@ def test_an_end_within_a_level_keeps_a_violation_of_that_level(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(partition, "OUTBOX_WORDS", 1000)
-    monkeypatch.setattr("modelcheck.core.results.progress._BETWEEN_REPORTS_SECONDS", -1)
+    monkeypatch.setattr("modelcheck.core.results.control._BETWEEN_REPORTS_SECONDS", -1)
     # A busy machine would otherwise decide whether the trace is finished in time.
     monkeypatch.setattr("modelcheck.engines.native.cluster.driver.GRACE_SECONDS", 300.0)
     monkeypatch.setattr("modelcheck.engines.native.engine.TRACE_GRACE_SECONDS", 300.0)
@@ -512,7 +512,7 @@ def test_an_end_within_a_level_keeps_a_violation_of_that_level(
         symmetry=False,
         cluster=InProcess(3),
         hand_over=1,
-        progress=lambda so_far: so_far.distinct > (before + 9 * whole) // 10,
+        stop_when=lambda so_far: so_far.distinct > (before + 9 * whole) // 10,
     )
     found = outcome["Consistent"]
     assert stop_texts(outcome.limits) == ("an interruption",) and before < outcome.stats.distinct

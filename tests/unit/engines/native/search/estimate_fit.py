@@ -100,7 +100,7 @@ def collected(row: dict[str, Any]) -> dict[str, Any]:
         patch.object(MemoryLevelStore, "advance", noting),
     ):
         outcome = plain_search(
-            check, keep_going=True, progress=lambda now: now.checking is not None
+            check, keep_going=True, stop_when=lambda now: now.checking is not None
         )
     whole = next(each for each in counts.values() if each[-1][1] == outcome.stats.distinct)
     stored, distinct = ([b - a for a, b in pairwise(each)] for each in zip(*whole, strict=True))

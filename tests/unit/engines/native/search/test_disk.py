@@ -44,7 +44,7 @@ from tests.fuzz.generate.loading import resolve_files
 from tests.loading import load
 from tests.markers import nightly_after
 from tests.outcomes import differences, written_once
-from tests.searching import plain_search
+from tests.searching import plain_search, stopped_when
 from tests.unit.engines.native.cluster.same import ROOT, check_of
 
 TINY = Tuning(buffer=4, block=4, segment=32, lines=2, capacity=100)
@@ -84,9 +84,9 @@ def grid(claims: str = "invariant Inside\n  s.x <= 30") -> Check:
     return loader.load_source(loader.decode("grid.model", GRID.format(claims=claims).encode()))["c"]
 
 
-def cramped(check: Check, progress: Any = None, **how: Any) -> Outcome:
+def cramped(check: Check, stop_when: Any = None, **how: Any) -> Outcome:
     options = evolve(SearchOptions(tuning=TINY, disk=True), **how)
-    return search(check, options, progress)
+    return search(check, options, stopped_when(stop_when))
 
 
 def went_to_disk(outcome: Outcome) -> bool:
@@ -179,7 +179,7 @@ def test_a_trace_with_too_many_marked_states_is_still_a_shortest_one(
 def test_a_real_budget_is_kept_and_the_command_says_where_the_file_is(tmp_path: Path) -> None:
     seen = list[Snapshot]()
     check = loader.load(STACK).instance("b21", {"BITS": 19})
-    outcome = plain_search(check, Limits(memory=8 << 20), disk=tmp_path, progress=seen.append)
+    outcome = plain_search(check, Limits(memory=8 << 20), disk=tmp_path, stop_when=seen.append)
     assert (outcome.stats.distinct, outcome.stats.generated) == (2**20 - 1, 2**21 - 3)
     assert outcome.stats.measured is not None and outcome.stats.measured.disk is not None
     assert outcome.stats.measured.disk.bytes == 8 * (2**20 - 1)
@@ -301,15 +301,15 @@ def test_the_initial_states_and_the_successors_of_a_state_must_fit(text: str) ->
 def test_an_interruption_anywhere_leaves_true_counts_and_traces(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr("modelcheck.core.results.progress._BETWEEN_REPORTS_SECONDS", -1)
+    monkeypatch.setattr("modelcheck.core.results.control._BETWEEN_REPORTS_SECONDS", -1)
     check = grid("invariant Near\n  s.x + s.y < 14\nstep Low\n  s.y' < 13")
     for reports in range(1, 60, 3):
         left = iter(range(reports))
 
-        def progress(so_far: Snapshot, left: Iterator[int] = left) -> bool:
+        def is_enough(so_far: Snapshot, left: Iterator[int] = left) -> bool:
             return so_far.distinct > 90 and next(left, None) is None
 
-        outcome = cramped(check, progress, keep_going=True)
+        outcome = cramped(check, is_enough, keep_going=True)
         assert stop_texts(outcome.limits) == ("an interruption",)
         depth = outcome.stats.depth
         assert depth * (depth - 1) // 2 < outcome.stats.distinct <= depth * (depth + 1) // 2

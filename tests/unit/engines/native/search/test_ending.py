@@ -4,14 +4,17 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.checking.search import ENGINES
+from modelcheck.checking.search import ENGINES, search
 from modelcheck.core.model.model import Check
-from modelcheck.core.results import progress
+from modelcheck.core.results import control
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome, Verdict
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.engines.native.budget import OutOfTime
 from modelcheck.engines.native.graph.liveness import FairRuns, Obligations
+from modelcheck.engines.native.options import SearchOptions
 from modelcheck.report.reasons import reason_text
+from modelcheck.support.deadline import Deadline
 from modelcheck.support.limits import INTERRUPTION, Limits
 from tests.fuzz.generate.loading import resolve_files
 from tests.searching import plain_search
@@ -65,7 +68,7 @@ def wide(name: str = "all") -> Check:
 @pytest.fixture(autouse=True)
 def often(monkeypatch: pytest.MonkeyPatch) -> None:
     """A search is asked whenever it can be."""
-    monkeypatch.setattr(progress, "_BETWEEN_REPORTS_SECONDS", 0.0)
+    monkeypatch.setattr(control, "_BETWEEN_REPORTS_SECONDS", 0.0)
 
 
 def is_partial(outcome: Outcome) -> None:
@@ -89,7 +92,7 @@ def test_a_violation_in_a_level_that_was_cut_has_its_trace(
         # Threads claim 4,096 states at a time: one has expanded all that it had claimed.
         return so_far.frontier == 998_001 and so_far.expanded > 4_096 * threads
 
-    outcome = plain_search(wide(), keep_going=True, threads=threads, progress=enough)
+    outcome = plain_search(wide(), keep_going=True, threads=threads, stop_when=enough)
     is_partial(outcome)
     assert outcome.limits == (INTERRUPTION,)
     assert outcome.as_expected is False
@@ -102,7 +105,7 @@ def test_a_violation_in_a_level_that_was_cut_has_its_trace(
 
 @pytest.mark.parametrize("engine", ENGINES)
 def test_a_search_that_is_ended_at_once_has_found_nothing(engine: str) -> None:
-    outcome = plain_search(wide(), engine=engine, progress=lambda so_far: True)
+    outcome = plain_search(wide(), engine=engine, stop_when=lambda so_far: True)
     is_partial(outcome)
     assert outcome.limits == (INTERRUPTION,)
     assert outcome.as_expected is None
@@ -116,7 +119,7 @@ def test_a_violation_is_told_before_the_search_has_ended(engine: str) -> None:
         return bool(so_far.violated)
 
     told: list[Snapshot] = []
-    outcome = plain_search(wide(), engine=engine, progress=enough)
+    outcome = plain_search(wide(), engine=engine, stop_when=enough)
     assert [(each.name, each.steps) for each in told[-1].violated] == [("Hoisted", 1)]
     assert told[-1].distinct < 10_000_000
     is_partial(outcome)
@@ -130,7 +133,7 @@ def test_an_interruption_that_nobody_wants_goes_on() -> None:
         raise KeyboardInterrupt
 
     with pytest.raises(KeyboardInterrupt):
-        plain_search(wide(), progress=interrupt)
+        plain_search(wide(), stop_when=interrupt)
 
 
 @pytest.mark.parametrize("engine", ENGINES)
@@ -147,7 +150,7 @@ def test_an_interruption_where_nobody_asks_keeps_what_was_told(
 
     monkeypatch.setattr("modelcheck.engines.native.engine.Backtracker", interrupt)
     monkeypatch.setattr("modelcheck.engines.reference.engine.find_in_time", interrupt)
-    outcome = plain_search(wide(), engine=engine, progress=enough)
+    outcome = plain_search(wide(), engine=engine, stop_when=enough)
     is_partial(outcome)
     assert outcome.limits == (INTERRUPTION,)
     early = outcome["Hoisted"]
@@ -253,7 +256,7 @@ def test_liveness_tells_how_far_it_is_and_can_be_ended() -> None:
         return so_far.checking == "Second"
 
     told: list[Snapshot] = []
-    outcome = plain_search(lively("it.at == 6"), progress=enough)
+    outcome = plain_search(lively("it.at == 6"), stop_when=enough)
     assert next(each.checking for each in told if each.checking) == "First"
     assert outcome.complete and outcome.as_expected is not True
     assert outcome["Second"].verdict is Verdict.UNDECIDED
@@ -270,7 +273,8 @@ def test_an_interruption_of_the_compiler_leaves_liveness_open(
 
     came: list[bool] = []
     monkeypatch.setattr("modelcheck.engines.native.graph.liveness.PassCode", interrupt)
-    outcome = plain_search(lively("it.at == 6"), progress=lambda so_far: bool(came))
+    interruptible = Control(Deadline().interrupted_by(lambda: came))
+    outcome = search(lively("it.at == 6"), SearchOptions(), interruptible)
     assert outcome["First"].verdict is Verdict.UNDECIDED
     assert outcome["Low"].verdict is Verdict.HOLDS
     with pytest.raises(KeyboardInterrupt):

@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 
+from modelcheck.core.results.control import Control
 from modelcheck.engines.native.search.breadth_first import BreadthFirstSearch
 from modelcheck.engines.native.search.explored import Explored
 from modelcheck.engines.native.search.prepare import Prepared, combinations, prepare
@@ -43,7 +44,7 @@ SMALL = [
 def searched(prepared: Prepared, threads: int) -> Explored:
     first = combinations(prepared.lowered, prepared.program.native)
     with closing(
-        BreadthFirstSearch(prepared.program, Limits(), lambda _: False, threads, None)
+        BreadthFirstSearch(prepared.program, Limits(), lambda _: False, threads, Control())
     ) as search:
         return search.run(first)
 

@@ -6,14 +6,15 @@ import _thread
 import cProfile
 import itertools
 import threading
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import closing
 from functools import cache
 
 import pytest
 from attrs import evolve
 
-from modelcheck.core.results.progress import Progress, Snapshot
+from modelcheck.core.results.control import Control
+from modelcheck.core.results.progress import Snapshot
 from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.record import joined
 from modelcheck.engines.native.search.breadth_first import BreadthFirstSearch
@@ -27,6 +28,7 @@ from modelcheck.engines.native.tier_up import TieredCode
 from modelcheck.report.reasons import stop_texts
 from modelcheck.support.limits import Limits
 from tests.markers import nightly_after, nightly_if, release_after
+from tests.searching import stopped_when
 from tests.tuning import SANITY
 
 from .models import Hand, counter, depth_of, grid, star, still, two_phase
@@ -87,10 +89,10 @@ def explored(
     threads: int = 1,
     limits: Limits | None = None,
     decided: Decided = lambda first_hit: False,
-    progress: Progress | None = None,
+    stop_when: Callable[[Snapshot], object] | None = None,
 ) -> Explored:
     search = BreadthFirstSearch(
-        program(model, tuning), limits or Limits(), decided, threads, progress
+        program(model, tuning), limits or Limits(), decided, threads, stopped_when(stop_when)
     )
     with closing(search):
         return search.run(model.initial)
@@ -330,7 +332,9 @@ def test_an_interruption_stops_the_threads(threads: int, interruptible: None) ->
     with (
         pytest.raises(KeyboardInterrupt),
         closing(
-            BreadthFirstSearch(compiled, Limits(memory=2 << 30), lambda _: False, threads, None)
+            BreadthFirstSearch(
+                compiled, Limits(memory=2 << 30), lambda _: False, threads, Control()
+            )
         ) as search,
     ):
         search.run(Combinations(0))
@@ -341,7 +345,7 @@ def test_an_interruption_stops_the_threads(threads: int, interruptible: None) ->
 def test_progress_is_reported_while_a_level_is_expanded() -> None:
     model = two_phase(9)
     seen: list[Snapshot] = []
-    explored(model, progress=lambda so_far: seen.append(so_far) or len(seen) >= 3)
+    explored(model, stop_when=lambda so_far: seen.append(so_far) or len(seen) >= 3)
     assert len(seen) >= 3
     assert all(a.distinct <= b.distinct for a, b in itertools.pairwise(seen))
     assert all(0 <= each.expanded <= each.frontier for each in seen)

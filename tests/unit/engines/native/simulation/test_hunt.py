@@ -6,6 +6,7 @@ import json
 import re
 import shlex
 import threading
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from math import inf
@@ -15,25 +16,26 @@ from unittest.mock import Mock
 import pytest
 from attrs import evolve
 
-from modelcheck.checking.search import search
+from modelcheck.checking.schedule import search_with_side_work
 from modelcheck.checking.simulation import run_simulation
 from modelcheck.core.linearizability import numbering
 from modelcheck.core.model.model import Claim, History
 from modelcheck.core.results.estimate import Estimate
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
-from modelcheck.core.results.progress import NOTHING, Progress, Snapshot
+from modelcheck.core.results.progress import NOTHING, Snapshot
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.engines.native import options
 from modelcheck.engines.native.histories import histories_of
 from modelcheck.engines.native.options import Hunting, SearchOptions
 from modelcheck.engines.reference import confirm
 from modelcheck.engines.search import hunt, simulate
+from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import INTERRUPTION, Limits
 from tests import command
 from tests.differential.solver.cross_check import Agreement, cross_check
 from tests.in_process import InProcess
-from tests.searching import plain_search
+from tests.searching import plain_search, stopped_when
 
 from . import texts
 
@@ -92,9 +94,11 @@ def hunted(
     text: str,
     limits: Limits = FEW_STATES,
     hunting: Hunting = AT_ONCE,
-    progress: Progress | None = None,
+    stop_when: Callable[[Snapshot], bool] | None = None,
 ) -> Outcome:
-    return search(texts.check_of(text), SearchOptions(limits=limits, hunt=hunting), progress)
+    return search_with_side_work(
+        texts.check_of(text), SearchOptions(limits=limits, hunt=hunting), stopped_when(stop_when)
+    )
 
 
 @pytest.mark.slow
@@ -121,7 +125,7 @@ def test_a_stopped_search_has_the_violations_of_the_runs(
 
 @pytest.mark.nightly
 def test_a_search_that_is_interrupted_or_out_of_memory_keeps_the_violation() -> None:
-    interrupted = hunted(deep(), Limits(), progress=lambda so_far: bool(so_far.sampled))
+    interrupted = hunted(deep(), Limits(), stop_when=lambda so_far: bool(so_far.sampled))
     assert (interrupted.verdict, interrupted.limits) == ("violated", (INTERRUPTION,))
     full = hunted(deep(more=STIR), Limits(memory=1 << 26))
     assert (full.verdict, full.limits[0].reason.name) == ("violated", "MEMORY")
@@ -210,11 +214,11 @@ def test_a_violation_is_reported_although_a_value_keeps_growing() -> None:
 def test_a_search_on_a_cluster_has_the_violations_of_the_runs() -> None:
     on_cluster = SearchOptions(cluster=InProcess(2), hand_over=1, hunt=AT_ONCE)
     check = texts.check_of(deep())
-    stopped = search(check, evolve(on_cluster, limits=Limits(states=10)))
+    stopped = search_with_side_work(check, evolve(on_cluster, limits=Limits(states=10)))
     assert stopped.stats.measured is not None and stopped.stats.measured.machines is not None
     assert (stopped.verdict, stopped["Low"].shortest) == ("violated", False)
-    assert search(check, on_cluster)["Low"].shortest
-    ended = search(texts.check_of(deep("Low fails")), on_cluster)
+    assert search_with_side_work(check, on_cluster)["Low"].shortest
+    ended = search_with_side_work(texts.check_of(deep("Low fails")), on_cluster)
     assert (ended.as_expected, ended.limits) == (True, ())
 
 
@@ -264,7 +268,7 @@ def test_the_search_goes_on_for_what_runs_cannot_decide(
     expect: str, settings: dict[str, object]
 ) -> None:
     check = texts.check_of(deep(expect))
-    outcome = search(check, SearchOptions(hunt=AT_ONCE, **settings))
+    outcome = search_with_side_work(check, SearchOptions(hunt=AT_ONCE, **settings))
     assert outcome.results == plain_search(check, **settings).results
 
 
@@ -272,7 +276,7 @@ def test_the_search_goes_on_for_what_runs_cannot_decide(
 def test_a_large_search_ends_soon_after_a_run_has_made_the_check_fail() -> None:
     check = texts.check_of(deep("holds", more=STIR))
     how = SearchOptions(limits=Limits(memory=1 << 28), hunt=evolve(AT_ONCE, grace=0))
-    outcome = search(check, how)
+    outcome = search_with_side_work(check, how)
     assert (outcome.as_expected, outcome.limits, outcome["Low"].steps) == (False, (), 20)
     assert outcome["Steady"].reason is UndecidedReason.DECIDED_BY_RUNS
 
@@ -292,10 +296,10 @@ def test_a_large_search_ends_soon_after_a_run_has_made_the_check_fail() -> None:
 def test_a_violation_of_a_run_does_not_end_these_searches(
     expect: str, more: str, settings: dict[str, object], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("modelcheck.core.results.progress._BETWEEN_REPORTS_SECONDS", -1)
+    monkeypatch.setattr("modelcheck.core.results.control._BETWEEN_REPORTS_SECONDS", -1)
     hunting, limits = evolve(AT_ONCE, grace=0), Limits(states=200_000)
     how = SearchOptions(limits=limits, hunt=hunting, **settings)
-    outcome = search(texts.check_of(deep(expect, more)), how)
+    outcome = search_with_side_work(texts.check_of(deep(expect, more)), how)
     assert outcome.complete or outcome.limits
 
 
@@ -311,7 +315,7 @@ def test_a_run_decides_an_invariant_that_is_undefined_in_another_state(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     odd = "invariant Odd\n  box.x < 20 and (box.noise != 1 or max({k | k in 1..box.x}) > 0)"
-    monkeypatch.setattr("modelcheck.core.results.progress._BETWEEN_REPORTS_SECONDS", -1)
+    monkeypatch.setattr("modelcheck.core.results.control._BETWEEN_REPORTS_SECONDS", -1)
     monkeypatch.setattr(hunt, "_is_near_its_end", lambda so_far: so_far.distinct < 1000)
     outcome = hunted(deep("Odd fails", more=f"{STIR}\n{odd}"), Limits(memory=1 << 28))
     assert (outcome["undefined"].verdict, outcome.limits) == (Verdict.FAILS, ())
@@ -340,22 +344,25 @@ def test_only_an_undecided_search_offers_to_resume_from_its_checkpoint(
     plain_search(check, Limits(depth=3), checkpoint=tmp_path)
     with caplog.at_level("INFO"):
         caplog.clear()
-        search(check, SearchOptions(limits=limits, hunt=AT_ONCE, checkpoint=tmp_path))
+        search_with_side_work(
+            check, SearchOptions(limits=limits, hunt=AT_ONCE, checkpoint=tmp_path)
+        )
     assert ("again to resume" in caplog.text) == resumes
 
 
 def test_a_search_that_runs_have_ended_is_not_cached(tmp_path: Path) -> None:
     check = texts.check_of(deep("Low fails"))
-    assert not search(check, SearchOptions(hunt=AT_ONCE, cache=tmp_path))["Low"].shortest
+    assert not search_with_side_work(check, SearchOptions(hunt=AT_ONCE, cache=tmp_path))[
+        "Low"
+    ].shortest
     assert plain_search(check, cache=tmp_path)["Low"].trace is not None
 
 
 def test_a_search_that_is_nearly_finished_is_not_ended() -> None:
-    runs = hunt.Hunt(texts.check_of(deep("Low fails")), SearchOptions(), Hunting(), None)
+    runs = hunt.Hunt(texts.check_of(deep("Low fails")), SearchOptions(), Hunting(), Deadline())
     runs.found = (PropertyResult("Low", "invariant", Verdict.FAILS, 20),)
-    assert runs.met() == ["Low"]
-    runs._on_progress(evolve(NOTHING, estimate=Estimate(1.4, early=False)))
-    assert runs.met() == []
+    assert runs.decides(NOTHING)
+    assert not runs.decides(evolve(NOTHING, estimate=Estimate(1.4, early=False)))
 
 
 # --- the start and the budget ---
@@ -383,7 +390,7 @@ def test_a_hunt_within_its_budget_runs_beside_the_search() -> None:
 
 
 def test_a_hunt_that_waits_to_optimise_does_not_when_the_search_has_ended() -> None:
-    runs = hunt.Hunt(texts.check_of(deep()), SearchOptions(), Hunting(share=0), None)
+    runs = hunt.Hunt(texts.check_of(deep()), SearchOptions(), Hunting(share=0), Deadline())
     simulation = Mock(processor_seconds=1.0, walks=Mock(code=Mock(cost=1.0)))
     runs.close()
     runs._optimise_if_due(Mock(simulation=simulation), 1 << 30)
