@@ -82,8 +82,8 @@ def proof_problems(path, at, result, command):
     return problems_of_proofs.proof_problems(path, at, explain_proof(result), command)
 
 
-def sequel(early, result):
-    return proof_text.sequel(early, explain_proof(result))
+def rest_of_report(early, result):
+    return proof_text.rest_of_report(early, explain_proof(result))
 
 
 def run_document(file, check, trace, picture, **options):

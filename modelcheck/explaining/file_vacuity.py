@@ -15,7 +15,7 @@ from modelcheck.checking.variants.variants import Variants
 from modelcheck.core.model.model import has_only_scenarios
 from modelcheck.core.results.caveats import Gap
 from modelcheck.core.results.outcome import Outcome
-from modelcheck.explaining.lint.hollow import hollow_warnings
+from modelcheck.explaining.lint.triviality import triviality_warnings
 from modelcheck.explaining.lint.vacuity import file_warnings
 from modelcheck.explaining.never_stops import never_stops
 from modelcheck.language.loading.file import File
@@ -43,7 +43,7 @@ def vacuity_of(
     """
     as_errors = options.vacuity == "error"
     found = file_warnings(outcomes, error=as_errors)
-    certain = hollow_warnings(outcomes, file.rule_guards, found)
+    certain = triviality_warnings(outcomes, file.rule_guards, found)
     found = [warning for warning in found if warning.id != "vacuous" or not acceptance_for(warning)]
     variants = Variants(options.search, deadline)
     if as_errors:

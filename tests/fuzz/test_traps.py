@@ -2,7 +2,7 @@
 
 The oracle is a twin of each random design, whose types all grow with the limit, and whose limit is
 above every number in its guards. The run into the trap is replayed there, and all that can follow
-is searched. For the limit of a bystander, the twin has an endless counter and no limit on it.
+is searched. For the limit of an unrelated action, the twin has an endless counter without one.
 """
 
 from __future__ import annotations
@@ -195,7 +195,7 @@ def test_nine_in_ten_hangs_of_500_random_designs_are_proved() -> None:
     assert share_proved(counts, "literal") >= 0.9 and share_proved(counts, "open") >= 0.9
 
 
-# --- bystanders ----------------------------------------------------------------------
+# --- unrelated actions ---------------------------------------------------------------
 
 MONITOR = "  m\n    beats: 0..4 = 0\n    odd: bool = false\n    alarm: bool = false\n"
 BEAT = "{kind} beat\n  when {guard}\n{count}  m.odd := not m.odd\n"
@@ -210,7 +210,7 @@ COUPLINGS = (
 )
 
 
-def examine_bystander(seed: int) -> bool:
+def examine_unrelated(seed: int) -> bool:
     """Assert that a hang beside a bounded counter is one beside an endless counter."""
     random = Random(-seed)
     # The source keeps its bound as a part of the design, so that the twin is finite.
@@ -235,12 +235,12 @@ def examine_bystander(seed: int) -> bool:
     return twin.complete
 
 
-def test_a_few_random_hangs_beside_a_bystander_are_true() -> None:
-    assert sum(map(examine_bystander, range(15))) >= 3
+def test_a_few_random_hangs_beside_an_unrelated_action_are_true() -> None:
+    assert sum(map(examine_unrelated, range(15))) >= 3
 
 
 @pytest.mark.nightly
 def test_new_random_designs_get_only_true_hangs(new_seeds: Iterable[int]) -> None:
     for seed in new_seeds:
         examine(seed)
-        examine_bystander(seed)
+        examine_unrelated(seed)

@@ -31,7 +31,7 @@ from modelcheck.auditing.result import Audit, Finding
 from modelcheck.checking.variants.variants import Variants
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.outcome import VIOLATED, Outcome
-from modelcheck.explaining.lint.hollow import hollow_warnings, idle_rule
+from modelcheck.explaining.lint.triviality import idle_rule, triviality_warnings
 from modelcheck.explaining.lint.vacuity import file_warnings
 from modelcheck.explaining.never_stops import never_stops
 from modelcheck.language.loading.file import File
@@ -76,7 +76,7 @@ def file_findings(file: File, outcomes: Sequence[Outcome], variants: Variants) -
     point to a missing line. `outcomes` are those of all checks of the file.
     """
     found = [d for d in file_warnings(outcomes, error=True) if d.severity is Severity.ERROR]
-    found += hollow_warnings(outcomes, file.rule_guards, found)
+    found += triviality_warnings(outcomes, file.rule_guards, found)
     with suppress(OutOfTime):  # the audit has been stopped, and does not pass
         found += never_stops(file, outcomes, variants)
     found += (warning for warning in file.resolved.warnings if warning.id in _BY_SERIOUSNESS)

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from modelcheck.checking.loops.design import Design
 from modelcheck.checking.loops.goals import Goals
-from modelcheck.checking.loops.graph.classes import Classes, Lessons
+from modelcheck.checking.loops.graph.classes import Classes, Precision
 from modelcheck.checking.loops.graph.cycles import fair_parts
 from modelcheck.checking.loops.graph.exact import ExactGraph
 from modelcheck.checking.loops.graph.numbers import Refusal, Unrelated
@@ -63,23 +63,23 @@ class Absence:
         self._design = design
         self._work = work
         self._is_loop = is_loop
-        self._lessons = Lessons()
+        self._precision = Precision()
         self.has_met_cycle = False
 
     def prove(self, goals: Goals) -> WithoutLimits:
         """Prove some goals, or say why that has failed."""
         result = self._widening(goals)
-        lessons = self._lessons
+        precision = self._precision
         if (
             result.is_proved
             or result.is_vacuous
-            or lessons.is_patient
-            or not lessons.summaries
+            or precision.is_patient
+            or not precision.summaries
             or self._work <= 0
         ):
             return result
         # A collection may have been summarised although a fault budget keeps it small.
-        lessons.is_patient, lessons.summaries = True, set()
+        precision.is_patient, precision.summaries = True, set()
         again = self._widening(goals)
         return result if again is OUT_OF_WORK else again
 
@@ -100,14 +100,14 @@ class Absence:
 
     def _learning(self, goals: Goals, width: int) -> _Attempt:
         """Make attempts at one width, until one of them teaches nothing new."""
-        lessons = self._lessons
+        precision = self._precision
         while self._work > 0:
             graph = None
             try:
-                graph = ExactGraph(Classes(self._design, width, lessons, is_exact=True), goals)
+                graph = ExactGraph(Classes(self._design, width, precision, is_exact=True), goals)
                 return self._attempt(graph)
             except Refusal as refusal:
-                if not _learns(lessons, refusal):
+                if not _learns(precision, refusal):
                     # Narrow gaps may lead to states that the design never has.
                     return _Attempt(WithoutLimits(refusal.reason, refusal.span), width > 1)
             finally:
@@ -153,18 +153,18 @@ def _doubt(graph: ExactGraph, cycle: Cycle, is_exact: bool) -> WithoutLimits:
     return WithoutLimits(reason, graph.goals[cycle.goal].line.span, may_fail=is_exact)
 
 
-def _learns(lessons: Lessons, refusal: Refusal) -> bool:
+def _learns(precision: Precision, refusal: Refusal) -> bool:
     """Note how another attempt may get past a refusal; return false if there is no new way."""
     if isinstance(refusal, Unrelated) and len(refusal.kinds) > 1:
-        lessons.join(*refusal.kinds)
+        precision.join(*refusal.kinds)
         return True
     if not isinstance(refusal, Grows):
         return False
     holder = refusal.holder
-    if holder.length is not None and holder.length[0] not in lessons.logs:
-        lessons.logs.add(holder.length[0])
+    if holder.length is not None and holder.length[0] not in precision.logs:
+        precision.logs.add(holder.length[0])
         return True
-    if holder.length is None and holder.name is not None and holder.name not in lessons.summaries:
-        lessons.summaries.add(holder.name)
+    if holder.length is None and holder.name is not None and holder.name not in precision.summaries:
+        precision.summaries.add(holder.name)
         return True
     return False

@@ -55,11 +55,11 @@ def _compared(check: LoadedCheck, parameters: dict[str, int]) -> HigherBounds:
 
     # The check may be a mutant, so it is not compared with an instance of its file.
     given = instance({})
-    constants, room = _constants(given), _room(given)
+    constants, slack = _constants(given), _slack_of_limits(given)
     changed, closed, relaxed = set[Span](), set[Span](), set[str]()
     for name, value in parameters.items():
         higher = {1: instance({name: value + 1})}
-        gains = {text: n - room.get(text, n) for text, n in _room(higher[1]).items()}
+        gains = {text: n - slack.get(text, n) for text, n in _slack_of_limits(higher[1]).items()}
         least, most = min(gains.values(), default=0), max(gains.values(), default=0)
         if least < 0 and most <= 0:  # in `limit now + TTL <= MAX`, the design's own TTL is no bound
             continue
@@ -98,7 +98,7 @@ def _rises(given: set[object], higher: set[object], by: int) -> bool:
     return False
 
 
-def _room(model: Model) -> dict[str, int]:
+def _slack_of_limits(model: Model) -> dict[str, int]:
     """Return for each limit a number that rises if the limit is relaxed."""
 
     def value(term: t.Term) -> int:
@@ -111,15 +111,15 @@ def _room(model: Model) -> dict[str, int]:
                 return value(left) + (value(right) if operator == "+" else -value(right))
         return 0
 
-    def room(condition: t.Term) -> int:
+    def slack(condition: t.Term) -> int:
         match condition:
             case t.Compare(operator, (left,), (right,)):
                 return (value(right) - value(left)) * (1 if "<" in operator else -1)
             case t.And(operands) | t.Or(operands):
-                return sum(map(room, operands))
+                return sum(map(slack, operands))
             case t.Call(function):
-                return room(function.body)
+                return slack(function.body)
         return 0
 
     guards = (line for action in model.actions for line in action.body if isinstance(line, Guard))
-    return {guard.limit: room(guard.condition) for guard in guards if guard.limit}
+    return {guard.limit: slack(guard.condition) for guard in guards if guard.limit}

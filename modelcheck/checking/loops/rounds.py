@@ -224,8 +224,8 @@ def loop_fairness(semantics: Semantics, run: Trace) -> list[LoopFairness]:
     for action in semantics.model.actions:
         for instance in (instance for instance in instances if instance.action == action.name):
             disabled = (n for n in numbers if instance not in enabled[n])
-            excuse = None if instance in taken or instance.is_strong else next(disabled, None)
-            found.append(LoopFairness(action, instance.arguments, taken.get(instance), excuse))
+            disabled_at = None if instance in taken or instance.is_strong else next(disabled, None)
+            found.append(LoopFairness(action, instance.arguments, taken.get(instance), disabled_at))
     return found
 
 

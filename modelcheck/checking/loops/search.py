@@ -12,7 +12,7 @@ from modelcheck.checking.loops.absence import OUT_OF_WORK, Absence, widest
 from modelcheck.checking.loops.design import Design
 from modelcheck.checking.loops.found import FoundLoop
 from modelcheck.checking.loops.goals import Goals, LoopGoal, goals_of
-from modelcheck.checking.loops.graph.classes import Classes, Lessons
+from modelcheck.checking.loops.graph.classes import Classes, Precision
 from modelcheck.checking.loops.graph.sampled import SampledGraph
 from modelcheck.checking.loops.open_bounds import require_for_higher_bounds
 from modelcheck.checking.loops.proof.numbers import NotProved
@@ -153,7 +153,7 @@ class Examination:
                 yield from self._in_graph(goals, wide, max(work, kept))
 
     def _in_graph(self, goals: Goals, width: int, work: int) -> Generator[Proposal, None, int]:
-        graph = SampledGraph(Classes(self.design, width, Lessons(), is_exact=False), goals)
+        graph = SampledGraph(Classes(self.design, width, Precision(), is_exact=False), goals)
         search = CycleSearch(graph, _DEEP_SHARE, work)
         for cycle in islice(search.cycles(work), _MOST_CYCLES):
             yield from search.proposals(cycle)

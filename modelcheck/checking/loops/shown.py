@@ -8,7 +8,7 @@ from modelcheck.checking.loops.design import Design
 from modelcheck.checking.loops.flow import key_slot
 from modelcheck.checking.loops.found import FoundLoop
 from modelcheck.checking.loops.goals import LoopGoal
-from modelcheck.checking.loops.graph.classes import Classes, Lessons
+from modelcheck.checking.loops.graph.classes import Classes, Precision
 from modelcheck.checking.loops.graph.shapes import visits_of
 from modelcheck.checking.loops.graph.visits import Noting, Visits
 from modelcheck.checking.loops.guesses import growth
@@ -64,7 +64,7 @@ def _key_bounds(design: Design, goal: LoopGoal, run: Trace) -> Iterator[int | No
     if not design.is_opened:
         yield None
         return
-    classes = Classes(design, 1, Lessons(), is_exact=False)
+    classes = Classes(design, 1, Precision(), is_exact=False)
     visits, noting = visits_of(Visits(classes), classes, ()), Noting()
     for state in run.states:
         for position, visit in visits.items():

@@ -7,7 +7,7 @@ actions shows that the goal `blocks`, and one for the fair actions that it `live
 
 `find.py` has the entry points, `settling.py` chooses the state, and `opening.py` builds the model
 in which `engines/solver/trap/` proves the facts. `other_hangs.py` finds further states to try, and
-the hangs that need no trap because only `bystanders.py` reach a limit.
+the hangs that need no trap because their limits cannot affect the goal (`unrelated_actions.py`).
 
 These conditions make the proof sound:
 

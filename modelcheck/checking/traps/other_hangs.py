@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterator
 from attrs import evolve
 
 from modelcheck.checking.real_hangs import with_real_hangs
-from modelcheck.checking.traps.bystanders import bystanders
+from modelcheck.checking.traps.unrelated_actions import unrelated_actions
 from modelcheck.core.model.model import ExpectHolds, ExpectProperty, Model
 from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.model.statements import Guard, Statement
@@ -28,13 +28,13 @@ _MOST_SEARCHES = 4
 def unrelated_hang(
     outcome: Outcome, marked: PropertyResult, options: SearchOptions, deadline: Deadline
 ) -> PropertyResult | None:
-    """Return a hang in which only bystanders reach a limit. It is real, so it has no mark.
+    """Return a hang in which only unrelated actions reach a limit. It needs no `at_limit` mark.
 
     options  those of the search that has given the outcome
 
-    Cost: nothing without bystanders, and otherwise at most one search, as in `real_hangs.py`.
+    Cost: nothing without such actions, and otherwise at most one search, as in `real_hangs.py`.
     """
-    idle = bystanders(outcome.check.model, marked.name)
+    idle = unrelated_actions(outcome.check.model, marked.name)
     if idle.isdisjoint(_stopped_actions(outcome)):
         return None
     return _relying_on(idle, outcome, marked, options, deadline)
@@ -47,7 +47,7 @@ def further_candidates(
 
     Cost: nothing unless limits stop several actions, and then one search for each choice of them.
     """
-    idle = bystanders(outcome.check.model, marked.name)
+    idle = unrelated_actions(outcome.check.model, marked.name)
     stopped = [name for name in _stopped_actions(outcome) if name not in idle]
     if len(stopped) < 2:
         return
@@ -80,7 +80,7 @@ def _relying_on(
 ) -> PropertyResult | None:
     """Return a hang that would be real if the limits of these actions were plain guards."""
     model = outcome.check.model
-    # Where a constraint cuts off the runs of a bystander, it cuts off those of the others too.
+    # A constraint that ends a run for an unrelated action ends it for the others too.
     if marked.trace is None or model.constraint is not None or deadline.is_over():
         return None
     alone = with_limit_marks(_alone(outcome, marked, _with_plain_guards(model, names)))

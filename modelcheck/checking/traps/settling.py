@@ -1,4 +1,4 @@
-"""Continues a run: until it has settled, because more is frozen there, and beyond the limits."""
+"""Extends a run until its remaining steps are reversible, and samples states beyond the limits."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 A search for repairs asks about dozens of such variants, and most of them are small. So each
 question gets the cheapest answer that is still exact:
 
-1. A known counterexample is imitated. That can show that a property fails, never that it holds.
+1. A known counterexample is replayed. That can show that a property fails, never that it holds.
 2. Constants are folded. A variant that then equals one that was searched shares that outcome.
 3. A small model is searched by the interpreter, which ends before it could have been compiled.
    It looks up the steps that it has taken before, in this variant or in another.
@@ -17,8 +17,8 @@ from typing import TypeAlias
 
 from attrs import evolve
 
+from modelcheck.checking.variants.approximate_replay import violated_in_similar_run
 from modelcheck.checking.variants.folding import ConstantFolder
-from modelcheck.checking.variants.imitation import violated_in_similar_run
 from modelcheck.checking.variants.shared_steps import SharedSteps
 from modelcheck.checking.variants.variants import Variants, expecting_to_hold
 from modelcheck.core.analysis.fingerprint import digest
@@ -31,7 +31,7 @@ from modelcheck.support.diagnostics import Diagnostic, SpecError
 _MOST_INTERPRETED = 3_000
 """The `most_interpreted` of an interpreter that looks most of its steps up."""
 
-_MOST_IMITATED = 3
+_MOST_REPLAYED = 3
 """How many counterexamples of one property are tried before a search."""
 
 _Key: TypeAlias = frozenset[Change]
@@ -153,7 +153,7 @@ class ArgumentVariants:
             return name in violated_in(self._outcomes[key])
         refuted = self._refuted.setdefault(key, set())
         check = self.check(changes)
-        traces = list(islice(self._counterexamples(key, name), _MOST_IMITATED))
+        traces = list(islice(self._counterexamples(key, name), _MOST_REPLAYED))
         if check is not None and traces and name not in refuted:
             semantics = self._steps.semantics(self._folded_model(check, key))
             for trace in traces:

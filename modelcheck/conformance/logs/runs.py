@@ -38,7 +38,7 @@ from modelcheck.engines.reference.attempts import GuardFalse, NothingToChoose
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import Stop
 
-_MOST_FUTILE_LIFTS = 3
+_MOST_FAILED_LIFTS = 3
 """Bounds stop growing once they have grown this often in a row without explaining more events."""
 
 _MOST_NEW_MEMBERS = 3
@@ -134,7 +134,7 @@ def _search_and_lift(
 ) -> Explained | Unexplained:
     """Search one run, and again with larger bounds as long as a bound is in the way."""
     best_depth = -1
-    futile_lifts = 0
+    failed_lifts = 0
     must_stop = lifter.instance.request.require_stop
     while True:
         instance = lifter.instance
@@ -159,11 +159,11 @@ def _search_and_lift(
             bounds = bounds_behind(instance, obstacles)
         else:
             bounds = _bounds_that_help(instance, run, end, searcher)
-        futile_lifts = futile_lifts + 1 if search.depth <= best_depth else 0
+        failed_lifts = failed_lifts + 1 if search.depth <= best_depth else 0
         best_depth = max(best_depth, search.depth)
         # Larger bounds only add states to a search that already has too many.
         has_too_many_states = any(isinstance(obstacle, Stop) for obstacle in obstacles)
-        is_hopeless = futile_lifts >= (1 if has_too_many_states else _MOST_FUTILE_LIFTS)
+        is_hopeless = failed_lifts >= (1 if has_too_many_states else _MOST_FAILED_LIFTS)
         # No `limit` or type was reached, and a guard ranges over a bound's type. Lifting that
         # bound would change the rule, so it is left to the user.
         is_design = not obstacles and _stopped_by_quantifier(end, instance, bounds)

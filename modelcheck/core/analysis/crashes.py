@@ -27,7 +27,7 @@ _Update: TypeAlias = tuple[stmt.Place | stmt.Lose, _Variants]
 
 
 @frozen
-class Spared:
+class NeverReset:
     """A volatile variable that is written, but is not reset.
 
     variants  the variants of its group's key type that this is true of; () for all members
@@ -37,7 +37,9 @@ class Spared:
     variants: tuple[str, ...]
 
 
-def spared_state(actions: Sequence[Action], variables: Sequence[Variable]) -> Iterator[Spared]:
+def never_reset_state(
+    actions: Sequence[Action], variables: Sequence[Variable]
+) -> Iterator[NeverReset]:
     """Yield what no crash resets, in the order of the variables.
 
     In a model without any crash, the volatile state of a module is no sign of a mistake.
@@ -58,24 +60,24 @@ def spared_state(actions: Sequence[Action], variables: Sequence[Variable]) -> It
         key = variable.owner.key
         lost = _union([variants for lose, variants in crashes if lose.resets(variable)])
         if lost == frozenset():
-            yield Spared(variable, ())
+            yield NeverReset(variable, ())
         elif lost is not None and isinstance(key, Union):
             changed = _union(written[variable.position]) or frozenset(range(len(key.variants)))
             if numbers := sorted(changed - lost):
-                yield Spared(variable, tuple(key.variants[number].name for number in numbers))
+                yield NeverReset(variable, tuple(key.variants[number].name for number in numbers))
 
 
 @cached_by_identity
 def uncrashed_in_modules(model: Model) -> list[str]:
     """Return a clause for each group of a module whose volatile state no crash resets."""
     examples: dict[str, str] = {}
-    for spared in spared_state(model.actions, model.variables):
-        variable = spared.variable
+    for found in never_reset_state(model.actions, model.variables):
+        variable = found.variable
         if not variable.module:
             continue  # the user's own variable gets the warning `never-lost`
         subject = f"`{variable.module}`"
         if variable.owner.key is not None:
-            members = " or ".join(spared.variants) or f"any {variable.owner.name}"
+            members = " or ".join(found.variants) or f"any {variable.owner.name}"
             subject = f"{members} of {subject}"
         examples.setdefault(subject, variable.qualified_name)
     return [

@@ -81,12 +81,12 @@ class Configuration(NamedTuple):
     """One possible explanation of a history: the object's state and each caller's progress.
 
     progress  one entry per lane; the first operation that is left has returned or is open
-    adrift    abandoned operations that may take effect at any time, ascending, with repeats
+    detached  abandoned operations that may take effect at any time, ascending, with repeats
     """
 
     state: State
     progress: tuple[Progress, ...]
-    adrift: tuple[tuple[int, tuple[Value, ...]], ...]
+    detached: tuple[tuple[int, tuple[Value, ...]], ...]
 
 
 class Possible(NamedTuple):
@@ -151,7 +151,7 @@ class Orders:
         for configuration in before.configurations:
             left = sum(map(_left, configuration.progress[at:after]))
             progress = (*configuration.progress[:at], left + 1, *configuration.progress[after:])
-            found.append(Configuration(configuration.state, progress, configuration.adrift))
+            found.append(Configuration(configuration.state, progress, configuration.detached))
         return self._closed((*before.lanes[:at], lane, *before.lanes[after:]), found)
 
     def returned(self, before: Possible, event: Returned, type_: Type | None) -> Possible:
@@ -170,7 +170,9 @@ class Orders:
         if self.in_time:
             kept = [
                 Configuration(
-                    configuration.state, _without(configuration.progress, at), configuration.adrift
+                    configuration.state,
+                    _without(configuration.progress, at),
+                    configuration.detached,
                 )
                 for configuration in before.configurations
                 if configuration.progress[at] == wanted
@@ -270,7 +272,7 @@ class Orders:
                 tuple(
                     sorted(
                         (number, arguments(number, given))
-                        for number, given in old_configuration.adrift
+                        for number, given in old_configuration.detached
                     )
                 ),
             )
@@ -286,7 +288,7 @@ class Orders:
         return self._normalised(lanes, found)
 
     def _successors(self, lanes: tuple[Lane, ...], here: Configuration) -> Iterator[Configuration]:
-        """Yield the configurations in which one more operation, queued or adrift, takes effect."""
+        """Yield the configurations in which one more queued or detached operation takes effect."""
         for at, left in enumerate(here.progress):
             if not isinstance(left, int) or not left:
                 continue
@@ -298,13 +300,13 @@ class Orders:
                 continue
             state, answer = effect
             if left <= lane.is_open:
-                yield Configuration(state, _put(here.progress, at, answer), here.adrift)
+                yield Configuration(state, _put(here.progress, at, answer), here.detached)
             elif answer == call.answer:
                 yield _released(lane, at, left - 1, here._replace(state=state))
-        for at, (operation, arguments) in enumerate(here.adrift):
+        for at, (operation, arguments) in enumerate(here.detached):
             effect = self._sequential.effect(operation, arguments, here.state)
             if effect is not None:
-                yield Configuration(effect[0], here.progress, _without(here.adrift, at))
+                yield Configuration(effect[0], here.progress, _without(here.detached, at))
 
     # --- normalisation ---
 
@@ -342,7 +344,7 @@ class Orders:
     ) -> frozenset[Configuration]:
         """Remove the configurations that another one subsumes."""
         if not any(
-            configuration.adrift or self._has_pending_returns(lanes, configuration)
+            configuration.detached or self._has_pending_returns(lanes, configuration)
             for configuration in configurations
         ):
             return configurations
@@ -412,19 +414,19 @@ def _lane_index(possible: Possible, caller: Caller) -> int:
 
 
 def _released(lane: Lane, at: int, left: int, here: Configuration) -> Configuration:
-    """Move abandoned operations whose predecessors have all taken effect to `adrift`."""
-    adrift = here.adrift
+    """Move abandoned operations whose predecessors have all taken effect to `detached`."""
+    detached = here.detached
     while left > lane.is_open and lane.queue[-left].answer is None:
         operation, arguments, _ = lane.queue[-left]
         assert arguments is not None, "what may take effect has its arguments"
-        adrift = tuple(sorted([*adrift, (operation, arguments)]))
+        detached = tuple(sorted([*detached, (operation, arguments)]))
         left -= 1
-    return Configuration(here.state, _put(here.progress, at, left), adrift)
+    return Configuration(here.state, _put(here.progress, at, left), detached)
 
 
 def _subsumes(one: Configuration, other: Configuration) -> bool:
     """Return true if `one` subsumes `other`, given equal states and equal pending writes."""
-    if not _has_all(one.adrift, other.adrift):
+    if not _has_all(one.detached, other.detached):
         return False
     return one.progress == other.progress or all(
         _left(mine) <= _left(its) for mine, its in zip(one.progress, other.progress, strict=True)

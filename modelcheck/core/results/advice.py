@@ -28,13 +28,13 @@ if TYPE_CHECKING:
 class ShownRun(NamedTuple):
     """What a report shows of one result: see the fields of `PropertyResult` with these names."""
 
-    gist: str | None
+    short_message: str | None
     explanation: ExplainedRun | None
 
     @classmethod
     def of(cls, result: PropertyResult) -> ShownRun:
         """Take these parts from a result."""
-        return cls(result.gist, result.explanation)
+        return cls(result.short_message, result.explanation)
 
 
 @frozen(kw_only=True)
@@ -111,7 +111,7 @@ def _advised_property(result: PropertyResult, advice: Advice) -> PropertyResult:
     shown = advice.shown_runs.get(name, ShownRun.of(result))
     return evolve(
         result,
-        gist=shown.gist,
+        short_message=shown.short_message,
         explanation=shown.explanation,
         at_limit=mark,
         loop_fairness=advice.loop_fairness.get(name, result.loop_fairness),
@@ -126,7 +126,9 @@ def _advised_neighbour(neighbour: Neighbour, position: int, advice: Advice) -> N
     if (explained := advice.neighbour_runs.get(position)) is not None:
         violation = explained[violation.name]
     if (shown := advice.shown_neighbours.get(position)) is not None:
-        violation = evolve(violation, gist=shown.gist, explanation=shown.explanation)
+        violation = evolve(
+            violation, short_message=shown.short_message, explanation=shown.explanation
+        )
     outcome = neighbour.outcome if explained is None else explained
     return evolve(neighbour, outcome=outcome, violation=violation)
 

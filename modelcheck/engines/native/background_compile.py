@@ -19,11 +19,11 @@ from modelcheck.engines.native import compiler
 from modelcheck.engines.native.budget import OutOfMemory, current_budget
 from modelcheck.engines.native.jit import (
     Native,
+    bytes_to_compile,
     cache_key,
     kernel_of,
     link,
     object_code,
-    room_to_compile,
 )
 from modelcheck.support.address_space import address_space_limit
 from modelcheck.support.cache import cached
@@ -110,7 +110,7 @@ def object_code_in_subprocess(
     """
     # The subprocess inherits the limit, but not the addresses that a search has taken here.
     limit = address_space_limit()
-    if limit is not None and limit < _ADDRESSES_AT_START + room_to_compile(text, level):
+    if limit is not None and limit < _ADDRESSES_AT_START + bytes_to_compile(text, level):
         raise OutOfMemory("the limit on the address space is too low")
     job = marshal.dumps((compiler.version(), text, kernel_of(parts), level))
     with contextlib.suppress(OSError, ValueError, MemoryError):

@@ -84,7 +84,7 @@ def kernel_of(parts: Sequence[str]) -> list[bytes]:
     return list(map(_bitcode, parts))
 
 
-def room_to_compile(text: str, level: int) -> int:
+def bytes_to_compile(text: str, level: int) -> int:
     """Return the bytes of address space that must be free for compiling this IR."""
     per_character = _BYTES_PER_OPTIMISED_CHARACTER if level else _BYTES_PER_CHARACTER
     return _COMPILER_BYTES + per_character * len(text)
@@ -92,7 +92,7 @@ def room_to_compile(text: str, level: int) -> int:
 
 def object_code(text: str, level: int, parts: Sequence[str] = ()) -> bytes:
     """Compile LLVM IR and kernel files to an object file. Raises BadIR and OutOfMemory."""
-    require_address_space(room_to_compile(text, level))
+    require_address_space(bytes_to_compile(text, level))
     return compiler.compiled(text, kernel_of(parts), level)
 
 

@@ -29,7 +29,7 @@ class StrategyHints:
         self._recorded = dict(self._read)
         self._wins = Counter[int]()
 
-    def favourites(self) -> list[Strategy]:
+    def preferred(self) -> list[Strategy]:
         """List the strategies that have proved a query in this run, the most successful first.
 
         The hard queries of one design are alike, and those of two designs differ a lot.

@@ -23,7 +23,7 @@ from modelcheck.engines.proving.proof_search import (
     is_searchable,
     search_instance,
 )
-from modelcheck.engines.reference.rank import Breach, RankChecker
+from modelcheck.engines.reference.rank import RankChecker, RankViolation
 from modelcheck.engines.reference.search import explore
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.reference.shortest import shortest_path, trace_of
@@ -83,10 +83,10 @@ def _explained(result: StepResult, prover: Prover, failed: RankObligation | str)
         if answer.status == "sat":
             reason = f"no finite instance confirms the solver's answer on {query.about}"
         return evolve(queried, verdict=ProofVerdict.UNKNOWN, reason=reason)
-    breach, counterexample = _confirmed(prover, example, failed)
-    if failed == STUCK and breach.helpers:
+    violation, counterexample = _confirmed(prover, example, failed)
+    if failed == STUCK and violation.helpers:
         # A fair step does lower the rank: what is wrong is that one cannot rely on it.
-        fair = breach.helpers[0]
+        fair = violation.helpers[0]
         # This is the condition that the action fails, which is explained instead, or a message.
         why = prover.unreliable[fair]
         doubted = f"the proof cannot rely on `{fair}`: {why}"
@@ -96,7 +96,7 @@ def _explained(result: StepResult, prover: Prover, failed: RankObligation | str)
 
 def _confirmed(
     prover: Prover, example: Example, condition: RankObligation
-) -> tuple[Breach, Counterexample]:
+) -> tuple[RankViolation, Counterexample]:
     """Confirm the solver's example in the reference engine, preferring a reachable one."""
     instance = prover.unlimited.applied_to(
         searchable(example.proof, example.state) or example.proof
@@ -107,12 +107,12 @@ def _confirmed(
     checker = RankChecker(semantics, ranking, prover.reliable, prover.unlimited.headroom(model))
     state = example.state
     deadline = prover.task.options.deadline
-    breach = checker.breach(condition, state)
+    violation = checker.violation(condition, state)
     conjuncts = (conjunct for invariant in example.assumed for conjunct in invariant.parts)
     assert all(semantics.evaluate(conjunct, state) for conjunct in conjuncts), (
         "a lemma holds for the solver"
     )
-    assert breach is not None, f"the rank of `{ranking.name}` fails for the solver only"
+    assert violation is not None, f"the rank of `{ranking.name}` fails for the solver only"
     run = explore(semantics, Limits(states=_REFERENCE_STATES), lambda _: False, Control(deadline))
     # `capacities` are bounds that only this instance has, so they may hide reachable states.
     is_exhaustive = run.complete and not instance.capacities
@@ -124,16 +124,16 @@ def _confirmed(
         if (initial and depth > 0) or deadline.has_expired:
             reach = Reach.UNKNOWN
             break
-        nearest = checker.breach(condition, reached)
+        nearest = checker.violation(condition, reached)
         if nearest is not None and not _lacks_steps(semantics, reached, nearest):
             targets = Targets(depth, [TraceTarget(number)])
             path = trace_of(run.graph, shortest_path(run.graph, targets), model.actions)
             reach = Reach.REACHABLE
-            breach = nearest
+            violation = nearest
             state = reached
             break
-    trace = _ended(Trace((state,), ()), breach)
-    return breach, Counterexample(
+    trace = _ended(Trace((state,), ()), violation)
+    return violation, Counterexample(
         prover.task.proof.shown(example.sizes),
         instance.model,
         trace,
@@ -141,21 +141,21 @@ def _confirmed(
         ranking.conjunct,
         initial=False,
         reach=reach,
-        witness=path and _ended(path, breach),
-        failed_condition=breach.failed_condition,
+        witness=path and _ended(path, violation),
+        failed_condition=violation.failed_condition,
     )
 
 
-def _lacks_steps(semantics: Semantics, state: State, breach: Breach) -> bool:
-    """Return true if a breach may only be due to steps that write a key outside the window."""
-    states = _ended(Trace((state,), ()), breach).states
+def _lacks_steps(semantics: Semantics, state: State, violation: RankViolation) -> bool:
+    """Return true if a violation may only be due to steps that write a key outside the window."""
+    states = _ended(Trace((state,), ()), violation).states
     steps = (step for before in states for step in semantics.successors(before))
     return any(step.failure is not None and step.failure.leaves_window for step in steps)
 
 
-def _ended(trace: Trace, breach: Breach) -> Trace:
+def _ended(trace: Trace, violation: RankViolation) -> Trace:
     """Append to the trace the step that violates the condition, if there is one."""
-    step = breach.step
+    step = violation.step
     if step is None or step.after is None:
         return trace
     last = Step(step.action, step.arguments, step.process, step.result)

@@ -65,7 +65,7 @@ def variables_of_step(
 
     def matters(variable: Variable) -> bool:
         at = variable.position
-        values = dict.fromkeys((*(donor[at] for donor in donors), *_some_values(variable)))
+        values = dict.fromkeys((*(example[at] for example in examples), *_some_values(variable)))
         others = [
             (*before[:at], value, *before[at + 1 :]) for value in values if value != before[at]
         ]
@@ -73,9 +73,9 @@ def variables_of_step(
 
     original = effect(before)
     taken = semantics.steps_of(step.action.name, before, select)
-    donors = [*reachable, *(instance.after for instance in taken if instance.after is not None)]
+    examples = [*reachable, *(instance.after for instance in taken if instance.after is not None)]
     with suppress(Failed):
-        donors += islice(semantics.combinations(), 1)
+        examples += islice(semantics.combinations(), 1)
     in_action = positions_read(step.action)
     return tuple(
         variable

@@ -66,7 +66,7 @@ from modelcheck.engines.solver.steps import SLOTS
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.lazy_attrs import define
 
-_GLANCE_WORK = BRIEF_WORK // 15
+_QUICK_TEST_WORK = BRIEF_WORK // 15
 """The work for small instances before the solver gets more: all of them only in a small model."""
 
 _SHORTCUT_WORK = 300_000
@@ -235,7 +235,7 @@ class Table:
         has_helped = False
         for query in self._undecided():
             is_hopeful = not (proof_fails or self.fails or self._is_refuted(query))
-            if is_hopeful and not has_helped and self._find_small_example(query, _GLANCE_WORK):
+            if is_hopeful and not has_helped and self._find_small_example(query, _QUICK_TEST_WORK):
                 continue
             if is_hopeful and self._is_proved_with_more(query):
                 has_helped = True
@@ -346,8 +346,8 @@ class Table:
         return not list(self._unproved([query], evolve(self._options_for(effort), threads=1)))
 
     def _options_for(self, effort: SolverEffort) -> ProofOptions:
-        # The favourites stay fixed while threads work on a batch, so `-j` changes no attempt.
-        options = evolve(self.task.options, effort=effort, favourites=self.hints.favourites())
+        # The preferences stay fixed while threads work on a batch, so `-j` changes no attempt.
+        options = evolve(self.task.options, effort=effort, preferred=self.hints.preferred())
         return evolve(options, hint=self.hints.strategy_for)
 
     def _derive(self, name: str, effort: SolverEffort) -> None:

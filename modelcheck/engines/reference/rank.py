@@ -38,7 +38,7 @@ Helper: TypeAlias = tuple[str, tuple[Value, ...]]
 
 
 @frozen
-class Breach:
+class RankViolation:
     """A violation of one of a ranking function's proof conditions in a concrete state.
 
     step     the violating step, if the condition is about steps
@@ -75,7 +75,7 @@ class RankChecker:
         self.demands = ranking.demands
         self.false = Not(ranking.obligation.goal)
 
-    def breach(self, condition: RankObligation, state: State) -> Breach | None:
+    def violation(self, condition: RankObligation, state: State) -> RankViolation | None:
         """Return how a ranking condition is violated in a state, or None if it holds there.
 
         The state need not be initial.
@@ -88,7 +88,7 @@ class RankChecker:
                 return found
         return None
 
-    def _for_choice(self, condition: RankObligation, state: State) -> Breach | None:
+    def _for_choice(self, condition: RankObligation, state: State) -> RankViolation | None:
         """Check a condition for the values in `names`; return None if it holds.
 
         Except for a demand, a condition applies only where the goal is pending.
@@ -96,17 +96,17 @@ class RankChecker:
         if condition.kind in ("undefined", "negative", "uncovered"):
             demand = self.demands[condition.demand]
             if self._holds(demand.given, state) and not self._holds(demand.wanted, state):
-                return self._breach(condition, state, None, demand.about)
+                return self._violation(condition, state, None, demand.about)
         elif not self._holds(self.pending, state):
             pass
         elif condition.kind != "stuck":
             return next(self._failing_steps(condition, state), None)
         elif self._holds(self.false, state) and not self._is_due(len(self.changes), state):
-            return self._breach(condition, state, None, None)
+            return self._violation(condition, state, None, None)
         return None
 
-    def _failing_steps(self, condition: RankObligation, state: State) -> Iterator[Breach]:
-        """Yield a breach for each way in which a step of its action violates the condition."""
+    def _failing_steps(self, condition: RankObligation, state: State) -> Iterator[RankViolation]:
+        """Yield each way in which a step of its action violates the condition."""
         ranking = self.ranking
         level = condition.level
         for step in self.semantics.successors(state):
@@ -118,16 +118,18 @@ class RankChecker:
             if not self._holds(self.pending, after):
                 if condition.kind == "dropped" and not self._holds(self.reached, after):
                     lasting = ranking.lasting or ranking.obligation.premise
-                    yield self._breach(condition, state, step, lasting or ranking.obligation.goal)
+                    yield self._violation(
+                        condition, state, step, lasting or ranking.obligation.goal
+                    )
                 continue
             part, decreases = self._first_change(state, after)
             if condition.kind == "raised" and part < len(ranking.parts) and not decreases:
                 if not self._is_due(part, state):
-                    yield self._breach(condition, state, step, ranking.parts[part])
+                    yield self._violation(condition, state, step, ranking.parts[part])
             elif condition.kind == "disabled" and part >= level:
                 for helper, taken in self._helping(state, level).items():
                     if helper[0] == condition.fair and helper not in self._helping(after, level):
-                        yield self._breach(condition, state, step, None, taken)
+                        yield self._violation(condition, state, step, None, taken)
 
     def _first_change(self, state: State, after: State) -> tuple[int, bool]:
         """Return the index of the first rank component that changes, and true if it decreases.
@@ -168,14 +170,14 @@ class RankChecker:
         reliable = ((fair, level) for fair, level in self.reliable if level <= most)
         return any(name == fair for fair, j in reliable for name, _ in self._helping(state, j))
 
-    def _breach(
+    def _violation(
         self,
         condition: RankObligation,
         state: State,
         step: ActionInstance | None,
         about: Term | None,
         helper: ActionInstance | None = None,
-    ) -> Breach:
+    ) -> RankViolation:
         ranking = self.ranking
         states = [state] if step is None or step.after is None else [state, step.after]
         ranks = tuple(
@@ -187,7 +189,7 @@ class RankChecker:
         if helper is not None:
             helped = helper.action, helper.arguments
         helpers = tuple(name for name, _ in self._helping(state, len(ranking.parts)))
-        return Breach(
+        return RankViolation(
             FailedCondition(condition, ranking, binding, about, ranks, helped), step, helpers
         )
 

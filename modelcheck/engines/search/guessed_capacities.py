@@ -63,7 +63,7 @@ _HEADROOM = 256
 """A range that the runs exceed is widened to this multiple of the number that did not fit."""
 
 _INITIAL_TRIES = 10
-_MOST_ODDS = 30
+_MOST_WEIGHT_RATIO = 30
 """In each run, one action is up to this many times as likely to be tried first as another."""
 
 
@@ -237,7 +237,8 @@ class _Runs:
     def _run(self, state: State) -> None:
         """Make one run. After a failed step that widens a range, it goes on from the same state."""
         odds = {
-            action.name: _MOST_ODDS ** self._dice.random() for action in self._check.model.actions
+            action.name: _MOST_WEIGHT_RATIO ** self._dice.random()
+            for action in self._check.model.actions
         }
         self._steps += 1
         self._measure(state, None)

@@ -193,7 +193,7 @@ def _samples(instance: Proof) -> list[tuple[Value, ...]]:
     samples = []
     for _ in range(_SAMPLES):
         # Ask for a random value of each scalar, and give up wishes until the rest can be met.
-        wishes = [_wish(scalar, random) for scalar in scalars]
+        wishes = [_random_constraint(scalar, random) for scalar in scalars]
         while (status := solver.check(*wishes)) == z3.unsat and (core := solver.core()):
             unfit = {wish.get_id() for wish in random.sample(core, (len(core) + 1) // 2)}
             wishes = [wish for wish in wishes if wish.get_id() not in unfit]
@@ -205,7 +205,7 @@ def _samples(instance: Proof) -> list[tuple[Value, ...]]:
     return samples
 
 
-def _wish(scalar: Any, random: Random) -> Any:
+def _random_constraint(scalar: Any, random: Random) -> Any:
     if z3.is_bool(scalar):
         return random.choice((scalar, negated(scalar)))
     return scalar == random.randrange(4)

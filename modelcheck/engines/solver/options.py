@@ -94,7 +94,7 @@ class ProofOptions:
     effort       the strategies that a query gets; the prover sets this for each of its rounds
     work         a lower limit on Z3's work for each query, after which no attempt is begun
     hint         gives the strategy that `ask` tries first at a query, with any effort but `LEAST`
-    favourites   the strategies that it tries early, as far as the effort has them
+    preferred    the strategies that it tries early, as far as the effort has them
     on_work      called after each call of Z3, with the work that it has counted
     only         if not empty, the goals, lemmas and actions to work on. The proof cannot pass
     cache        a directory that keeps the solver's answers for later runs
@@ -114,7 +114,7 @@ class ProofOptions:
     effort: SolverEffort = SolverEffort.ALL
     work: int | None = None
     hint: Callable[[Query], Strategy | None] = field(default=lambda _: None, eq=False)
-    favourites: Sequence[Strategy] = field(default=(), eq=False)
+    preferred: Sequence[Strategy] = field(default=(), eq=False)
     on_work: Callable[[int], None] = field(default=lambda _: None, eq=False)
     only: tuple[str, ...] = ()
     cache: Path | None = None

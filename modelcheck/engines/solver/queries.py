@@ -101,7 +101,7 @@ def _strategies(query: Query, options: ProofOptions) -> list[Strategy]:
         allowed += GROUPS["overtime"]
     strategies = [strategy for strategy in allowed if not (strategy.long and is_shortcut)]
     # The first is short, and shows most false queries to be false.
-    early = [strategy for strategy in options.favourites if strategy in strategies[1:]]
+    early = [strategy for strategy in options.preferred if strategy in strategies[1:]]
     strategies[1:] = [*early, *(strategy for strategy in strategies[1:] if strategy not in early)]
     if strategies and (hinted := options.hint(query)) is not None:
         strategies = [hinted, *(strategy for strategy in strategies if strategy != hinted)]

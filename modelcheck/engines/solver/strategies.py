@@ -27,17 +27,17 @@ from modelcheck.engines.solver.formulas.finite_sets import (
     PREFIX,
     SIZE,
 )
-from modelcheck.engines.solver.formulas.sums import PROLIFIC
+from modelcheck.engines.solver.formulas.sums import MANY_INSTANCES
 from modelcheck.engines.solver.process.calls import Preprocessing, Rewriting
 
 _BASIC = "basic"
 """The label of the facts that have no other, such as those that define the members of a set."""
 
-_LABELS = frozenset({_BASIC, CHANGE, COSTLY, CUT, HALF, POSITION, PREFIX, PROLIFIC, SIZE})
-_USUAL = frozenset({_BASIC, HALF, POSITION, PROLIFIC, SIZE})
+_LABELS = frozenset({_BASIC, CHANGE, COSTLY, CUT, HALF, POSITION, PREFIX, MANY_INSTANCES, SIZE})
+_USUAL = frozenset({_BASIC, HALF, POSITION, MANY_INSTANCES, SIZE})
 _WITH_COSTLY = _USUAL | {COSTLY}
-_WITH_CHANGES = _USUAL - {PROLIFIC} | {CHANGE}
-"""The facts about changes replace the prolific ones: together they have too many instances."""
+_WITH_CHANGES = _USUAL - {MANY_INSTANCES} | {CHANGE}
+"""The facts about changes replace those of `MANY_INSTANCES`, since both together are too many."""
 _WITHOUT_SIZES = frozenset({_BASIC, HALF})
 """For a filtered sequence. Its length is a size, whose facts name too many of its positions."""
 
@@ -169,7 +169,7 @@ _LAST = (
     Strategy(2_000_000, {"random_seed": 17}, _WITH_COSTLY, rewriting="order"),
     *(strategy._replace(long=True) for strategy in _for_filters(12_000_000)),
 )
-_OVERTIME = tuple(
+_LONG_RETRIES = tuple(
     strategy._replace(
         work=strategy.work * 3**n, options=strategy.options | {"random_seed": n}, long=True
     )
@@ -189,7 +189,7 @@ GROUPS: dict[str, Sequence[Strategy]] = {
     "short": _SHORT,
     "long": _LONG,
     "last": _LAST,
-    "overtime": _OVERTIME,
+    "overtime": _LONG_RETRIES,
 }
 
 

@@ -103,12 +103,12 @@ class Observer(Evaluators):
 
         once = super()._build_shared(with_heard)
 
-        def hearing(frame: Frame) -> Any:
+        def recording(frame: Frame) -> Any:
             value, inside = once(frame)
             self._notes.heard += inside
             return value
 
-        return hearing
+        return recording
 
     def _heard(self, term: core.Term, frame: Frame, value: Any, inside: list[Heard]) -> list[Heard]:
         """Return the messages that an expression hears, given those its operands heard."""

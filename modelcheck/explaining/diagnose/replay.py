@@ -451,11 +451,13 @@ def _step(semantics: Semantics, state: State, number: int, entry: Entry) -> Acti
             difference = _difference(model, instance.after or state, entry.state)
             raise Departure(number, f"{name} leads to a different state: {difference}")
     raise Departure(
-        number, f"{name} is not enabled any more", _hindered(semantics, action, state, entry)
+        number,
+        f"{name} is not enabled any more",
+        _disabled_attempts(semantics, action, state, entry),
     )
 
 
-def _hindered(
+def _disabled_attempts(
     semantics: Semantics, action: Action, state: State, entry: Entry
 ) -> DisabledStep | None:
     """Return the failed attempts to take an action with the recorded arguments, if any."""

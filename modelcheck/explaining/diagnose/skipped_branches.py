@@ -1,6 +1,6 @@
 """Finds the `if` conditions because of which a step of a trace has skipped updates.
 
-A futile retry usually fails at such a condition: the receiver compares an epoch, and does nothing.
+A useless retry usually fails at such a condition: the receiver compares an epoch, and does nothing.
 """
 
 from __future__ import annotations

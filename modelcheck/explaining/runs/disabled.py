@@ -197,7 +197,7 @@ def obstacle(attempt: ChoiceAttempt, state: State) -> str:
         case BudgetSpent(most):
             return f"its fault budget of {most} is used up"
         case Elsewhere(_, variable, member):
-            return _whereabouts(variable, member, state)
+            return _process_position(variable, member, state)
         case NothingToChoose(binder, ruled_out, given):
             if given is not None and binder.domain.span is not None:
                 value = f"`{show(binder.type, given)}`"
@@ -223,7 +223,7 @@ def obstacle(attempt: ChoiceAttempt, state: State) -> str:
             assert_never(answer)
 
 
-def _whereabouts(variable: Variable, member: Value | None, state: State) -> str:
+def _process_position(variable: Variable, member: Value | None, state: State) -> str:
     """Say where a process is: "h1 is at charge (k=k1)"."""
     owner = variable.owner
     slot = Slot(variable)

@@ -42,7 +42,7 @@ _LONGEST_VALUE = 40  # a longer value goes into a note
 def violation_excerpt(
     model: Model, result: PropertyResult, history: Timeline | None = None, stage: Span | None = None
 ) -> Excerpt:
-    """Return the headline, marks and notes of a violation whose `gist` is known.
+    """Return the headline, marks and notes of a violation whose `short_message` is known.
 
     The interpreter may need hours for what machine code did in a second. If a time limit stops it,
     the excerpt is that of a violation without a trace.
@@ -234,7 +234,7 @@ def _scenario(result: PropertyResult) -> Excerpt:
         headline = f"{headline}, {_after(result)}"
         why = false_condition(result)
         inner = Excerpt(headline) if why is None else blamed_excerpt(headline, why, at)
-        inner = evolve(inner, notes=(result.gist or NO_TIME, *inner.notes))
+        inner = evolve(inner, notes=(result.short_message or NO_TIME, *inner.notes))
     if at is None or (isinstance(line, Then) and inner.marks):
         return inner
     here = Mark(at, "the scenario stops here", primary=not inner.marks)

@@ -1,9 +1,7 @@
 """Explains those runs of a check that a report shows.
 
-Only `gist`, `explanation` and `edits` are filled in, on which no verdict depends. An outcome that
-has all that is wanted is returned as it is, so a front end may ask again at no cost.
-
-Most checks have no run to show, so the modules that explain one are loaded only when there is one.
+Only `short_message`, `explanation` and `edits` are filled in, on which no verdict depends. An
+outcome that has all that is wanted is returned as it is, so a front end may ask again at no cost.
 """
 
 from __future__ import annotations
@@ -35,7 +33,7 @@ def explain_runs[AnyOutcome: Outcome](outcome: AnyOutcome, wanted: Wanted) -> An
     """Return an outcome in which the `wanted` runs are explained. It may read Git."""
     searched: SearchedBaselines = []
     explain = partial(_explained, searched=searched)
-    outcome = _with_every(outcome, _with_gist)
+    outcome = _with_every(outcome, _with_short_message)
     unexpected = unexpected_violations(outcome)
     for violation in unexpected:
         # A violation that an edit is blamed for leads, and that decides even the result line.
@@ -81,10 +79,10 @@ def _explained(
     return explain_result(check, result, searched=searched)
 
 
-def _with_gist(check: Check, result: PropertyResult) -> PropertyResult:
-    from modelcheck.explaining.runs.results import with_gist
+def _with_short_message(check: Check, result: PropertyResult) -> PropertyResult:
+    from modelcheck.explaining.runs.results import with_short_message
 
-    return with_gist(check.model, result)
+    return with_short_message(check.model, result)
 
 
 def _has_edits(check: Check) -> bool:
@@ -107,7 +105,9 @@ def _updated[Value](value: Value, **fields: Any) -> Value:
 
 def _attached(result: PropertyResult, explained: PropertyResult) -> PropertyResult:
     """Take only the explanation from a result, so that a faulty one cannot alter a verdict."""
-    return _updated(result, gist=explained.gist, explanation=explained.explanation)
+    return _updated(
+        result, short_message=explained.short_message, explanation=explained.explanation
+    )
 
 
 def _with_explanation[AnyOutcome: Outcome](

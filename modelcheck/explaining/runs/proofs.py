@@ -10,7 +10,7 @@ from modelcheck.core.results.runs.explained import ExplainedRun, ExplainedTrace
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.explaining.runs.disabled import why_disabled
 from modelcheck.explaining.runs.excerpts import violation_excerpt
-from modelcheck.explaining.runs.results import with_gist
+from modelcheck.explaining.runs.results import with_short_message
 from modelcheck.explaining.runs.traces import explain_trace
 
 _MOST_ACTIONS = 6
@@ -42,7 +42,7 @@ def _explained(counterexample: Counterexample) -> Counterexample:
     model = counterexample.model
     trace = _shown_trace(counterexample)
     if (failed := counterexample.failed_condition) is None:
-        result = with_gist(model, as_property_result(counterexample))
+        result = with_short_message(model, as_property_result(counterexample))
         explanation = ExplainedRun(trace, violation_excerpt(model, result))
     else:
         notes = _fair_steps(counterexample) if failed.condition.kind == "stuck" else []

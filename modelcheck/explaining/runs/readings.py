@@ -35,7 +35,7 @@ from modelcheck.explaining.diagnose.same_failure import is_same_failure
 _MOST_CHANGES = 5
 """A read is replayed with this many later values of its variable, which bounds the cost."""
 
-_MOST_DETOURS = 20
+_MOST_STATES_OFF_TRACE = 20
 """The states in which a process is followed after it has left the trace."""
 
 
@@ -193,7 +193,7 @@ class Readings:
         if step.action.control_guard is None:
             return
         states = [start]
-        for state in islice(states, _MOST_DETOURS):  # the list grows during the loop
+        for state in islice(states, _MOST_STATES_OFF_TRACE):  # the list grows during the loop
             if self._taken(number, state) is not None:
                 yield state
             for instance in self._semantics.progress_steps(state):

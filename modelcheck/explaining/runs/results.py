@@ -18,13 +18,14 @@ from modelcheck.explaining.runs.scenario import why_it_fails
 from modelcheck.explaining.runs.traces import explain_trace
 
 
-def with_gist(model: Model, result: PropertyResult) -> PropertyResult:
+def with_short_message(model: Model, result: PropertyResult) -> PropertyResult:
     """Add to a violation the phrase that its result line has."""
-    if result.gist is not None or result.verdict not in VIOLATED:
+    if result.short_message is not None or result.verdict not in VIOLATED:
         return result
     is_scenario = result.kind == "scenario"
     return evolve(
-        result, gist=why_it_fails(result) if is_scenario else message_of(model, result) or ""
+        result,
+        short_message=why_it_fails(result) if is_scenario else message_of(model, result) or "",
     )
 
 
@@ -38,7 +39,7 @@ def explain_result(
     if result.explanation is not None:
         return result
     model = result.model_of_trace(check.model)
-    result = with_gist(model, result)
+    result = with_short_message(model, result)
     trace = result.trace
     explained = ExplainedRun(
         None if trace is None else explain_trace(model, trace), timeline=timeline_of(model, result)

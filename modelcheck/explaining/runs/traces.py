@@ -26,8 +26,8 @@ from modelcheck.core.results.trace import Trace
 from modelcheck.explaining.diagnose.calls import CallFinder
 from modelcheck.explaining.diagnose.proof_variables import with_proof_variables
 from modelcheck.explaining.runs.actors import analysed_run
-from modelcheck.explaining.runs.futile import futile_steps
 from modelcheck.explaining.runs.messages import messages_of
+from modelcheck.explaining.runs.no_op_steps import no_op_steps
 from modelcheck.explaining.runs.readings import Readings
 from modelcheck.explaining.runs.requests import requests_and_replies
 from modelcheck.support.stopping import OutOfTime
@@ -91,7 +91,7 @@ def _interactions(run: Run, trace: Trace) -> Interactions:
 
     messages = arrows(field_names=False)
     readings = Readings(run, trace, messages)
-    reasons = futile_steps(run, trace, messages, private=run.model.shows_private)
+    reasons = no_op_steps(run, trace, messages, private=run.model.shows_private)
     hides_some = bool(run.private) and not run.model.shows_private
     return Interactions(
         run,
@@ -99,5 +99,5 @@ def _interactions(run: Run, trace: Trace) -> Interactions:
         arrows(field_names=True),
         {number: tuple(readings.of(number)) for number in run.acts},
         reasons,
-        futile_steps(run, trace, messages, private=True) if hides_some else reasons,
+        no_op_steps(run, trace, messages, private=True) if hides_some else reasons,
     )

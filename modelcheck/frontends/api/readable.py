@@ -26,7 +26,7 @@ from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.runs.cells import named_slots, step_name
 from modelcheck.core.results.trace import Step, Trace
 from modelcheck.explaining.diagnose.proof_variables import with_proof_variables
-from modelcheck.explaining.runs.results import explain_result, with_gist
+from modelcheck.explaining.runs.results import explain_result, with_short_message
 from modelcheck.report.trace.violation import report
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.recursion import deep_recursion
@@ -109,7 +109,7 @@ def violation_message(outcome: Outcome, name: str) -> str | None:
     None if the property is not violated, or has no message for the line that is false.
     Raises KeyError if the check has no result for `name`.
     """
-    return with_gist(outcome.check.model, outcome[name]).message
+    return with_short_message(outcome.check.model, outcome[name]).message
 
 
 @deep_recursion()

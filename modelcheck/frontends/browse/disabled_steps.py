@@ -61,7 +61,7 @@ def _reason(attempt: ChoiceAttempt, state: State) -> str:
     return f"{'a `limit` stops it: ' if is_at_limit else ''}{obstacle(attempt, state)}"
 
 
-def standstill(semantics: Semantics, state: State) -> str:
+def why_no_step(semantics: Semantics, state: State) -> str:
     """Say what it means that no step is enabled in a state."""
     if not semantics.is_within_constraint(state):
         return f"No step is enabled: {OUTSIDE_CONSTRAINT}."

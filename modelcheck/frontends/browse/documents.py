@@ -28,7 +28,7 @@ from modelcheck.explaining.runs.results import explain_result
 from modelcheck.explaining.runs.traces import explain_trace
 from modelcheck.frontends.browse.departures import picture_of_departure
 from modelcheck.frontends.browse.diagram import diagram_document, shown_document
-from modelcheck.frontends.browse.disabled_steps import disabled_steps, standstill
+from modelcheck.frontends.browse.disabled_steps import disabled_steps, why_no_step
 from modelcheck.frontends.browse.page import Document
 from modelcheck.frontends.browse.stepping import ManualStepper
 from modelcheck.frontends.browse.values import collection_kind, value_data
@@ -277,7 +277,7 @@ def _add_next_steps(stepper: ManualStepper, trace: Trace, steps: list[Document])
             stepper.semantics, state, _EXPLAINED // sharing
         )
         if not possible:
-            entry["standstill"] = standstill(stepper.semantics, state)
+            entry["standstill"] = why_no_step(stepper.semantics, state)
         for key, entries in ("possible", possible), ("disabled", disabled):
             entry[key] = [offers.setdefault(json.dumps(offer), len(offers)) for offer in entries]
     return [json.loads(offer) for offer in offers]

@@ -189,7 +189,7 @@ class Proving:
             interruption.held(),
             self.out.guarded(f"report of {proof_result.proof.name} of {file.path}"),
         ):
-            if early is not None:  # the report and the sequel share the explanations
+            if early is not None:  # both parts of the report share the explanations
                 proof_result = explain_proof(proof_result)
             report = proof_report(
                 proof_result, self.out.report_options, file.path, at, command, trace
@@ -199,7 +199,7 @@ class Proving:
                 return
             self.out.record(report)
             # The findings have been printed. Add only the advice, and what has changed since.
-            if text := proof_text.sequel(early, proof_result, command, terminal_width()):
+            if text := proof_text.rest_of_report(early, proof_result, command, terminal_width()):
                 self.out.say_apart(text)
 
     def search(self, selection: Selection, bound: int) -> None:

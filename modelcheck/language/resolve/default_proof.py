@@ -225,11 +225,11 @@ def _basis(file: ResolvedFile) -> CheckInfo | None:
     because a proof is about the protocol with all its rules.
     """
 
-    def merit(check: CheckInfo) -> tuple[bool, bool, int]:
+    def suitability(check: CheckInfo) -> tuple[bool, bool, int]:
         held = _count_expected_to_hold(file, check)
         return held > 0, not check.settings.removed_rules, held
 
-    return max(file.checks, key=merit, default=None)
+    return max(file.checks, key=suitability, default=None)
 
 
 def _goals(

@@ -32,10 +32,10 @@ def table(matrix: Matrix, width: int) -> str:
     """Format the verdicts of a matrix as a text table, without a trailing newline."""
     axes = [axis.name for axis in matrix.axes]
     # In both layouts, the last column of axis values is never blanked out.
-    lines = _aligned(_thinned(_across(matrix), len(axes) - 2))
+    lines = _aligned(_without_repeats(_across(matrix), len(axes) - 2))
     if max(map(len, lines)) > width:
         rows = [[*place, text] for place, text in _texts(matrix)]
-        lines = _aligned(_thinned([[*axes, "verdict"], *rows], len(axes) - 1))
+        lines = _aligned(_without_repeats([[*axes, "verdict"], *rows], len(axes) - 1))
     return "\n".join(lines if max(map(len, lines)) <= width else _listed(matrix, width))
 
 
@@ -180,7 +180,7 @@ def _listed(matrix: Matrix, width: int) -> Iterator[str]:
         yield f"    {text}"
 
 
-def _thinned(rows: list[list[str]], most: int) -> list[list[str]]:
+def _without_repeats(rows: list[list[str]], most: int) -> list[list[str]]:
     """Blank out values that repeat the row above, in at most the first `most` columns.
 
     Below `a x 1`, the row `a x 2` keeps only `2` if `most` is 2, whereas `b x 2` stays whole.

@@ -4,8 +4,8 @@ FAIL  Fencing  not inductive; claimed for any Node, MAX  (0.4 s)
       FenceWasGranted by induction using TokenWasGranted: proved, 8 queries
       NoLostUpdate by induction: not inductive, 3 of 4 queries proved
 
-The report can be printed in two stages: `findings` for an early result, and `sequel` for the final
-one.
+The report can be printed in two stages: `findings` for an early result, and `rest_of_report`
+for the final one.
 """
 
 from __future__ import annotations
@@ -71,7 +71,7 @@ def findings(proof_result: ProofResult, command: str = "", width: int = WIDTH) -
     return "\n\n".join([summary(proof_result, width), *_findings(proof_result, command, width)])
 
 
-def sequel(
+def rest_of_report(
     early: ProofResult, proof_result: ProofResult, command: str = "", width: int = WIDTH
 ) -> str:
     """Format the rest of a proof's report, after the `findings` of an early result were printed."""

@@ -15,7 +15,7 @@ import pytest
 from attrs import evolve
 
 from modelcheck.checking.search import search
-from modelcheck.checking.traps.bystanders import bystanders
+from modelcheck.checking.traps.unrelated_actions import unrelated_actions
 from modelcheck.core.model.model import AlwaysPossible, Check, Liveness, Model
 from modelcheck.core.results.graph import Edge
 from modelcheck.core.results.outcome import VIOLATED
@@ -185,7 +185,7 @@ def compare(seed: int, engine: str) -> str:
     if Oracle(limited.model, free.model).is_violated_within_limits():
         assert result.is_refuted, text
     elif result.is_refuted:  # that needs an argument about the limits, and is compared below
-        assert result.is_beyond_limits or bystanders(limited.model, "P"), text
+        assert result.is_beyond_limits or unrelated_actions(limited.model, "P"), text
     assert (outcome.as_expected is False) == result.is_refuted, text
     if result.without_limits is not None and result.without_limits.is_proved:
         assert not plain_search(free, engine="reference")["P"].is_refuted, text

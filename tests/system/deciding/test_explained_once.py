@@ -148,7 +148,7 @@ def test_an_explanation_that_claims_success_changes_no_verdict(tmp_path, monkeyp
         return evolve(result, verdict=Verdict.HOLDS, trace=None)
 
     monkeypatch.setattr("modelcheck.explaining.runs.results.explain_result", holds)
-    monkeypatch.setattr("modelcheck.explaining.runs.results.with_gist", holds)
+    monkeypatch.setattr("modelcheck.explaining.runs.results.with_short_message", holds)
     (tmp_path / "m.model").write_text(FORGETFUL, "utf-8")
     ran = run("check", "m.model", "-j1", cwd=tmp_path)
     assert ran.code == 1

@@ -180,4 +180,4 @@ def test_the_summary_of_a_default_proof_names_the_checks_that_it_does_not_cover(
 def test_a_proof_that_succeeds_after_an_early_report_has_its_assumptions() -> None:
     (proved,) = run_proofs(modelcheck.load(saved(LIMITED + "proof P\n  Small by induction\n")))
     early = evolve(proved, goal_results=())
-    assert "assumed: limit counter.n < 2" in rendering.sequel(early, proved)
+    assert "assumed: limit counter.n < 2" in rendering.rest_of_report(early, proved)

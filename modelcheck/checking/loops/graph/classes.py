@@ -28,7 +28,7 @@ class Scale(NamedTuple):
     stride: int
 
 
-class Lessons:
+class Precision:
     """What earlier attempts at a proof have shown about a design.
 
     logs       the classes of the lengths of sequences that grow
@@ -70,16 +70,16 @@ class Classes:
     is_exact  false for a sampled graph, in which members share their classes
     """
 
-    def __init__(self, design: Design, width: int, lessons: Lessons, *, is_exact: bool) -> None:
+    def __init__(self, design: Design, width: int, precision: Precision, *, is_exact: bool) -> None:
         self.design = design
         self.width = width
-        self.lessons = lessons
+        self.precision = precision
         self.is_exact = is_exact
         self.kinds: dict[Kind, None] = {}
         self._floors: dict[Slot, int] = {}
         self._scales: dict[Kind, Scale] = {}
         for slot in design.bounds.domains.values():  # their numbers meet those of all members
-            lessons.join(lessons.kind(design.flow.find(slot), SHARED))
+            precision.join(precision.kind(design.flow.find(slot), SHARED))
             self.kind(slot)
 
     def kind(self, slot: Slot, member: int = SHARED, floor: int | None = None) -> Kind:
@@ -90,14 +90,14 @@ class Classes:
         root = self.design.flow.find(slot)
         if floor is not None:
             self._floors[root] = max(floor, self._floors.get(root, floor))
-        kind = self.lessons.kind(root, member if self.is_exact else SHARED)
+        kind = self.precision.kind(root, member if self.is_exact else SHARED)
         self.kinds[kind] = None
         return kind
 
     def scale(self, kind: Kind) -> Scale:
         """Return the floor, width and stride of a class."""
         if kind not in self._scales:
-            flow, roots = self.design.flow, self.lessons.roots(kind)
+            flow, roots = self.design.flow, self.precision.roots(kind)
             found = (self._value(constant) for root in roots for constant in flow.constants(root))
             constants = [value for value in found if value is not None]
             constants += [self._floors[root] for root in roots if root in self._floors]

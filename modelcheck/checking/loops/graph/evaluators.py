@@ -32,7 +32,7 @@ from modelcheck.checking.loops.opening import (
     selected,
     with_binders,
 )
-from modelcheck.checking.loops.unhashed import UnhashedEvaluators, distinct, set_of
+from modelcheck.checking.loops.unhashable import UnhashableEvaluators, distinct, set_of
 from modelcheck.core.interpreter.choices import acceptance, choices, domain_values
 from modelcheck.core.interpreter.frame import Evaluator, Frame, undefined
 from modelcheck.core.interpreter.next_state import Execution
@@ -69,7 +69,7 @@ class _Listing(t.Typed):
     repeats: bool
 
 
-class FarEvaluators(UnhashedEvaluators):
+class FarEvaluators(UnhashableEvaluators):
     """The evaluators of the sparse design in the exact graph."""
 
     def __init__(self, classes: Classes, cases: Cases) -> None:

@@ -1,7 +1,7 @@
 """Expands a graph of shapes within a budget of work.
 
 A small graph is expanded completely, breadth first. In a large one, a loop or a collection that
-grows is usually deep, and is found sooner by seeded runs that avoid the goal (`habits.py`).
+grows is usually deep, and is found sooner by seeded runs that avoid the goal (`schedulers.py`).
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from collections import Counter, deque
 from random import Random
 
 from modelcheck.checking.loops.graph.graph import ShapeGraph
-from modelcheck.checking.loops.graph.habits import Choose, habit
+from modelcheck.checking.loops.graph.schedulers import Choose, scheduler
 
 _WORK_OF_A_RUN = 3_000
 _MOST_VISITS = 3
@@ -54,7 +54,7 @@ class Explorer:
         end = self._graph.work + work
         while self._waiting and self._graph.work < end:
             number, goal = divmod(self._runs, len(self._graph.goals))
-            choose = habit(number, self._graph.actions, self._random)
+            choose = scheduler(number, self._graph.actions, self._random)
             self._run(goal, choose, min(end, self._graph.work + _WORK_OF_A_RUN))
             self._runs += 1
 

@@ -63,8 +63,8 @@ class SampledGraph(ShapeGraph):
         self._states: list[State] = []
         self._known: dict[State, int | None] = {}
         self._uses: dict[tuple[int, Any], frozenset[_Use] | None] = {}
-        self._renumberings: dict[frozenset[_Use], _Blurring] = {}
-        self._shaped: dict[tuple[int, Any, _Blurring | None], int] = {}
+        self._renumberings: dict[frozenset[_Use], _Coarsening] = {}
+        self._shaped: dict[tuple[int, Any, _Coarsening | None], int] = {}
         self._parts: dict[Hashable, int] = {}  # a shape has these, which are quick to hash
         for state in islice(self._with_frozen(design.initial_states(), 0), _MOST_INITIAL):
             if (node := self._node_of(state)) is not None:
@@ -84,7 +84,7 @@ class SampledGraph(ShapeGraph):
             shape[position] = self._shaped[known]
         return tuple(shape)
 
-    def _renumbering(self, state: State) -> _Blurring | None:
+    def _renumbering(self, state: State) -> _Coarsening | None:
         found = []
         for position in self._visits:
             if (known := (position, state[position])) not in self._uses:
@@ -94,7 +94,7 @@ class SampledGraph(ShapeGraph):
             found.append(uses)
         if (uses := frozenset().union(*found)) not in self._renumberings:
             rename = _closing_gaps(self._classes, uses)
-            self._renumberings[uses] = _Blurring(self._classes, rename)
+            self._renumberings[uses] = _Coarsening(self._classes, rename)
         return self._renumberings[uses]
 
     def _uses_of(self, position: int, value: Any) -> frozenset[_Use] | None:
@@ -105,7 +105,7 @@ class SampledGraph(ShapeGraph):
             return use.number
 
         try:
-            self._visits[position](value, _Blurring(self._classes, record))
+            self._visits[position](value, _Coarsening(self._classes, record))
         except _BelowRange:
             return None
         return frozenset(uses)
@@ -184,7 +184,7 @@ class _BelowRange(Exception):
     """A number has fallen below the range of its type, which no higher limit would allow."""
 
 
-class _Blurring(Visitor):
+class _Coarsening(Visitor):
     """Renames the numbers above their floors, and shortens the collections."""
 
     def __init__(self, classes: Classes, rename: Callable[[_Use], int]) -> None:

@@ -132,11 +132,11 @@ class ExactShapes:
         visits = Visits(classes)
         self._visits = visits_of(visits, classes, frozen)
         self._layouts: dict[frozenset[tuple[Kind, int]], Layout] = {}
-        lessons = classes.lessons
+        precision = classes.precision
         self.summaries = {
             holder.name: Summary(holder, classes, cases)
             for holder in visits.holders
-            if holder.name in lessons.summaries
+            if holder.name in precision.summaries
         }
         self._collections = {
             holder.variable.position for holder in visits.holders if holder.variable is not None
@@ -311,7 +311,7 @@ class _Folding(Visitor):
     """Gives each collection the form that it has in a shape."""
 
     def __init__(self, classes: Classes, summaries: dict[Any, Summary], live: Live) -> None:
-        self._logs = classes.lessons.logs
+        self._logs = classes.precision.logs
         self._summaries = summaries
         self._live = live
 
@@ -352,12 +352,12 @@ class _Measuring(Visitor):
         Visitor.collection(noting := Noting(), holder, elements)
         high = [(k, n) for k, n in set(noting.found) if n > self._classes.scale(k).floor]
         most = max(Counter(kind for kind, _ in high).values(), default=0)
-        lessons, live = self._classes.lessons, self._live
-        if holder.name is None or holder.name in lessons.summaries:
+        precision, live = self._classes.precision, self._live
+        if holder.name is None or holder.name in precision.summaries:
             return most > _MOST_LEFT
         old = sum(k in live and n < live[k][-1] and n not in live[k] for k, n in high)
         most_old = 0 if self._classes.design.only_grows(holder.variable, holder.type) else _MOST_OLD
-        return most > _MOST_WHOLE or (old > most_old and not lessons.is_patient)
+        return most > _MOST_WHOLE or (old > most_old and not precision.is_patient)
 
 
 class _Finding(Visitor):

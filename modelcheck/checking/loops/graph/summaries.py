@@ -20,7 +20,7 @@ from modelcheck.checking.loops.graph.classes import Classes
 from modelcheck.checking.loops.graph.numbers import Cases, Kind, Refusal, key
 from modelcheck.checking.loops.graph.visits import Holder, Noting, Renaming, Visitor
 from modelcheck.checking.loops.tables import replaced
-from modelcheck.checking.loops.unhashed import distinct, set_of
+from modelcheck.checking.loops.unhashable import distinct, set_of
 from modelcheck.core.model.types import Bag, Map
 from modelcheck.support.lazy_attrs import frozen
 

@@ -99,7 +99,7 @@ class Visits:
         if owner.name in self._design.bounds.groups:
             return self._table(Map(owner.key, variable.type), slot, place)
         # The old elements of a collection are described once for all members.
-        is_shared = any(name[0] == slot for name in self._classes.lessons.summaries)
+        is_shared = any(name[0] == slot for name in self._classes.precision.summaries)
         members = (SHARED if is_shared else n for n in range(cardinality(owner.key)))
         visits = [self._of(variable.type, slot, place._replace(member=n)) for n in members]
         return _of_tuple(visits)

@@ -30,7 +30,7 @@ from modelcheck.checking.loops.proof.numbers import (
     is_exact,
 )
 from modelcheck.checking.loops.tables import TableSemantics
-from modelcheck.checking.loops.unhashed import UnhashedEvaluators, distinct, set_of
+from modelcheck.checking.loops.unhashable import UnhashableEvaluators, distinct, set_of
 from modelcheck.core.interpreter.choices import acceptance, choices
 from modelcheck.core.interpreter.frame import Evaluator, Frame
 from modelcheck.core.interpreter.next_state import Execution
@@ -95,7 +95,7 @@ def _listed(binders: Iterable[t.Binder], rest: _Rest, *, repeats: bool = False) 
     )
 
 
-class SymbolicEvaluators(UnhashedEvaluators):
+class SymbolicEvaluators(UnhashableEvaluators):
     """Evaluators for the sparse design."""
 
     _last: tuple[State, frozenset[Line]] = ((), frozenset())

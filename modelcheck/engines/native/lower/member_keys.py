@@ -344,18 +344,18 @@ def _links_function(c: Context, linked: list[tuple[Entry, Type | None]]) -> None
     f = c.begin_function(f"void @links({operands})")
 
     def of_member(entry: Entry, key: Type, index: Operand) -> None:
-        _credit(c, entry.offset, 0, at_rank(c, key, index), copy_of(c, entry, index))
+        _add_to_keys(c, entry.offset, 0, at_rank(c, key, index), copy_of(c, entry, index))
 
     for entry, key in linked:
         if key is None:
-            _credit_members(c, entry.offset, read_value(c, "%s", entry.offset, entry.type))
+            _add_to_members(c, entry.offset, read_value(c, "%s", entry.offset, entry.type))
         else:
             f.loop(0, cardinality(key), partial(of_member, entry, key))
     f.ret()
     c.module.add(f)
 
 
-def _credit(c: Context, around: Operand, role: Operand, *values: Value) -> None:
+def _add_to_keys(c: Context, around: Operand, role: Operand, *values: Value) -> None:
     """Add a hash of an element or map entry, and of its context, to each of its members' keys.
 
     `values` is the element, or the key and the value of the entry. `around` is the hash of the
@@ -363,19 +363,19 @@ def _credit(c: Context, around: Operand, role: Operand, *values: Value) -> None:
     """
     whole = _mix(c, around, role, *(_hash(c, value) for value in values))
     for number, value in enumerate(values):
-        _credit_members(c, c.f.add(whole, number), value)
+        _add_to_members(c, c.f.add(whole, number), value)
 
 
-def _credit_members(c: Context, around: Operand, value: Value) -> None:
+def _add_to_members(c: Context, around: Operand, value: Value) -> None:
     """Add to the key of each member in a value a hash of `around` and of its place in the value."""
     if not c.target.symmetry.changes(value.type):
         return
     if isinstance(value.type, Sort):
         _add_to(c, _key_of(c, value.type, code_of(c, value)), _mix(c, around))
     elif isinstance(value.type, Set | Bag | Map):
-        _each_part(c, value, partial(_credit, c, around))
+        _each_part(c, value, partial(_add_to_keys, c, around))
     else:
-        _each_part(c, value, lambda role, part: _credit_members(c, _mix(c, around, role), part))
+        _each_part(c, value, lambda role, part: _add_to_members(c, _mix(c, around, role), part))
 
 
 def _hash(c: Context, value: Value) -> Operand:

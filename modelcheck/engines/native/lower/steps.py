@@ -335,7 +335,7 @@ class _Writer:
             # skipped.
             earlier = (binder.type for binder in binders[:depth])
             if c.target.reduces and not any(map(c.target.symmetry.changes, earlier)):
-                self._skip_twins(value, skip)
+                self._skip_symmetric_members(value, skip)
             inner = evolve(scope.bind(binder.name, value), fail=self._guard_fails(chosen, skip))
             inner = apply_where(c, binder, inner, skip)
             self._choose(depth + 1, inner, chosen)
@@ -344,7 +344,7 @@ class _Writer:
         each_value(c, binder.domain, outer, one, inside)
         f.begin(after)
 
-    def _skip_twins(self, value: Value, skip: str) -> None:
+    def _skip_symmetric_members(self, value: Value, skip: str) -> None:
         """Emit code that lets one of several interchangeable members take the steps for all.
 
         Members are twins if exchanging them leaves the state unchanged. After the counters in

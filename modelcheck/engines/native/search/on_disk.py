@@ -68,7 +68,7 @@ class Undecidable(NamedTuple):
     names: tuple[str, ...]
     are_all_that_is_left: Decided
 
-    def make_disk_futile(self, first_hit: Sequence[int]) -> bool:
+    def leave_nothing_for_disk(self, first_hit: Sequence[int]) -> bool:
         """Return true if a search on disk could not decide anything that is still asked for."""
         return bool(self.names) and self.are_all_that_is_left(first_hit)
 
@@ -92,7 +92,7 @@ def move_to_disk(
     """
     searcher = memory.searcher
     store = searcher.store
-    if undecidable.make_disk_futile(memory.tally.first_hit):
+    if undecidable.leave_nothing_for_disk(memory.tally.first_hit):
         _log.info(f"memory is full, and {undecidable} cannot be checked on disk")
         raise OutOfMemory("the disk would decide nothing")
     memory.saved.wait()
@@ -159,7 +159,7 @@ class DiskLevelStore:
     def advance(self, most_states: int) -> Advance:
         """Load the next levels from the checkpoint, or expand the last one. See `LevelStore`."""
         tally = self._memory.tally
-        if self._undecidable.make_disk_futile(tally.first_hit):
+        if self._undecidable.leave_nothing_for_disk(tally.first_hit):
             return FULL
         # If the memory became full within an expansion, the file has some states of that level.
         record = None if tally.is_partial else self._memory.saved.next_record(most_states)

@@ -149,7 +149,7 @@ class Replayer:
         self._filter.label = ctypes.addressof(self._label)
         return self.stepper.decode(self._first("list_steps", state))
 
-    def culprit(
+    def failing_record(
         self, state: bytes, whats: Sequence[int], *, kind: int = -1, hit: int = -1
     ) -> StepRecord:
         """Return a state's first record that explains a runtime error or a violation.
@@ -225,7 +225,7 @@ class Replayer:
         *,
         bars: bool = False,
     ) -> None:
-        """Set the filter for the next call. -1 matches anything; see `culprit` and `label`."""
+        """Set the filter for the next call. -1 matches anything; see `failing_record`."""
         c = self._filter
         c.whats = sum(1 << what for what in whats)
         c.position = position

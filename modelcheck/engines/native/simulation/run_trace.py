@@ -52,10 +52,10 @@ def with_trace(
     # step property, and the second for a runtime error.
     seen = None
     if event < events.checking and events.is_of_step(event):
-        seen = replayer.culprit(last, (record.TAKEN,), hit=event)
+        seen = replayer.failing_record(last, (record.TAKEN,), hit=event)
     elif events.checking <= event < events.deadlock or event >= events.initial:
         whats, kind = replayer.records_of(event)
-        seen = replayer.culprit(last, whats, kind=kind)
+        seen = replayer.failing_record(last, whats, kind=kind)
         result = evolve(result, failure=seen.failure, reason=replayer.stepper.where(seen))
     if seen is not None and seen.what in (record.TAKEN, record.NOT_TAKEN, record.STEP_PROPERTY):
         after = () if seen.after is None else (seen.after,)

@@ -5,7 +5,7 @@ A lemma counts only after `decision.py` has proved it by induction, so the searc
 Start at `search.py`. `atoms.py` and `clauses.py` define what a candidate is, and `vocabulary.py`
 lists its kinds. `samples.py` collects reachable states, `rows.py` evaluates candidates in them, and
 `separate.py` finds one that excludes a bad state. `any_size.py` has the solver prove the result.
-Before all that, `quorum/` tries the argument of an election. `partial.py` salvages a failure.
+Before all that, `quorum/` tries the argument of an election. `partial.py` reports a failed search.
 
 Terms, for the lemma `forall n in Node, m in sent: m.term <= n.term`:
 
@@ -39,7 +39,7 @@ from modelcheck.core.model.proof import Proof, ProofStep
 from modelcheck.core.results.proof import ProofVerdict, StepResult, Suggestion
 from modelcheck.engines.proving.election import ElectionClaim
 from modelcheck.engines.proving.lemmas.instance import Violated
-from modelcheck.engines.proving.lemmas.partial import salvage, without_implied_conjuncts
+from modelcheck.engines.proving.lemmas.partial import partial_result, without_implied_conjuncts
 from modelcheck.engines.proving.lemmas.quorum.prove import by_quorum
 from modelcheck.engines.proving.lemmas.search import LemmaSearch
 from modelcheck.engines.proving.lemmas.sizes import Sizes
@@ -56,8 +56,8 @@ LEAST_SUGGESTION_WORK = 450_000
 """The work that the search for a suggestion gets even if the table took less, in the units of
 `WorkLimit`: about a processor second."""
 
-_SALVAGE_SHARE = 0.15
-_SALVAGE_SECONDS = 10.0
+_PARTIAL_RESULT_SHARE = 0.15
+_PARTIAL_RESULT_SECONDS = 10.0
 """The part of a time limit that is kept for the report of a failure, and the most processor time
 that its lemmas get."""
 
@@ -121,11 +121,11 @@ def prove_by_inference(
         return evolve(unknown, reason=unsupported.reason), None
     if result is None:
         task.on_progress("looking for lemmas: proving those that are inductive")
-        brief = evolve(task, options=options.within_processor_time(_SALVAGE_SECONDS))
-        salvaged = salvage(search, brief, name, _unused("Unproved", proof, earlier))
-        if not isinstance(salvaged, StepResult):
-            return evolve(unknown, reason=reason, partial=salvaged), None
-        result = salvaged
+        brief = evolve(task, options=options.within_processor_time(_PARTIAL_RESULT_SECONDS))
+        achieved = partial_result(search, brief, name, _unused("Unproved", proof, earlier))
+        if not isinstance(achieved, StepResult):
+            return evolve(unknown, reason=reason, partial=achieved), None
+        result = achieved
     if election is not None:
         result = evolve(result, queries=election.queries + result.queries, quorum=election.quorum)
     # There is no lemma if the goals turned out to be inductive by themselves.
@@ -136,7 +136,9 @@ def prove_by_inference(
 def _limits_of_a_search(options: ProofOptions) -> tuple[ProofOptions, WorkLimit]:
     """Return the options for a search that starts now, and the limit that counts its work."""
     if (seconds := options.deadline.remaining()) is not None:
-        options = options.within(seconds - min(_SALVAGE_SHARE * seconds, _SALVAGE_SECONDS))
+        options = options.within(
+            seconds - min(_PARTIAL_RESULT_SHARE * seconds, _PARTIAL_RESULT_SECONDS)
+        )
     if options.inference_work is not None:
         options = options.within_processor_time(_MOST_PROCESSOR_SECONDS)
     limit = WorkLimit(options.deadline.is_over, options.inference_work or sys.maxsize)

@@ -1,4 +1,4 @@
-"""Salvages a failed search for lemmas, so that the user can continue the proof by hand.
+"""Collects what a failed search for lemmas has proved, so that the user can continue by hand.
 
 The result has three parts. The *proved lemmas* are those candidates that are inductive for any size
 without assuming the goals. The *unproved* ones are the others that the goals seem to need: they
@@ -50,7 +50,7 @@ _ENOUGH_PROVED = 5
 _MOST_UNPROVED = 12
 """The most unproved lemmas that are shown, unless they are all that a stalled proof needs."""
 
-_DONORS = 30
+_SAMPLE_STATES = 30
 """The number of reachable states whose values show which variables of a counterexample matter."""
 
 _STEP_WORK = 10_000_000
@@ -66,7 +66,7 @@ _GRACE_SECONDS = 2.0
 """The time that each of the last, short steps gets even after the deadline."""
 
 
-def salvage(
+def partial_result(
     search: LemmaSearch, task: Task, proved_name: str, unproved_name: str
 ) -> StepResult | PartialProof | None:
     """Return what a search that has ended without a proof has achieved; None if nothing.
@@ -309,9 +309,9 @@ def _sliced_step(search: LemmaSearch, cti: Cti) -> Counterexample | None:
         )
         if conjunct is not None:
             sampled = search.samples.states(cti.instance.sizes)
-            donors = Random(0).sample(sampled, min(len(sampled), _DONORS))
+            examples = Random(0).sample(sampled, min(len(sampled), _SAMPLE_STATES))
             variables = variables_of_step(
-                model, before, instance.step, goal.parts[conjunct], donors
+                model, before, instance.step, goal.parts[conjunct], examples
             )
             shown_sizes = search.task.proof.shown(cti.instance.sizes)
             trace = Trace(states, (instance.step,))

@@ -25,7 +25,7 @@ TRUTH = z3.BoolSort()
 NUMBER = z3.IntSort()
 _TRUTHS = z3.BoolVal(False), z3.BoolVal(True)
 _numeral = cache(z3.IntVal)
-_AT_A_GLANCE = 4
+_MOST_INSPECTED = 4
 """The most operands of a conjunction that `excludes` looks into."""
 
 
@@ -136,7 +136,7 @@ def _excludes(premise: Any, condition: Any, seen: set[int]) -> bool:
         return True
     if kind == z3.Z3_OP_NOT:
         return bool(part(premise, 0).value == condition.value)
-    if kind == z3.Z3_OP_AND and (count := z3.Z3_get_app_num_args(_C, premise)) <= _AT_A_GLANCE:
+    if kind == z3.Z3_OP_AND and (count := z3.Z3_get_app_num_args(_C, premise)) <= _MOST_INSPECTED:
         return any(_excludes(part(premise, i), condition, seen) for i in range(count))
     if kind == z3.Z3_OP_OR and other == z3.Z3_OP_EQ:  # as for `w.x` after `w at {read, write}`
         cases = (part(premise, i) for i in range(z3.Z3_get_app_num_args(_C, premise)))

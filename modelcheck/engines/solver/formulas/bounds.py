@@ -97,7 +97,7 @@ def _check_parts(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
         case Bool() | Sort() | Nothing():
             return
         case Range() | Int():
-            excuse(type_, sym, frame)
+            exempt(type_, sym, frame)
             _exceed("range", type_, negated(in_bounds(type_, sym)), frame)
         case Union() | Option():
             assert isinstance(sym, Tagged)
@@ -118,7 +118,7 @@ def _check_parts(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
                 position, inside = position_in(sym)
                 with reach.for_any([position], inside):
                     check_bounds(element, sym.at(position), source.element, frame)
-            excuse(type_, sym.length, frame)
+            exempt(type_, sym.length, frame)
             _exceed("capacity", type_, negated(within_capacity(type_, sym.length)), frame)
         case Map(key, item):
             assert isinstance(sym, Entries) and isinstance(source, Map)
@@ -169,7 +169,7 @@ def check_table_bounds(element: Type, sym: Unordered, frame: Frame) -> None:
             kind, exceeded, part = wrong
             assert isinstance(exceeded, Range | Set | Bag | Seq)
             with frame.reach.under(is_member):
-                excuse(exceeded, len(part) if isinstance(part, tuple) else part, frame)
+                exempt(exceeded, len(part) if isinstance(part, tuple) else part, frame)
             _exceed(kind, exceeded, is_member, frame)
 
 
@@ -185,16 +185,16 @@ def check_size(type_: Set | Bag, sym: Unordered, frame: Frame) -> None:
         sym = type(sym)(type_.element, sym.weight)
     if is_small(sym.element) or frame.reach.strict:
         size = size_of(sym, frame)
-        excuse(type_, size, frame)
+        exempt(type_, size, frame)
         _exceed("capacity", type_, negated(within_capacity(type_, size)), frame)
     else:
-        excuse(type_, None, frame)
+        exempt(type_, None, frame)
 
 
-def excuse(type_: Int | Range | Set | Bag | Seq, number: Expr | None, frame: Frame) -> None:
-    """Before a bound is checked, record the cases that `Space.excuses` takes from that error."""
-    if frame.space.excuses is not None:
-        frame.reach.fail(INFERRED_BOUND, frame.space.excuses(type_, number))
+def exempt(type_: Int | Range | Set | Bag | Seq, number: Expr | None, frame: Frame) -> None:
+    """Before a bound is checked, record the cases that `Space.exemptions` allows."""
+    if frame.space.exemptions is not None:
+        frame.reach.fail(INFERRED_BOUND, frame.space.exemptions(type_, number))
 
 
 def _exceed(

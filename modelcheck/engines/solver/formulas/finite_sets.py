@@ -60,7 +60,7 @@ from modelcheck.engines.solver.formulas.algebra import (
 )
 from modelcheck.support.lazy_attrs import define, frozen
 
-# These are the names of the facts that only some strategies of the solver use, like `PROLIFIC`.
+# The names of the facts that only some strategies of the solver use, like `MANY_INSTANCES`.
 COSTLY = "costly"
 """The facts that few proofs need, such as those about three sizes."""
 CHANGE = "change"
@@ -613,8 +613,8 @@ def _of_sizes(sorts: tuple[Any, ...]) -> list[Any]:
         always([s, t], implied(both(n(s) >= n(t), one_lost), one_gained), n(s), n(t), name=SIZE),
         always([s, t], implied(n(s) > n(t) + 1, two_gained), n(s), n(t), name=SIZE),
         # Quorums meet: two; two outside a third set, such as the faulty; three.
-        compared([s, t], [u], sums.PROLIFIC),
-        compared([s, t], [u, r], sums.PROLIFIC),
+        compared([s, t], [u], sums.MANY_INSTANCES),
+        compared([s, t], [u, r], sums.MANY_INSTANCES),
         compared([r, s, t], [u, u], COSTLY),
         # A set and its parts.
         compared([s, t], [r], COSTLY),

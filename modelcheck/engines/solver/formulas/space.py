@@ -40,8 +40,8 @@ class Space:
     listing  which sets and bags are approximated by a few slots; None for an exact encoding
     probed   the inferred bounds whose overflow is being looked for, with their sizes
     calls    for `call_once_per_state`: the calls that were encoded in each state, with that state
-    excuses  gives the condition under which a number, or a length, is beyond a bound of a type and
-             that is no runtime error. The number is None if it is too costly to compute
+    exemptions  gives the condition under which a number or a length may exceed a bound of a type
+             without a runtime error. The number is None if it is too costly to compute
     """
 
     is_open: bool = False
@@ -51,7 +51,7 @@ class Space:
     listing: Listing | None = None
     probed: Probed = ()
     calls: dict[tuple[int, ...], tuple[dict[Any, Any], object]] = Factory(dict)
-    excuses: Callable[[Int | Range | Set | Bag | Seq, Expr | None], Expr] | None = None
+    exemptions: Callable[[Int | Range | Set | Bag | Seq, Expr | None], Expr] | None = None
 
     def open_sets(self, over: Type, what: str) -> FiniteSets:
         """Return the finite-set axiomatisation, which only a proof for any size may use.

@@ -32,7 +32,7 @@ from modelcheck.engines.solver.formulas.algebra import (
     negated,
 )
 
-PROLIFIC = "prolific"
+MANY_INSTANCES = "prolific"
 """The name of the facts that have too many instances if a query adds up several sums or sizes."""
 
 
@@ -109,6 +109,6 @@ def facts(sorts: tuple[Any, ...]) -> list[Any]:
     is_near = exists([*x, *y, *z], either(by_two, three))
     return [
         always([f], both(is_positive, is_single), sum_of(f)),
-        always([f, g], makes_up, sum_of(f), sum_of(g), name=PROLIFIC),
-        always([f, g], is_near, sum_of(f), sum_of(g), name=PROLIFIC),
+        always([f, g], makes_up, sum_of(f), sum_of(g), name=MANY_INSTANCES),
+        always([f, g], is_near, sum_of(f), sum_of(g), name=MANY_INSTANCES),
     ]

@@ -56,12 +56,12 @@ class Unlimited:
 
     bounds     the search bounds
     removed    the texts of the limits that are not liftable
-    with_room  the names of the fair actions that have headroom
+    with_headroom  the names of the fair actions that have headroom
     """
 
     bounds: frozenset[str] = frozenset()
     removed: frozenset[str] = frozenset()
-    with_room: frozenset[str] = frozenset()
+    with_headroom: frozenset[str] = frozenset()
 
     def applied_to(self, proof: Proof) -> Proof:
         """Return the proof, or an instance of it, with only its liftable limits."""
@@ -71,7 +71,7 @@ class Unlimited:
 
     def headroom(self, model: Model) -> Invariant:
         """Return the headroom of a model that has only liftable limits, as an invariant."""
-        actions = (action for action in model.actions if action.name in self.with_room)
+        actions = (action for action in model.actions if action.name in self.with_headroom)
         return Invariant("headroom", tuple(_never_stopped(actions, model.limits)))
 
 
@@ -104,8 +104,8 @@ def premises_without_limits(
     liftable = liftable_limits(proof, bounds)
     removed = [text for text in proof.model.limits if text not in liftable]
     fair = (action for action in proof.model.actions if action.fairness is not None)
-    with_room = (action.name for action in fair if has_finitely_many_steps(action, bounds))
-    unlimited = Unlimited(bounds, frozenset(removed), frozenset(with_room))
+    with_headroom = (action.name for action in fair if has_finitely_many_steps(action, bounds))
+    unlimited = Unlimited(bounds, frozenset(removed), frozenset(with_headroom))
     idle = {text: _proof_of_idleness(task, text, assumed) for text in removed}
     if active := [text for text, queries in idle.items() if queries is None]:
         return _proved_again(task, ranking, Premises(unlimited, assumed), inferred, active)

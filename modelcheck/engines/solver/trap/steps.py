@@ -62,7 +62,7 @@ class Steps:
         self.actions: Sequence[Action] = self.with_own_values(tuple(actions))
         # An error that is recorded although evaluation never reaches it would hide a real step.
         self.system = System(opened.model, strict=False)
-        self.system.space.excuses = self._is_excused
+        self.system.space.exemptions = self._is_exempt
         self.state = self.system.state("s")
         self.switches: dict[TypeBound, Any] = {}
         self._encoded: dict[str, list[Transition]] = {}
@@ -102,7 +102,7 @@ class Steps:
             for case in cases
         )
 
-    def _is_excused(self, type_: Int | Range | Set | Bag | Seq, number: Expr | None) -> Expr:
+    def _is_exempt(self, type_: Int | Range | Set | Bag | Seq, number: Expr | None) -> Expr:
         number = fresh(NUMBER, "size") if number is None else number
         cases = []
         for bound in bounds_of(type_):

@@ -76,8 +76,8 @@ def run(
     """Find gaps in the properties, and the fault tolerance.
 
     The command puts one small bug at a time into the protocol, and sees which property notices it.
-    It fails for a property that is hollow or missing, a named rule that nothing depends on, and a
-    check that is too small. Then it finds the fewest faults that violate each property. Without
+    It fails for a property that is trivial or missing, a named rule that nothing depends on, and
+    a check that is too small. Then it finds the fewest faults that violate each property. Without
     CHECK, all checks of the file are used.
 
     For a data pipeline, it tries the incidents of the stages instead, such as a lost disk, and

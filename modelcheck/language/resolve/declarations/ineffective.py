@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
-from modelcheck.core.analysis.crashes import spared_state
+from modelcheck.core.analysis.crashes import never_reset_state
 from modelcheck.core.analysis.members import types_in
 from modelcheck.core.model import terms as core
 from modelcheck.core.model.types import Type, Union, origin_of
@@ -17,7 +17,7 @@ from modelcheck.support.diagnostics import Severity, listing
 from modelcheck.support.source import Span
 
 
-def warn_of_spared_state(protocol: Protocol) -> None:
+def warn_of_never_reset_state(protocol: Protocol) -> None:
     """Warn of each group of the protocol with volatile variables that no `lose` resets."""
     # A `durable` variable counts as volatile here, because a check may remove its named rule.
     states = (
@@ -28,9 +28,9 @@ def warn_of_spared_state(protocol: Protocol) -> None:
     own = (variable for state in states for group in state.groups for variable in group.variables)
     declared = {variable.name.span for variable in own if variable.modifier == "volatile"}
     by_group = defaultdict[tuple[Owner, tuple[str, ...]], list[Variable]](list)
-    for spared in spared_state(protocol.actions, protocol.module.state.variables):
-        if spared.variable.span in declared:
-            by_group[spared.variable.owner, spared.variants].append(spared.variable)
+    for never_reset in never_reset_state(protocol.actions, protocol.module.state.variables):
+        if never_reset.variable.span in declared:
+            by_group[never_reset.variable.owner, never_reset.variants].append(never_reset.variable)
     for (owner, variants), variables in by_group.items():
         names = listing([variable.name for variable in variables], "or")
         owners = listing(variants or [owner.name], "or")

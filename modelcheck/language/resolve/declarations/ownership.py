@@ -89,14 +89,14 @@ class Ownership:
             rivals = [
                 other_use
                 for other_use in self._uses_by_other_processes(processes)
-                if _contests(other_use, use)
+                if _also_claims(other_use, use)
             ]
             if not use.writes and any(r.writes and isinstance(r.shape, Known) for r in rivals):
                 continue  # it only looks at the connection of another process
             rivals += (
                 other_use
                 for _, other_use in self._uses_by_plain_actions
-                if _contests(other_use, use)
+                if _also_claims(other_use, use)
             )
             # The declaration of the type. Only a union or a named range has one.
             origin = origin_of(use.type)
@@ -192,7 +192,8 @@ class Ownership:
             if not use.module or not isinstance(use.shape, Known) or self._belongs_to_member(use):
                 continue
             if not any(
-                process_use.writes and _contests(process_use, use) for process_use in of_processes
+                process_use.writes and _also_claims(process_use, use)
+                for process_use in of_processes
             ):
                 yield action, use
 
@@ -276,7 +277,7 @@ def _has_part(use: ClientUse, unknown: Unknown) -> bool:
     return any(shape is unknown for shape, _ in parts(use.shape, use.type))
 
 
-def _contests(other: ClientUse, use: ClientUse) -> bool:
+def _also_claims(other: ClientUse, use: ClientUse) -> bool:
     """Return true if another process or action has as good a claim to a value."""
     is_claim = other.writes or (not use.writes and isinstance(other.shape, Known))
     return is_claim and is_member(other.type, use.type) and overlap(other.shape, use.shape)

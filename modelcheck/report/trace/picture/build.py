@@ -258,8 +258,8 @@ def _with_interactions(
         state = run.states[number]
         reads = tuple(_reading(read, state, field_names) for read in interactions.reads[number])
         rows[number] = evolve(rows[number], actor=act.actor, reads=reads)
-    futile = interactions.private_reasons if run.model.shows_private else interactions.reasons
-    for number, reasons in futile.items():
+    no_op_steps = interactions.private_reasons if run.model.shows_private else interactions.reasons
+    for number, reasons in no_op_steps.items():
         rows[number] = evolve(rows[number], reasons=reasons)
     shown = tuple(with_module_steps(rows, run.model, trace))
     return evolve(picture, rows=shown, messages=messages)

@@ -1,1 +1,1 @@
-"""Traps: each condition of their soundness, what they prove, and the limits of bystanders."""
+"""Traps: each condition of their soundness, what they prove, and unrelated limits."""

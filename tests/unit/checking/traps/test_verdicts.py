@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.checking.traps.bystanders import bystanders
+from modelcheck.checking.traps.unrelated_actions import unrelated_actions
 from modelcheck.core.results.outcome import PropertyResult, Verdict
 from modelcheck.engines.reference.replay import replay
 from modelcheck.explaining.explanations import for_readers
@@ -124,7 +124,7 @@ def test_a_further_hang_needs_a_trap_too() -> None:
     assert result.at_limit.no_trap is not None
 
 
-# --- bystanders ----------------------------------------------------------------------
+# --- unrelated actions ---------------------------------------------------------------
 
 # The goal stays within reach of a fair action, so this hang is no trap.
 FLICKER = "fair action flicker\n  s.up := not s.up\n" + finish("s.up")
@@ -133,7 +133,7 @@ WATCH = "fair action watch\n  when s.n >= 3\n  s.alarm := true\n"
 
 
 @pytest.mark.parametrize("engine", ["reference", "native"])
-def test_the_limit_of_a_bystander_excuses_no_livelock(engine: str) -> None:
+def test_the_limit_of_an_unrelated_action_excuses_no_livelock(engine: str) -> None:
     result = result_of(design(COUNT + WATCH + FLICKER, state=BESIDE), engine)
     assert result.is_refuted and result.verdict is Verdict.LIVELOCKS and result.trace.loops
 
@@ -149,15 +149,17 @@ def test_the_limit_of_a_bystander_excuses_no_livelock(engine: str) -> None:
         pytest.param("fault help\n  s.up := s.n >= 3\n", id="a fault without a budget reads it"),
     ],
 )
-def test_an_action_that_can_affect_the_goal_is_no_bystander(more: str) -> None:
-    assert not bystanders(load(design(COUNT + FLICKER + more, state=BESIDE))["c"].model, "L")
+def test_an_action_that_can_affect_the_goal_is_related(more: str) -> None:
+    assert not unrelated_actions(load(design(COUNT + FLICKER + more, state=BESIDE))["c"].model, "L")
 
 
-def test_an_action_that_shares_the_fairness_of_a_helper_is_no_bystander() -> None:
+def test_an_action_that_shares_the_fairness_of_a_helper_is_related() -> None:
     actions = COUNT.removeprefix("fair ") + finish("true", "action finish")
-    assert not bystanders(load(design(f"{actions}fair one of tick, finish\n"))["c"].model, "L")
+    assert not unrelated_actions(
+        load(design(f"{actions}fair one of tick, finish\n"))["c"].model, "L"
+    )
 
 
-def test_a_constraint_may_tie_a_bystander_to_the_goal() -> None:
+def test_a_constraint_may_tie_an_unrelated_action_to_the_goal() -> None:
     text = design(COUNT + FLICKER, state=BESIDE, check="constraint s.n <= 2")
     assert not result_of(text).is_refuted

@@ -30,9 +30,9 @@ def random_history(chance: Random, of: Object) -> list[Event]:
     lies = chance.choice((0.0, 0.2, 0.5))
     state, events = of.first, list[Event]()
     open_: dict[int, _Open] = {}
-    adrift: list[_Open] = []
+    detached: list[_Open] = []
     for _ in range(chance.randint(4, _MOST_EVENTS)):
-        for each in [*open_.values(), *adrift]:
+        for each in [*open_.values(), *detached]:
             if not each.done and chance.random() < 0.4:
                 done = of.run(each.operation, each.arguments, state)
                 if done is not None:
@@ -46,7 +46,7 @@ def random_history(chance: Random, of: Object) -> list[Event]:
             open_[caller] = _Open(operation, arguments)
             events.append(Event("call", caller, operation, arguments))
         elif chance.random() < 0.15:
-            adrift.append(open_.pop(caller))
+            detached.append(open_.pop(caller))
             events.append(Event("abandon", caller))
         elif here.done or chance.random() < lies:
             del open_[caller]

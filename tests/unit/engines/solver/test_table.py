@@ -168,9 +168,9 @@ def test_a_pair_without_an_answer_is_told_apart(monkeypatch: pytest.MonkeyPatch)
         "not preserved by copy_a, copy_both",
         "no answer for raise (the solver has had only a short try)",
     ]
-    sequel = rendering.sequel(early[0], final)
-    assert "have changed the result" in sequel
-    assert "no answer" not in sequel and "assumed" not in sequel
+    rest_of_report = rendering.rest_of_report(early[0], final)
+    assert "have changed the result" in rest_of_report
+    assert "no answer" not in rest_of_report and "assumed" not in rest_of_report
 
 
 @pytest.mark.parametrize("is_interrupted", [False, True])

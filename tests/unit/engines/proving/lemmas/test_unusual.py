@@ -311,7 +311,7 @@ def test_a_search_that_finds_nothing_does_not_blame_the_lack_of_an_instance(
 
     monkeypatch.setattr(LemmaSearch, "prove", in_vain)
     # The candidates of that search would be enough for a proof.
-    monkeypatch.setattr("modelcheck.engines.proving.lemmas.salvage", lambda *_: None)
+    monkeypatch.setattr("modelcheck.engines.proving.lemmas.partial_result", lambda *_: None)
     (result,) = run_proofs(file_with(alarm("s.armed")), options=NO_SELF_CHECK)
     assert result.goal_results[-1].reason == "no lemmas were found that prove it"
 

@@ -32,7 +32,7 @@ from modelcheck.support.diagnostics import Diagnostic, Label, Severity, listing
 from modelcheck.support.source import Span
 
 
-def hollow_warnings(
+def triviality_warnings(
     outcomes: Sequence[Outcome], guards: Mapping[str, Sequence[Span]], known: Sequence[Diagnostic]
 ) -> list[Diagnostic]:
     """Return the tautologies, idle rules and redundant controls of a file, accepted or not.

@@ -1,7 +1,7 @@
-"""The ways in which a run through a large graph chooses its steps.
+"""The schedulers that choose the steps of a run through a large graph.
 
-A loop may need many steps of one kind and none of another, so each run draws its own weights. And
-chance alone seldom returns to a shape, so most runs follow a rule, which soon falls into a rhythm.
+A loop may need many steps of one kind and none of another, so each run draws its own weights. A
+random walk seldom returns to a shape, so most runs use a round-robin rule, which becomes periodic.
 """
 
 from __future__ import annotations
@@ -21,14 +21,14 @@ _OTHER_WEIGHTS = (0.01, 1, 8)
 """Steps that nothing forces tend to pile up messages, so they are rarer."""
 
 
-def habit(number: int, actions: Sequence[Action], random: Random) -> Choose:
+def scheduler(number: int, actions: Sequence[Action], random: Random) -> Choose:
     """Return the function with which the run with this number chooses among edges."""
-    habits = _Habits(actions, random)
-    ways = (habits.in_turn, habits.in_lockstep, habits.in_turn, habits.by_chance)
+    of = _Schedulers(actions, random)
+    ways = (of.round_robin, of.in_lockstep, of.round_robin, of.at_random)
     return ways[number % len(ways)]
 
 
-class _Habits:
+class _Schedulers:
     def __init__(self, actions: Sequence[Action], random: Random) -> None:
         self._actions = actions
         self._random = random
@@ -37,11 +37,11 @@ class _Habits:
         self._last_turn: dict[Hashable, int] = {}
         self._burst: list[Edge] = []
 
-    def by_chance(self, edges: list[Edge]) -> Edge:
+    def at_random(self, edges: list[Edge]) -> Edge:
         """Choose at random."""
         return self._random.choices(edges, list(map(self._weight, edges)))[0]
 
-    def in_turn(self, edges: list[Edge]) -> Edge:
+    def round_robin(self, edges: list[Edge]) -> Edge:
         """Choose the most overdue kind of step of any process."""
         return self._most_overdue(edges, lambda edge: (self._kind(edge), edge.process))
 

@@ -1,4 +1,4 @@
-"""The evaluators that both proofs need, because their numbers have an order but no hash."""
+"""Evaluates set operations without hashing, for the symbolic numbers of both kinds of proof."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from modelcheck.core.interpreter.frame import Evaluator
 from modelcheck.core.model import terms as t
 
 
-class UnhashedEvaluators(TableEvaluators):
+class UnhashableEvaluators(TableEvaluators):
     """Evaluators of sets that only compare elements. A set may also be `Growing`."""
 
     def members(self, whole: Any) -> Iterable[Any]:

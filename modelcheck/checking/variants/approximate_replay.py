@@ -26,7 +26,7 @@ def violated_in_similar_run(semantics: Semantics, trace: Trace) -> set[str]:
     """Return the names of the invariants that are false in a run like the given one."""
     invariants = [prop for prop in semantics.model.properties if isinstance(prop, Invariant)]
     violated: set[str] = set()
-    for state in _imitated(semantics, trace):
+    for state in _replayed_states(semantics, trace):
         for invariant in invariants:
             with suppress(Failed):
                 if not all(semantics.evaluate(part, state) for part in invariant.parts):
@@ -34,7 +34,7 @@ def violated_in_similar_run(semantics: Semantics, trace: Trace) -> set[str]:
     return violated
 
 
-def _imitated(semantics: Semantics, trace: Trace) -> Iterator[State]:
+def _replayed_states(semantics: Semantics, trace: Trace) -> Iterator[State]:
     """Yield reachable states of a model, on a run that takes as many of the steps as it can.
 
     A change often adds or removes a step, such as a checkpoint. So other actions are taken until a

@@ -1,16 +1,16 @@
-"""Finds the actions with a limit that have nothing to do with a goal, and so excuse no hang.
+"""Finds the actions whose limits cannot affect a goal, so that a hang at those limits is real.
 
 Start from an action with a limit, and add each action that reads or writes what one of them writes,
-or shares its fairness. These are the *bystanders*, if the goal reads nothing that they write. The
-other actions then neither see nor change anything that a bystander changes.
+or shares its fairness. These actions are *unrelated* if the goal reads nothing that they write. The
+other actions then neither read nor write any variable that an unrelated action writes.
 
-So the limits of bystanders cannot cause a hang. If the goal is out of reach with them, further
-steps of bystanders change nothing that could bring it nearer. If a fair loop misses the goal,
-repeat the steps that the other actions take in it, and let the bystanders take turns in between.
-That run is fair without these limits, and still misses the goal. A fault that stops is on no
-loop and on no path to a goal, so it may read and write anything. Assumptions count as goals here.
+So the limits of unrelated actions cannot cause a hang. If the goal is unreachable with the limits,
+further unrelated steps do not make it reachable. If a fair loop misses the goal, repeat the steps
+that the other actions take in it, and interleave unrelated steps. That run is fair without these
+limits, and still misses the goal. A fault with a budget is on no loop and on no path to a goal, so
+it may read and write anything. Assumptions count as goals here.
 
-This needs no solver, and covers loops in which the goal stays within reach, which are no traps.
+This needs no solver. Unlike a trap, it also covers loops in which the goal stays reachable.
 """
 
 from __future__ import annotations
@@ -23,8 +23,8 @@ from modelcheck.core.model.model import AlwaysPossible, Liveness, Model
 from modelcheck.core.model.open_model import limits_of
 
 
-def bystanders(model: Model, name: str) -> set[str]:
-    """Return the names of the actions that are bystanders for the goals of a property."""
+def unrelated_actions(model: Model, name: str) -> set[str]:
+    """Return the names of the actions that are unrelated to the goals of a property."""
     claim = model.find_property(name)
     if not isinstance(claim, Liveness | AlwaysPossible):
         return set()

@@ -1,4 +1,4 @@
-"""Chooses the steps of a run that misses a goal whose rows say why they had no effect."""
+"""Finds the steps of a lasso that have no effect, and the conditions that explain this."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from modelcheck.explaining.diagnose.skipped_branches import SkippedBranches
 _MOST_REASONS = 2  # of one step
 
 
-def futile_steps(
+def no_op_steps(
     run: Run, trace: Trace, messages: Sequence[Message], *, private: bool
 ) -> dict[int, tuple[str, ...]]:
     """Map steps to the conditions that have made them skip updates; {} unless the run is a lasso.
