@@ -131,9 +131,9 @@ class InSubsets(Node):
 
 @frozen
 class InType(Node):
-    """A binder's domain that is `bool`, `map K to V`, or `int`, which the resolver rejects."""
+    """A binder's domain that is a type but no expression: `bool`, `int`, `Node?`, `map K to V`."""
 
-    type: BasicType | MapType
+    type: BasicType | NamedType | MapType
 
 
 Domain: TypeAlias = InTerm | InRange | InSubsets | InType

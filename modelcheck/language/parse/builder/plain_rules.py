@@ -37,7 +37,7 @@ NODE_RULES: Final[dict[str, PlainRule | type[t.Node]]] = {
     "map_type": t.MapType,
     "range_type": t.RangeType,
     "binder": t.Binder,
-    "in_basic": t.InType,
+    "in_type": t.InType,
     "in_term": t.InTerm,
     "in_range": t.InRange,
     "in_subsets": t.InSubsets,
