@@ -155,6 +155,21 @@ def test_a_run_without_specifications_loads_no_more_than_the_plugin(
     project.runpytest_subprocess("-p", "no:hypothesispytest").assert_outcomes(passed=1)
 
 
+def test_pytest_rewrites_the_asserts_of_the_user_and_not_ours(lamp: pytest.Pytester) -> None:
+    """pytest marks the package of an installed wheel for rewriting, as `marks` does here."""
+    lamp.makepyfile(
+        marks='import pytest\npytest.register_assert_rewrite("modelcheck")',
+        test_loaders="""
+        def test_loaders():
+            from modelcheck.language.loading import loader
+
+            assert "@pytest_ar" in globals() and "@pytest_ar" not in vars(loader)
+        """,
+    )
+    run = lamp.runpytest_subprocess("-p", "marks", "test_loaders.py")
+    run.assert_outcomes(passed=1, warnings=0)
+
+
 def test_a_file_is_read_once(lamp: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> None:
     from modelcheck.language.loading import loader
 
