@@ -100,7 +100,7 @@ def _result_to_report(outcome: Outcome, marked: PropertyResult, second: Outcome)
 def _as_blocked(model: Model, livelock: PropertyResult) -> PropertyResult:
     """Call a livelock `blocks` if its goal is out of reach within the limits.
 
-    Only an exit has kept that goal within reach, such as that of a client which may send requests
+    The goal is reachable only through an exit, such as that of a client which may send requests
     for ever. The notes on a livelock would blame that action for not being fair.
     """
     trace = livelock.trace

@@ -1,4 +1,4 @@
-"""Tries to prove that a design misses no goal, with exact graphs whose gaps get wider."""
+"""Tries to prove that a design misses no goal, by refining the exact graph after each failure."""
 
 from __future__ import annotations
 
@@ -73,13 +73,13 @@ class Absence:
         if (
             result.is_proved
             or result.is_vacuous
-            or precision.is_patient
+            or precision.keeps_old
             or not precision.summaries
             or self._work <= 0
         ):
             return result
         # A collection may have been summarised although a fault budget keeps it small.
-        precision.is_patient, precision.summaries = True, set()
+        precision.keeps_old, precision.summaries = True, set()
         again = self._widening(goals)
         return result if again is OUT_OF_WORK else again
 
@@ -99,7 +99,7 @@ class Absence:
         return result
 
     def _learning(self, goals: Goals, width: int) -> _Attempt:
-        """Make attempts at one width, until one of them teaches nothing new."""
+        """Build graphs of one width, until a failed attempt suggests no further refinement."""
         precision = self._precision
         while self._work > 0:
             graph = None
@@ -154,7 +154,7 @@ def _doubt(graph: ExactGraph, cycle: Cycle, is_exact: bool) -> WithoutLimits:
 
 
 def _learns(precision: Precision, refusal: Refusal) -> bool:
-    """Note how another attempt may get past a refusal; return false if there is no new way."""
+    """Refine the abstraction to avoid a refusal; return false if no refinement is left to try."""
     if isinstance(refusal, Unrelated) and len(refusal.kinds) > 1:
         precision.join(*refusal.kinds)
         return True

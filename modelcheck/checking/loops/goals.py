@@ -25,7 +25,7 @@ class LoopCondition(NamedTuple):
 
     @property
     def is_lasting(self) -> bool:
-        """True if it is true in all states of the loop, and not just in some."""
+        """True if the condition must hold in all states of the loop, and not just in some."""
         return self.line.kind == "eventually always"
 
 
@@ -95,7 +95,7 @@ class LoopGoal(NamedTuple):
 
 
 class Frozen(NamedTuple):
-    """A `forall` variable of a goal with an open domain. A graph keeps it in its states."""
+    """A `forall` variable of a goal with an open domain, stored as a constant in each state."""
 
     name: str
     low: int

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from modelcheck.checking.loops.proof.collections import Log, Many, Stream
-from modelcheck.checking.loops.proof.numbers import CannotTell, NotProved, moving, spanning
+from modelcheck.checking.loops.proof.numbers import CannotTell, NotProved, affine, spanning
 from modelcheck.checking.loops.tables import is_table
 from modelcheck.core.model.model import Model
 from modelcheck.core.model.types import INT, Bag, Int, Map, Option, Range, Seq, Set, Type, Union
@@ -48,7 +48,7 @@ def _guessed(type_: Type, samples: Sequence[Any]) -> Any:
 
 def extrapolated(now: Any, later: Any) -> Any:
     """Return the value that is `now` for k = 0 and `later` for k = 1. Raises NotProved."""
-    return now if now == later else _zipped(now, _difference(now, later), moving)
+    return now if now == later else _zipped(now, _difference(now, later), affine)
 
 
 def _difference(now: Any, later: Any) -> Any:
@@ -84,7 +84,7 @@ def _many(samples: Sequence[tuple[Any, ...]]) -> Many:
         while (older := _zipped(oldest, step, lambda a, by: a - by)) != oldest and fixed[older]:
             fixed[older] -= 1
             oldest = older
-        patterns.append(_zipped(oldest, _zipped(newest, step, moving), _spanning))
+        patterns.append(_zipped(oldest, _zipped(newest, step, affine), _spanning))
     return Many(tuple(sorted((*listed(fixed), *recent))), tuple(patterns))
 
 
@@ -104,8 +104,8 @@ def _log(now: tuple[Any, ...], later: tuple[Any, ...], last: tuple[Any, ...]) ->
             if front <= (0 if lost else len(now) - 1):
                 block = whole[front : front + period]
                 step = _difference(block, whole[front + period : front + 2 * period])
-                stop = moving(len(now) - front, added)
-                return Log(now[:front], Stream(block, step), moving(0, lost), stop, ())
+                stop = affine(len(now) - front, added)
+                return Log(now[:front], Stream(block, step), affine(0, lost), stop, ())
     raise CannotTell("a sequence grows irregularly")
 
 

@@ -99,7 +99,7 @@ def _rises(given: set[object], higher: set[object], by: int) -> bool:
 
 
 def _slack_of_limits(model: Model) -> dict[str, int]:
-    """Return for each limit a number that rises if the limit is relaxed."""
+    """Return for each limit a number that increases when the limit is relaxed."""
 
     def value(term: t.Term) -> int:
         match term:

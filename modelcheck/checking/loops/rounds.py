@@ -1,4 +1,4 @@
-"""Repeats a proposed round until it can be proved, and finds an early round that looks the same."""
+"""Repeats a proposed loop until its proof succeeds, and finds the earliest similar iteration."""
 
 from __future__ import annotations
 

@@ -45,7 +45,7 @@ def shown_loop(design: Design, goal: LoopGoal, shown: Trace, repeated: Repeated)
             model,
             growth(design.model, run.states[run.loop], run.states[-1]) or (),
             tuple(action for action in on_loop if action in limited),
-            # The others have a moving argument, and so are enabled in only a few rounds.
+            # The others have an affine argument, and so are enabled in only a few rounds.
             tuple(entry for entry in fairness if entry.taken or entry.disabled is not None),
             is_proved=repeated.claim is not None,
             highest=highest,

@@ -1,8 +1,8 @@
 """Proves that a hang at a `limit` is a hang of the design, because no higher limit could end it.
 
-A *trap* is a set of facts about a reachable state that every step keeps true. If "the goal is
-false" is one of them, a run through that state misses its goal however it goes on. It can always go
-on fairly, since the fair actions alone can do that, and no fault must happen. So a trap for all
+A *trap* is an inductive set of facts that is true in a reachable state. If "the goal is false" is
+one of them, a run through that state misses its goal however it goes on. It can always go on
+fairly, since the fair actions alone can do that, and no fault must happen. So a trap for all
 actions shows that the goal `blocks`, and one for the fair actions that it `livelocks`.
 
 `find.py` has the entry points, `settling.py` chooses the state, and `opening.py` builds the model
@@ -23,10 +23,10 @@ These conditions make the proof sound:
   then holds whether the user leaves the type alone or raises it with the limit, also where the type
   gives the values of a parameter or the members of a group. So it does not matter whether the type
   was really meant to grow.
-- Nor may a type that grows keep the design from a value that grows with it. So the proof also
+- A type such as `0..MAX` must not be what keeps a goal such as `x == MAX` false. So the proof also
   covers the design with the check's values in the types of a higher limit (`own_values.py`).
-- A step with another runtime error might be mended in any way. No fact survives about the variables
-  that its action writes.
+- A step with another runtime error might be repaired in any way, so the proof drops all facts about
+  the variables that its action writes.
 - With a `constraint`, a refinement, an unsupported construct or an `unknown`, there is no trap.
 
 The run itself is one of the check, with the check's own parameters and fault budgets. If the design

@@ -141,7 +141,7 @@ def _limits(model: Model, actions: Collection[str]) -> tuple[Guard, ...]:
 
 
 def _layout(model: Model) -> list[object]:
-    """Describe the variables without their bounds. The facts about a state rely on the rest."""
+    """Describe the variables without their bounds. The facts of a trap rely only on this."""
 
     def shape(part: Type) -> object:
         if isinstance(part, Union):

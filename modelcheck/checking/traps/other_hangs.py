@@ -1,4 +1,4 @@
-"""Searches behind a hang at a limit for one that relies only on the limits of some actions.
+"""Searches for a further hang, which relies only on the limits of some actions.
 
 The shortest hang often uses up a limit on retries, and has no trap. It hides a longer one in which
 only a source or a clock reaches its limit.

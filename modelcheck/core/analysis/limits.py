@@ -1,8 +1,7 @@
 """Builds the predicates that say where a `limit` keeps an action from being taken.
 
-A limit *stops* a step if it is the first false guard. It *holds the step back* if the step would
-also change the state without the limits, or might: see `no_change.py`. Only then does the limit cut
-a run short.
+A limit *stops* a step if it is the first false guard. It *holds the step back* if, in addition, the
+step may change the state without the limits (`no_change.py`). Only then does the limit hide runs.
 """
 
 from __future__ import annotations

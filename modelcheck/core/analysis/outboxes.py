@@ -1,4 +1,4 @@
-"""Infers in which private variables a module keeps the requests that are on their way."""
+"""Infers the private variables in which a module stores its requests that are in flight."""
 
 from __future__ import annotations
 

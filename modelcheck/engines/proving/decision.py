@@ -150,7 +150,7 @@ class Decision:
     def prove_election(self, claim: ElectionClaim) -> StepResult | None:
         """Prove some goals of the current proof step; the result's proof step has only these.
 
-        That costs little, because the solver's memory has the answers.
+        That costs little, because the solver has cached the answers.
         """
         # Another invariant could read the new variable, and would then be assumed without it.
         assert all(goal in self._steps[self.number].claims for goal in claim.goals)
@@ -166,7 +166,7 @@ class Decision:
     def confirm_inference(self, claimed: StepResult) -> bool:
         """Accept a result of inference if an induction with its lemma succeeds here too.
 
-        It leaves out the goals that `prove_election` has proved. Again the memory has the answers.
+        It leaves out the goals that `prove_election` has proved. Again the answers are cached.
         """
         step = self._steps[self.number]
         election = self._elections.get(self.number)
@@ -184,7 +184,7 @@ class Decision:
         return self._accept(evolve(claimed, proof_step=inferred, verdict=ProofVerdict.PROVED))
 
     def _with_grace(self) -> Task:
-        """Return the task with some time left: a lemma that was found late is worth showing."""
+        """Return the task with some extra time, to confirm a lemma found just before the limit."""
         deadline = self._task.options.deadline.at_least(_GRACE)
         return evolve(self._task, options=evolve(self._task.options, deadline=deadline))
 

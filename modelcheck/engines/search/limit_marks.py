@@ -1,7 +1,7 @@
 """Marks the counterexamples that may rely on a `limit`: see `PropertyResult.at_limit`.
 
-A counterexample without a mark is one of the design without limits too. So in doubt there is a
-mark, and `checking/real_hangs.py` then looks for a counterexample that needs none.
+An unmarked counterexample is also valid in the design without limits, so any doubtful one is
+marked. `checking/real_hangs.py` then looks for a counterexample that needs no mark.
 """
 
 from __future__ import annotations

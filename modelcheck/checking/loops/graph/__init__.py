@@ -1,12 +1,13 @@
-"""The graph of the *shapes* of a design without limits. It proves liveness, and proposes loops.
+"""A finite abstraction of a design without limits. It proves liveness, and proposes loops.
 
-A shape is the least state with the same order of numbers and the same narrow gaps between them.
-Terms 3 and 5 may have the shape of terms 7 and 9, so a retry with growing terms is a cycle.
+An abstract state is called a *shape*. It keeps the order of the state's numbers and the small gaps
+between them, and forgets how wide the large gaps are. Terms 3 and 5 may have the same shape as
+terms 7 and 9, so a retry with growing terms is a cycle of the abstract graph.
 
     graph.py, exploration.py   the graph, and the order in which it is expanded
-    cycles.py                  finds the parts in which a fair run may miss a goal for ever
+    cycles.py                  finds the components in which a fair run may miss a goal for ever
     classes.py                 says which numbers are ordered together. Any choice is sound
-    visits.py, shapes.py       find the numbers of a state, and close the gaps between them
+    visits.py, shapes.py       find the numbers of a state, and compute its shape
 
 There are two ways to expand a shape:
 
@@ -28,9 +29,10 @@ conditions, and `tests/unit/checking/loops/test_conditions.py` has a hang for ea
  4. A fairness instance is enabled only if in every case it has a step with a visible change.
  5. A step takes each instance whose arguments may be equal to its own. If its action has lost an
     update of an idle variable, it does so even without a visible change.
- 6. A part of the graph is unfair only for an instance whose arguments are followed, by value,
+ 6. A component is unfair only for an instance whose arguments are tracked, by value,
     through the renaming of every edge.
- 7. An edge is taken only finitely often if it lowers a sum of gaps that no edge of the part raises.
+ 7. An edge is taken only finitely often if it decreases a ranking function: a sum of gaps that no
+    edge of the component increases.
  8. A goal is pending if it may be triggered and may be false. `forall k in 1..MAX` gets a k that
     never changes, with every value from 1 upwards.
  9. A domain is open only if it surely grows with the bound of a limit. Whatever else depends on

@@ -1,7 +1,6 @@
-"""Chooses the classes of numbers, with their floors and strides. Any choice is sound.
+"""Divides the numbers of a design into classes, and chooses their precision. Any choice is sound.
 
-Only the numbers of one class are ordered in a shape. Those up to the *floor* stay as they are. A
-gap above it is *wide* from the *width* on, and then shrinks by multiples of the *stride*.
+A shape records the order of two numbers only if they are in one class. Each class has a `Scale`.
 """
 
 from __future__ import annotations
@@ -21,7 +20,12 @@ SHARED = -1
 
 
 class Scale(NamedTuple):
-    """The floor, the width and the stride of a class."""
+    """How precisely a shape represents the numbers of a class.
+
+    floor   numbers up to this one are exact
+    width   a gap between higher numbers is exact if it is smaller than this, and otherwise *wide*
+    stride  the size of a wide gap is known modulo this
+    """
 
     floor: int
     width: int
@@ -29,23 +33,23 @@ class Scale(NamedTuple):
 
 
 class Precision:
-    """What earlier attempts at a proof have shown about a design.
+    """The refinements of the abstraction that earlier attempts at a proof have found necessary.
 
     logs       the classes of the lengths of sequences that grow
     summaries  the names of the sets, bags and tables that grow
-    is_patient  false while a few old elements count as growth
+    keeps_old  true if a collection is summarised only once it is large, not for a few old elements
     """
 
     def __init__(self) -> None:
         self.logs: set[Slot] = set()
         self.summaries: set[tuple[Hashable, ...]] = set()
-        self.is_patient = False
+        self.keeps_old = False
         self._roots: dict[Slot, int] = {}
         self._shared: set[int] = set()
         self._parent: dict[int, int] = {}
 
     def kind(self, root: Slot, member: int) -> Kind:
-        """Return the class of one member's numbers. They have their own until `join` says no."""
+        """Return the class of a member's numbers. It is separate until `join` merges it."""
         number = self._roots.setdefault(root, len(self._roots))
         if number not in self._shared:
             return number, member
@@ -58,7 +62,7 @@ class Precision:
         return [root for root in self._roots if self.kind(root, kind[1]) == kind]
 
     def join(self, *kinds: Kind) -> None:
-        """Make one class of these, and of those that other members have in their place."""
+        """Merge these classes, together with the corresponding classes of all other members."""
         first, *others = sorted({number for number, _ in kinds})
         self._shared |= {first, *others}
         self._parent |= dict.fromkeys(others, first)

@@ -1,13 +1,14 @@
-"""Finds the parts of a graph in which a fair run of the design might stay for ever.
+"""Finds the strongly connected components in which a fair run of the design might stay for ever.
 
-A run that stays in a strongly connected part is ruled out in three ways:
+Three arguments rule out a run that stays in a component, here called a *part*:
 
-1. It starves an instance that is enabled at every step.
-2. It cannot often visit a shape that enables a strongly fair instance which no step takes.
-3. It cannot often take a step that lowers a *rank*: a sum of slacks that no step raises.
+1. Weak fairness: an action instance is enabled in every shape, and no step takes it.
+2. Strong fairness: a shape that enables an instance which no step takes is visited finitely often.
+3. A ranking function: a step that decreases a sum of slacks (`numbers.py`), which no step
+   increases, is taken finitely often.
 
-In the first two, the arguments of an instance are followed through the renaming of each step. The
-steps of a finite fault belong to no part.
+The first two track the arguments of the instance through the renaming of each step. The steps of a
+finite fault belong to no part.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ _MOST_OFFSET = 64
 def fair_parts(
     graph: ShapeGraph, nodes: Iterable[int], visits: Sequence[Callable[[int], bool]]
 ) -> Iterator[Part]:
-    """Yield the largest such parts among expanded shapes that have one of each set of `visits`."""
+    """Yield the maximal parts that are not ruled out, and have a shape for each of `visits`."""
     finite = {number for number, action in enumerate(graph.actions) if action.is_finite}
     waiting = [{n: [a for a in graph.arrows[n] if a.edge.action not in finite] for n in nodes}]
     while waiting:
@@ -47,7 +48,7 @@ def fair_parts(
             if _starves(graph, part):
                 continue
             rest = _without_strong(graph, part)
-            rest = _without_draining(part) if rest is None else rest
+            rest = _without_decreasing(part) if rest is None else rest
             if rest is None:
                 yield part
             else:
@@ -63,7 +64,7 @@ def takes(arrow: Arrow, instance: Instance) -> bool:
 
 
 def _followed(instance: Instance, arrow: Arrow) -> Instance | None:
-    """Return the form that an instance has after a step; None if that is not known."""
+    """Return an instance with its arguments renamed by a step; None if they cannot be tracked."""
     if arrow.shift is None or not instance.arguments:
         return instance
     renamed = arrow.shift.renamed
@@ -140,8 +141,8 @@ def _is_never_taken(part: Part, forms: dict[int, Instance]) -> bool:
 # --- ranks -------------------------------------------------------------------------
 
 
-def _without_draining(part: Part) -> Part | None:
-    """Remove the steps that lower some rank."""
+def _without_decreasing(part: Part) -> Part | None:
+    """Remove the steps that decrease some ranking function; None if none is found."""
     into: dict[int, list[tuple[int, Arrow]]] = {node: [] for node in part}
     for node, arrows in part.items():
         for arrow in arrows:
@@ -150,14 +151,18 @@ def _without_draining(part: Part) -> Part | None:
     for arrow in (arrow for arrows in part.values() for arrow in arrows if arrow.shift):
         assert arrow.shift is not None
         for gap, slack in enumerate(arrow.shift.slack):
-            if isinstance(slack, Key) and (arrow.target, gap) not in tried and _falls(arrow, slack):
+            if (
+                isinstance(slack, Key)
+                and (arrow.target, gap) not in tried
+                and _decreases(arrow, slack)
+            ):
                 if (rest := _ranked(part, _feeding(into, arrow.target, gap))) is not None:
                     return rest
                 tried |= _fed(part, arrow.target, gap)
     return None
 
 
-def _falls(arrow: Arrow, slack: Key) -> bool:
+def _decreases(arrow: Arrow, slack: Key) -> bool:
     """Return true if a new slack is surely less than the old ones from which it comes."""
     return slack.least < arrow.case.slack(_whole(slack.plus) & ~slack.plus)
 
@@ -191,7 +196,7 @@ def _feeding(into: dict[int, list[tuple[int, Arrow]]], node: int, gap: int) -> _
 
 
 def _fed(part: Part, node: int, gap: int) -> set[tuple[int, int]]:
-    """Return the gaps into which this one flows. Their ranks include its own, so they fail too."""
+    """Return the gaps into which this one flows. If it gives no ranking, neither do they."""
     found = {(node, gap)}
     waiting = [(node, gap)]
     for source, old in waiting:  # the list grows during the loop
@@ -222,7 +227,10 @@ def _change(arrow: Arrow, before: int, after: int) -> int | None:
 
 
 def _ranked(part: Part, rank: _Rank) -> Part | None:
-    """Find offsets with which no step raises `sum of slacks - offset`, and keep the level steps."""
+    """Return the part without the steps that decrease `rank`; None if that is no ranking function.
+
+    Each shape gets an offset, so that no step increases the sum of slacks minus the offset.
+    """
     changes: dict[int, list[tuple[Arrow, int]]] = {node: [] for node in part}
     for node, arrows in part.items():
         poll()

@@ -267,7 +267,7 @@ def _refusing(refusal: Refusal) -> Evaluator:
 
 
 def _placed(evaluate: Evaluator, term: t.Typed | t.Term) -> Evaluator:
-    """Give the refusals of an expression its place, and a reason where Python has raised."""
+    """Add the expression's source location to its `Refusal`, and turn Python's errors into one."""
     reason = "the design needs all elements of a collection that grows"
     if isinstance(term, t.Arithmetic):
         reason = "the design multiplies or divides a counter"

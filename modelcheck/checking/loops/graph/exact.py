@@ -1,4 +1,4 @@
-"""The graph in which every run of the design is a path. Any of its methods may raise `Refusal`."""
+"""The graph that over-approximates the design: each run is a path. Methods may raise `Refusal`."""
 
 from __future__ import annotations
 

@@ -1,8 +1,9 @@
-"""Numbers above gaps of unknown size, and the cases in which comparing them is exact.
+"""Symbolic numbers over gaps of unknown size, and the case splits that make comparisons exact.
 
-Each wide gap of a shape has an unknown *slack*, a multiple of its stride that is at least 0. A gap
-is a block of bits, so that a number from inside it can divide it into *parts*, each with a slack of
-its own. A `Far` is `least`, plus the slacks of the parts in `plus`, minus those in `minus`.
+Each wide gap of a shape has an unknown *slack*: by how much it exceeds its least size, a multiple
+of its stride. A `Far` is a number above such gaps. Its value is `least`, plus the slacks in `plus`,
+minus those in `minus`. These two are bit masks, with one block of bits for each gap. A number that
+is chosen inside a gap divides the block into *parts*, each with a slack of its own.
 
 A `Far` has no hash, truth value, index or product. Any use that is not exact raises TypeError, so
 no analysis of the design's arithmetic has to be trusted.
@@ -39,7 +40,7 @@ class Refusal(Exception):
 
 
 class Unrelated(Refusal):
-    """Numbers are compared whose order the shape does not have."""
+    """Raised by a comparison whose result the shape does not determine, as between two classes."""
 
     def __init__(self, kinds: set[Kind]) -> None:
         super().__init__("the design compares two differences of counters")
@@ -55,7 +56,7 @@ class Gap(NamedTuple):
 
 
 class GapCase(NamedTuple):
-    """Some of the states of a shape.
+    """One branch of a case split: constraints that select some of the states of a shape.
 
     least  parts with the least slack that they have; exactly that if they are in `fixed`
     cuts   the bits inside of blocks at which a further part begins
@@ -94,7 +95,7 @@ ANY_CASE = GapCase()
 
 
 class _Fork(Exception):
-    """The result differs among the states of the current case, which these cases cover."""
+    """Raised to split the current case into these cases, because the result differs among them."""
 
     def __init__(self, cases: Sequence[GapCase]) -> None:
         self.cases = cases
@@ -153,7 +154,7 @@ class Cases:
             self.now = outer
 
     def guess[T](self, question: Hashable, answers: Sequence[T]) -> T:
-        """Return the answer to a question about the state, of which there is a case for each."""
+        """Return the answer to a question about the state, splitting into one case per answer."""
         if question not in self.now.facts:
             raise _Fork([self.now.knowing(question, answer) for answer in answers])
         answer: T = self.now.facts[question]
@@ -170,7 +171,7 @@ class Cases:
         return least if plus == minus else Far(self, least, plus ^ both, minus ^ both)
 
     def settled(self, number: Any) -> Any:
-        """Return a number without the parts whose slack the current case has fixed."""
+        """Return a number with the slacks that the current case fixes replaced by their values."""
         case = self.now
         if type(number) is not Far or not (fixed := case.fixed) & (number.plus | number.minus):
             return number

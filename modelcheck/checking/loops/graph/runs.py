@@ -1,4 +1,4 @@
-"""A long sequence, as runs of equal elements. The end of a run is a counter like any other."""
+"""Run-length encoding of long sequences. The position at which a run ends is a symbolic number."""
 
 from __future__ import annotations
 

@@ -1,7 +1,8 @@
-"""The shape of a state: the least state with the same order of numbers and the same narrow gaps.
+"""The abstraction function: maps a state to its shape, and a shape to a symbolic state.
 
-The numbers of a class that lie above its floor are sorted. A gap between neighbours, or from the
-floor, stays as it is if it is narrow. A wide one shrinks to the least wide size with its remainder.
+The numbers of a class that lie above its floor are sorted. A narrow gap between two of them, or
+from the floor, keeps its size. A wide one shrinks to the least wide size that is equal to it modulo
+the stride. So a shape is itself a state: the least of those that it represents.
 """
 
 from __future__ import annotations
@@ -38,7 +39,7 @@ _MOST_WHOLE = 6
 _MOST_OLD = 2
 """At first, so is one with more numbers that nothing else holds; with any, if it only grows."""
 
-_MOST_LEFT = 14
+_MOST_SUMMARISED = 14
 """If even then it has more numbers, runs or copies of one element, the proof is given up."""
 
 
@@ -124,7 +125,7 @@ class Grows(Refusal):
 
 
 class ExactShapes:
-    """The shapes that stand for all states which arise by widening their wide gaps."""
+    """Converts between symbolic states and shapes, whose wide gaps stand for all larger ones."""
 
     def __init__(self, classes: Classes, cases: Cases, frozen: Sequence[Slot]) -> None:
         self._classes = classes
@@ -166,7 +167,7 @@ class ExactShapes:
         return _ascending({(kind, _form(number)): number for kind, number in noting.found})
 
     def opened(self, shape: Shape) -> Opened:
-        """Return the state that stands for all states of a shape."""
+        """Return the symbolic state that represents all states of a shape."""
         self._visited(shape, noting := Noting(), self._visits)
         if (numbers := frozenset(noting.found)) not in self._layouts:
             self._layouts[numbers] = self._layout(numbers)
@@ -247,7 +248,7 @@ class ExactShapes:
         return Renaming(lambda kind, n: least[kind, _form(n)]), Shift(tuple(slacks), renamed)
 
     def has_forgotten(self, shape: Shape) -> bool:
-        """Return true if some collection of a shape has a rest."""
+        """Return true if some collection of a shape has forgotten elements (`summaries.py`)."""
         self._visited(shape, finding := _Finding(), self._folded)
         return finding.has_summary
 
@@ -334,7 +335,7 @@ class _Measuring(Visitor):
 
     def collection(self, holder: Holder, value: Any) -> Any:
         if type(value) is RunLengths:
-            is_large = len(value.parts) > _MOST_LEFT
+            is_large = len(value.parts) > _MOST_SUMMARISED
         elif holder.length is not None:
             is_large = len(value) > _MOST_WHOLE
         else:
@@ -346,7 +347,7 @@ class _Measuring(Visitor):
     def _is_large(self, holder: Holder, elements: tuple[Any, ...]) -> bool:
         if (
             isinstance(holder.type, Bag)
-            and max(map(elements.count, elements), default=0) > _MOST_LEFT
+            and max(map(elements.count, elements), default=0) > _MOST_SUMMARISED
         ):
             return True
         Visitor.collection(noting := Noting(), holder, elements)
@@ -354,10 +355,10 @@ class _Measuring(Visitor):
         most = max(Counter(kind for kind, _ in high).values(), default=0)
         precision, live = self._classes.precision, self._live
         if holder.name is None or holder.name in precision.summaries:
-            return most > _MOST_LEFT
+            return most > _MOST_SUMMARISED
         old = sum(k in live and n < live[k][-1] and n not in live[k] for k, n in high)
         most_old = 0 if self._classes.design.only_grows(holder.variable, holder.type) else _MOST_OLD
-        return most > _MOST_WHOLE or (old > most_old and not precision.is_patient)
+        return most > _MOST_WHOLE or (old > most_old and not precision.keeps_old)
 
 
 class _Finding(Visitor):

@@ -1,4 +1,4 @@
-"""Sets, bags and tables that have forgotten their old elements.
+"""Abstracts a set, bag or table that grows: a summary replaces its old elements.
 
 A number is *live* if the state holds it outside of such collections. An element is forgotten once
 one of its numbers, in a table its key, is far from all live ones. What remains known of the
@@ -8,7 +8,7 @@ forgotten elements, the *rest*, is this:
 - None of their numbers lies above the *horizon* of its class.
 - Each has a number, in a table its key, that is above the floor and not among the *known* ones.
 
-So a question about a current term or a new one has an exact answer. Any other is guessed.
+So a question about a current term or a new one has an exact answer. Any other splits the case.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ class _Hole:
 
 @frozen
 class Summarised:
-    """Such a collection as a shape has it."""
+    """A collection with forgotten elements, in the hashable form that a shape stores."""
 
     listed: tuple[Any, ...]
     horizon: Numbers
@@ -68,7 +68,7 @@ class Summary:
         return [(kind, n) for kind, n in noting.found if n > self.classes.scale(kind).floor]
 
     def deciding(self, element: Any) -> list[tuple[Kind, Any]]:
-        """List those of them by which an element is forgotten."""
+        """List the numbers that decide whether an element is old: in a table, only its key."""
         if not self.is_table:
             return self.numbers(element)
         self.holder.item(element, noting := Noting())
@@ -173,7 +173,7 @@ class Rest:
 
 
 class Partial:
-    """Such a collection as the interpreter has it. It has no size, and cannot be iterated.
+    """A collection with forgotten elements during evaluation. It has no size and no iterator.
 
     removed  the elements, in a table the keys, that the step has taken from the rest
     """
@@ -191,11 +191,11 @@ class Partial:
         return self.listed, id(self.rest), self.removed
 
     def visited(self, holder: Holder, visitor: Visitor) -> Any:
-        """Refuse a visit, which only happens where the collection has no `Summary`."""
+        """Raise `Refusal`: the value has been copied to a place that has no `Summary`."""
         raise Refusal("the design copies a collection that grows")
 
     def is_known(self, kind: Kind, number: Any) -> bool:
-        """Return true if no element of what is left of the rest was forgotten for this number."""
+        """Return true if this number is not the reason why any remaining element was forgotten."""
         if self.rest.is_known(kind, number):
             return True
         return self.rest.summary.is_table and kind == self._key_kind() and number in self.removed

@@ -1,4 +1,4 @@
-"""Finds the numbers of a state. A visit changes nothing in a value but what its visitor returns."""
+"""Traverses the numbers of a state with a visitor, which may replace them."""
 
 from __future__ import annotations
 

@@ -12,9 +12,9 @@ from math import inf
 from typing import Any, NamedTuple
 
 from modelcheck.checking.loops.proof.numbers import (
+    Affine,
     CannotTell,
     Line,
-    Moving,
     NotProved,
     Opaque,
     at_least,
@@ -116,15 +116,15 @@ class Many(Opaque):
 def _copied(value: Any) -> Any:
     if isinstance(value, tuple):
         return tuple(map(_copied, value))
-    return Moving(value.low, value.high) if isinstance(value, Moving) else value
+    return Affine(value.low, value.high) if isinstance(value, Affine) else value
 
 
 def is_covered(value: Any, pattern: Any) -> bool:
-    """Return true if all that a value stands for matches a pattern, in every round."""
+    """Return true if, for every k, the pattern subsumes the value."""
     if isinstance(pattern, tuple):
         is_alike = isinstance(value, tuple) and len(value) == len(pattern)
         return is_alike and all(map(is_covered, value, pattern, strict=False))
-    if not isinstance(value, int | Moving):
+    if not isinstance(value, int | Affine):
         return False
     (low, high), (least, most) = ends(value), ends(pattern)
     return low.plus(least.times(-1)).is_at_least(0) and most.plus(high.times(-1)).is_at_least(0)
@@ -140,7 +140,7 @@ class Stream(NamedTuple):
     step: tuple[Any, ...]
 
     def item(self, index: Any) -> Any:
-        """Return the item at a plain or moving index, counted from 0."""
+        """Return the item at a plain or affine index, counted from 0."""
         period = len(self.block)
         if period == 1:  # the index may then be inexact
             return _stepped(self.block[0], self.step[0], index)
@@ -247,7 +247,7 @@ _LISTED_AT_EACH_END = 3
 
 
 def interval(low: Any, high: Any) -> Many:
-    """Return the numbers from `low` to `high`, which get more with each round."""
+    """Return the range from `low` to `high`, which grows with each round."""
     if not (is_exact((low, high)) and high - low >= 2 * _LISTED_AT_EACH_END):
         raise NotProved("an interval is too short in the first round")
     first = [low + n for n in range(_LISTED_AT_EACH_END)]

@@ -24,8 +24,8 @@ from typing import Any, NamedTuple
 from modelcheck.checking.loops.goals import LoopGoal
 from modelcheck.checking.loops.proof.collections import Log, Many, is_covered
 from modelcheck.checking.loops.proof.numbers import (
+    Affine,
     Line,
-    Moving,
     NotProved,
     between,
     is_exact,
@@ -114,7 +114,7 @@ def _substituted(value: Any, change: Callable[[Line], Line]) -> Any:
     match value:
         case tuple():
             return tuple(_substituted(part, change) for part in value)
-        case Moving():
+        case Affine():
             return between(change(value.low), change(value.high))
         case Many():
             return Many(*_substituted((value.listed, value.patterns), change))
@@ -126,7 +126,7 @@ def _substituted(value: Any, change: Callable[[Line], Line]) -> Any:
 
 
 def _is_instance(value: Any, general: Any) -> bool:
-    """Return true if, for every k, all that `value` stands for is among what `general` does."""
+    """Return true if `general` subsumes `value` for every k."""
     match general:
         case tuple():
             is_alike = isinstance(value, tuple) and len(value) == len(general)
@@ -213,7 +213,7 @@ def _with_history(searched: Model) -> set[str]:
 def _require_fair(
     semantics: Semantics, states: Sequence[State], steps: Sequence[Step], always: Container[str]
 ) -> None:
-    # An instance with an exact moving argument is another one in each round. So each particular
+    # An instance with an exact affine argument is another one in each round. So each particular
     # one is enabled through it in only finitely many rounds, and is not starved.
     enabled = [enabled_in(semantics, state, always) for state in states[: len(steps) or 1]]
     fixed = [{i for i in now if is_plain(i.arguments)} for now in enabled]

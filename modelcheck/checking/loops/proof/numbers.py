@@ -27,7 +27,7 @@ class Alternates(NotProved):
 
 
 class CannotTell(NotProved):
-    """The proof cannot follow an operation. Nothing says that the loop ends."""
+    """The proof does not support an operation. That is no evidence that the loop ends."""
 
 
 class Line(NamedTuple):
@@ -54,7 +54,7 @@ class Line(NamedTuple):
 
 
 class Opaque:
-    """A symbolic value. It rejects each use that would take it for one particular plain value."""
+    """A symbolic value. It raises on any use that needs one concrete value, such as hashing."""
 
     __slots__ = ()
 
@@ -66,8 +66,8 @@ class Opaque:
     __lt__ = __le__ = __gt__ = __ge__ = __rmod__ = __rfloordiv__ = _reject
 
 
-class Moving(Opaque):
-    """Some number between two lines. It is *exact* if they are equal. Build one with `between`."""
+class Affine(Opaque):
+    """A number between two affine functions of k; *exact* if they are equal. See `between`."""
 
     __slots__ = ("high", "low")
 
@@ -76,7 +76,7 @@ class Moving(Opaque):
         self.high = high
 
     def __repr__(self) -> str:
-        return f"Moving({self.low}, {self.high})"
+        return f"Affine({self.low}, {self.high})"
 
     @property
     def is_exact(self) -> bool:
@@ -88,7 +88,7 @@ class Moving(Opaque):
         return between(self.low.plus(low), self.high.plus(high))
 
     def __mul__(self, factor: Any) -> Any:
-        if isinstance(factor, Moving):
+        if isinstance(factor, Affine):
             self._reject()
         low, high = (self.low, self.high) if factor >= 0 else (self.high, self.low)
         return between(low.times(factor), high.times(factor))
@@ -104,7 +104,7 @@ class Moving(Opaque):
         return self * -1 + other
 
     def __mod__(self, divisor: Any) -> int:
-        if isinstance(divisor, Moving) or not self.is_exact:
+        if isinstance(divisor, Affine) or not self.is_exact:
             self._reject()
         if self.low.slope % divisor:
             raise Alternates(divisor // math.gcd(self.low.slope, divisor))
@@ -112,11 +112,11 @@ class Moving(Opaque):
 
     def __floordiv__(self, divisor: Any) -> Any:
         whole = self.low.start - self % divisor
-        return moving(whole // divisor, self.low.slope // divisor)
+        return affine(whole // divisor, self.low.slope // divisor)
 
     def __eq__(self, other: object) -> bool:
         difference = self - other
-        if not isinstance(difference, Moving):
+        if not isinstance(difference, Affine):
             return bool(difference == 0)
         if difference.is_exact and difference.low.start % difference.low.slope:
             return False  # the two pass each other between two rounds
@@ -153,16 +153,16 @@ def _is_positive(number: Any) -> bool:
 
 
 def ends(number: Any) -> tuple[Line, Line]:
-    """Return the lowest and the highest line of a plain or moving number."""
-    return (number.low, number.high) if isinstance(number, Moving) else (Line(number), Line(number))
+    """Return the lowest and the highest line of a plain or affine number."""
+    return (number.low, number.high) if isinstance(number, Affine) else (Line(number), Line(number))
 
 
 def between(low: Line, high: Line) -> Any:
     """Return a number between two lines; a plain one if it is always the same."""
-    return low.start if low == high and not low.slope else Moving(low, high)
+    return low.start if low == high and not low.slope else Affine(low, high)
 
 
-def moving(start: int, slope: int) -> Any:
+def affine(start: int, slope: int) -> Any:
     """Return the exact number `start + slope * k`."""
     return between(Line(start, slope), Line(start, slope))
 
@@ -181,7 +181,7 @@ def is_exact(value: Any) -> bool:
     """Return true if a value of any type consists of plain values and exact numbers."""
     if isinstance(value, tuple):
         return all(map(is_exact, value))
-    return value.is_exact if isinstance(value, Moving) else not isinstance(value, Opaque)
+    return value.is_exact if isinstance(value, Affine) else not isinstance(value, Opaque)
 
 
 def is_plain(value: Any) -> bool:

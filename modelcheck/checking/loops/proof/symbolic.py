@@ -63,7 +63,7 @@ class _Listing(t.Typed):
 
 @frozen
 class _Agreed(t.Typed):
-    """A condition that has one value, whichever old entries of tables it may read."""
+    """A condition that must have the same value for every possible old entry of a table."""
 
     condition: t.Term
 
@@ -239,7 +239,7 @@ class SymbolicEvaluators(UnhashableEvaluators):
 
 
 def _collected(values: list[Any]) -> Any:
-    """Return the set of these values. An inexact one may come from an example, and be many."""
+    """Return the set of these values. An inexact one may stand for many elements."""
     listed = set_of(filter(is_exact, values))
     patterns = tuple(value for value in values if not is_exact(value))
     return Many(listed, patterns) if patterns else listed

@@ -1,4 +1,4 @@
-"""Builds the reduced model, whose runs follow one path of stages and forget the stages behind them.
+"""Builds the reduced model, whose runs follow one path of stages and reset the finished stages.
 
 The reduced model has one more variable, the *current* stage. At first that is any root, and then it
 is the stage of the last step. An action, a property or a line of `stops when` is *active* if its

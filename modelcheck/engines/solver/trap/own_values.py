@@ -1,10 +1,10 @@
 """Lets the design read an open parameter at a lower value than the one that bounds its types.
 
 With `sent: 0..MAX` and a receiver that lags by one, `received == MAX` is false for every `MAX`. But
-only the type of `sent` keeps it so, in the limit's place: a source that goes on makes it true. So
-guards, updates and the goal get their *own value* of each open parameter, which lies anywhere from
+that is only because the type of `sent` acts as a limit: a source that goes on makes it true. So
+guards, updates and the goal read their *own value* of each open parameter, which lies anywhere from
 the check's value up to that of the types. The upper end is the instance with a higher limit. The
-lower end is the check's own design, with as much room as any run needs.
+lower end is the check's own design, with types that are wide enough for any run.
 """
 
 from __future__ import annotations

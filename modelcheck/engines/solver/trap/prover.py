@@ -49,7 +49,7 @@ class Start(NamedTuple):
 
 
 class TooNarrow(Unproved):
-    """The facts were proved for a model in which a step of the trap has too little room.
+    """Raised if a fixed limit or a bound of a type may stop a step, so the trap proves nothing.
 
     actions  those that may be taken in the trap, although the parameters of their limits are fixed
     bounds   those of types that a step may exceed, which would stop it in place of the limit

@@ -13,12 +13,12 @@ from modelcheck.checking.loops.goals import goals_of
 from modelcheck.checking.loops.guesses import extrapolated
 from modelcheck.checking.loops.proof.collections import Log, Many, Stream
 from modelcheck.checking.loops.proof.induction import Claim, prove
-from modelcheck.checking.loops.proof.numbers import NotProved, moving, spanning
+from modelcheck.checking.loops.proof.numbers import NotProved, affine, spanning
 from modelcheck.checking.loops.proof.symbolic import SymbolicSemantics
 from modelcheck.core.results.trace import Trace
 from tests.loading import load
 
-K = moving(0, 1)
+K = affine(0, 1)
 
 DESIGN = """
 protocol P
