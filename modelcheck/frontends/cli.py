@@ -21,7 +21,6 @@ import click
 
 from modelcheck.frontends.commands.help import HELP_WIDTH
 from modelcheck.frontends.commands.interruption import interruption
-from modelcheck.frontends.commands.process import collect_garbage_rarely, own_process
 from modelcheck.frontends.commands.program import Commands, Program
 from modelcheck.frontends.commands.terminal import (
     CLOSED,
@@ -38,18 +37,16 @@ from modelcheck.frontends.commands.terminal import (
 from modelcheck.support.version import installed_version
 
 
-def entry_point() -> None:
-    """Do as `main` does, in a process that exists only for this command."""
-    own_process()
-    main()
-
-
 def main(arguments: list[str] | None = None) -> None:
     """Run the command line and raise SystemExit."""
     ensure_streams()
-    collect_garbage_rarely()
+    # Syntax trees and expressions have no cycles, and the imports alone make 200,000 objects.
+    gc.set_threshold(500_000, 2, 100)
     atexit.register(gc.freeze)  # skips the useless garbage collection at exit
     sys.exit(_run(arguments))
+
+
+entry_point = main  # the name that the installed script imports
 
 
 def _run(arguments: list[str] | None) -> int:

@@ -23,7 +23,6 @@ from modelcheck.frontends.commands.options import (
     shared,
     start_from,
 )
-from modelcheck.frontends.commands.process import keep_loaded_objects
 from modelcheck.support.effort import effort_so_far
 
 if TYPE_CHECKING:
@@ -156,7 +155,6 @@ def run(
             files = Loader(out, cache=file_cache).to_check_or_cached(selected)
         else:
             options, files = Loader(out).to_check_from(selected, start, options)
-    keep_loaded_objects()
     checking = Checking(options, out, tla=tla, cache=file_cache)
     if emit is not None:
         for file, names in files:
