@@ -96,6 +96,10 @@ class Span:
         """Return true if `other` lies within this span, in the same source."""
         return self.source is other.source and self.start <= other.start and other.end <= self.end
 
+    def overlaps(self, other: Span) -> bool:
+        """Return true if the two spans share a character."""
+        return self.source is other.source and self.start < other.end and other.start < self.end
+
     def to(self, other: Span) -> Span:
         """Return the smallest span that covers this span and `other`, which has the same source."""
         return Span(self.source, min(self.start, other.start), max(self.end, other.end))

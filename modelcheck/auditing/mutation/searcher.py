@@ -35,7 +35,6 @@ from modelcheck.language.loading.file import File
 from modelcheck.language.parse import tree
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
-from modelcheck.support.source import Span
 from modelcheck.support.stopping import OutOfTime, stopping_when
 
 _SHORT_SEARCH = 30_000
@@ -113,7 +112,7 @@ class MutantSearcher:
             spans = [
                 diagnostic.primary.span for diagnostic in rejected.diagnostics if diagnostic.primary
             ]
-            near = [i for i in group if any(_overlap(self.mutants[i].span, at) for at in spans)]
+            near = [i for i in group if any(self.mutants[i].span.overlaps(at) for at in spans)]
             return tuple([i for i in near if self.mutants[i].may_be_ill_typed] or near)
         return None
 
@@ -311,10 +310,6 @@ class MutantSearcher:
             sized = outcome.check
         states = equivalence.reachable_states(sized, self.deadline)
         return equivalence.Original(_with_bounds(original, bounds), sized.model, states), bounds
-
-
-def _overlap(first: Span, second: Span) -> bool:
-    return first.source is second.source and first.start < second.end and second.start < first.end
 
 
 def _with_bounds(check: Check, bounds: Bounds) -> Model:

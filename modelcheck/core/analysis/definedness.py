@@ -8,7 +8,7 @@ it asks that the body of a quantifier is defined even after the element that dec
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TypeAlias, assert_never
+from typing import assert_never
 
 from attrs import evolve
 
@@ -22,12 +22,6 @@ from modelcheck.support.identity_cache import cached_by_identity
 
 TRUE = core.Truth(True)
 FALSE = core.Truth(False)
-
-_Strict: TypeAlias = (
-    core.Operator | core.Name | core.Parameter | core.Universe | core.Majority | core.Read
-    | core.Next | core.OperationResult
-)  # fmt: skip
-"""The expressions that bind no name, and evaluate all their operands."""
 
 
 def all_of(*conditions: Term) -> Term:
@@ -78,7 +72,7 @@ def is_defined(part: object) -> Term:
     """Build the condition that an expression, a domain or a tuple of them has a value."""
     if not errors_of(part):
         return TRUE
-    if not isinstance(part, Term) or isinstance(part, _Strict):
+    if not isinstance(part, Term) or isinstance(part, core.Strict):
         own = _is_applicable(part) if has_own_errors(part) else TRUE
         return all_of(*map(is_defined, children(part)), own)
     match part:

@@ -24,7 +24,7 @@ from modelcheck.core.analysis.definedness import (
 )
 from modelcheck.core.model import statements as stmt
 from modelcheck.core.model import terms as core
-from modelcheck.core.model.terms import Term
+from modelcheck.core.model.terms import Term, is_positive
 from modelcheck.core.model.types import BOOL, INT, Bag, Int, Map, Range, Seq, Set
 from modelcheck.core.model.variables import Variable
 from modelcheck.support.lazy_attrs import define
@@ -103,7 +103,7 @@ def _has_value(place: stmt.Place, value: Term, lets: _Lets) -> Term:
     """Build the condition that a place already has the value that is assigned to it."""
     old = _read(place)
     match _looked_up(value, lets):
-        case core.Arithmetic("+" | "-", left, step) if _is_positive(step):
+        case core.Arithmetic("+" | "-", left, step) if is_positive(step):
             if _looked_up(left, lets) == old:
                 return FALSE
     return all_of(is_defined((old, value)), core.Equal(old, value))
@@ -128,7 +128,7 @@ def _cancel_out(changes: Sequence[stmt.Change]) -> Term:
     is_same: Term
     match old.type:
         case Range() | Int():
-            if not (added and removed) and all(map(_is_positive, (*added, *removed))):
+            if not (added and removed) and all(map(is_positive, (*added, *removed))):
                 return FALSE
             is_same = core.Equal(_sum(added), _sum(removed))
         case Set():
@@ -161,10 +161,6 @@ def _sum(numbers: Sequence[Term]) -> Term:
             type_ = Range(total.type.low + number.type.low, total.type.high + number.type.high)
         total = core.Arithmetic("+", total, number, type=type_)
     return total
-
-
-def _is_positive(number: Term) -> bool:
-    return isinstance(number.type, Range) and number.type.low > 0
 
 
 def _read(place: stmt.Place) -> Term:

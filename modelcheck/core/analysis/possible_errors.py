@@ -59,10 +59,7 @@ _Partial: TypeAlias = (
 )  # fmt: skip
 """The expressions that may be undefined, whatever the types of their operands are."""
 
-_OrderFree: TypeAlias = (
-    core.Operator | core.ShortCircuit | core.Name | core.Parameter | core.Universe | core.Majority
-    | core.Read | core.Next | core.OperationResult | core.Let | core.Call | core.Fold
-)  # fmt: skip
+_OrderFree: TypeAlias = core.Strict | core.ShortCircuit | core.Let | core.Call | core.Fold
 """The expressions that do not iterate over a sort. The domain of a `fold` has its own order."""
 
 
@@ -177,8 +174,7 @@ def _may_be_undefined(node: object) -> bool:
         case core.Lookup(map_, key):
             return not isinstance(map_.type, Map) or key.type != map_.type.key
         case core.Arithmetic(operator, _, right):
-            is_positive = isinstance(right.type, Range) and right.type.low > 0
-            return operator in ("div", "mod") and not is_positive
+            return operator in ("div", "mod") and not core.is_positive(right)
         case core.Make() | core.Call() | core.Fold():  # `_conversions` has their errors
             return False
         case _:

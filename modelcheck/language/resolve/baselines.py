@@ -130,13 +130,9 @@ def use_at(module: SymbolTable, places: Sequence[Span]) -> str:
     names = [
         (use.alias or use.template).name
         for use in module.declarations
-        if isinstance(use, tree.Use) and any(_overlap(use.span, place) for place in places)
+        if isinstance(use, tree.Use) and any(use.span.overlaps(place) for place in places)
     ]
     return names[0] if len(names) == 1 else ""
-
-
-def _overlap(one: Span, other: Span) -> bool:
-    return one.source is other.source and one.start < other.end and other.start < one.end
 
 
 def _use_with(module: SymbolTable, expression: str) -> str:

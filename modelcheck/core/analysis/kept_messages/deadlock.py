@@ -34,7 +34,7 @@ from modelcheck.core.analysis.possible_errors import errors_of
 from modelcheck.core.model import terms as core
 from modelcheck.core.model.model import Action, Invariant, Model
 from modelcheck.core.model.statements import Assign, Change, Lose
-from modelcheck.core.model.terms import And, Name, Not, Term, Truth
+from modelcheck.core.model.terms import And, Name, Not, Term, Truth, is_positive
 from modelcheck.core.model.types import Range, Seq, Set
 from modelcheck.core.model.variables import Variable
 from modelcheck.core.model.visit import walk
@@ -123,7 +123,7 @@ class _Cases:
                 element = message_names(variable)[-1]
                 return core.Exists((each_value(element, old),), core.In(element, write.value))
             case Range():
-                return Truth(all(_is_positive(change.value) for change in changes))
+                return Truth(all(is_positive(change.value) for change in changes))
             case _:
                 return Truth(isinstance(old.type, Seq))
 
@@ -187,7 +187,3 @@ def _writes(action: Action, variable: Variable, operator: str, message: Sequence
 def _loses(action: Action, variable: Variable) -> bool:
     statements = walk(action.body, terms=False)
     return any(isinstance(node, Lose) and node.resets(variable) for node in statements)
-
-
-def _is_positive(number: Term) -> bool:
-    return isinstance(number.type, Range) and number.type.low > 0

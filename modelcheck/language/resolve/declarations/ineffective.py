@@ -105,4 +105,4 @@ def _is_written_in(inner: core.Term, outer: object) -> bool:
     assert isinstance(outer, core.Equal | core.In)
     if inner.span is None or outer.span is None:
         return False
-    return inner.span.source is outer.span.source and outer.span.contains(inner.span)
+    return outer.span.contains(inner.span)
