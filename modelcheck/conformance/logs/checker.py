@@ -21,12 +21,12 @@ from modelcheck.conformance.logs.formats import LogFormat
 from modelcheck.conformance.logs.hints import with_hints
 from modelcheck.conformance.logs.index import names_in
 from modelcheck.conformance.logs.lifter import BoundLifter
+from modelcheck.conformance.logs.monitor import LogMonitor, LogProgress
 from modelcheck.conformance.logs.options import LogOptions, validated_options
 from modelcheck.conformance.logs.result import LogResult
 from modelcheck.conformance.logs.runs import Explained, Unexplained, check_run
 from modelcheck.conformance.logs.searcher import Searcher
 from modelcheck.conformance.logs.survey import Survey
-from modelcheck.conformance.logs.watch import LogProgress, LogWatch
 from modelcheck.conformance.records.json_lines import JsonLines, distinct_files, invalid_event
 from modelcheck.conformance.records.mapping import MappingFunction
 from modelcheck.conformance.records.times import skew_assumptions
@@ -81,24 +81,24 @@ def check_logs(
     with ExitStack() as stack:
         logs = [stack.enter_context(format.open(path)) for path in distinct_files(paths)]
         started = time.monotonic()
-        watch = LogWatch(limits, progress, should_stop)
+        monitor = LogMonitor(limits, progress, should_stop)
         options = validated_options(
             instance, format, unlogged=unlogged, opaque=opaque, unordered=unordered
         )
         lifter = BoundLifter(instance)
-        survey, obstacles = _first_pass(logs, options, lifter, watch)
-        searcher = Searcher(survey, options, watch, limits.states)
+        survey, obstacles = _first_pass(logs, options, lifter, monitor)
+        searcher = Searcher(survey, options, monitor, limits.states)
         no_runs = Explained(unapplied=property_lines(instance.checked))
         if obstacles:
             findings = _Findings(no_runs, Unexplained(lifter.instance, None, obstacles))
         else:
-            findings = _check_runs(no_runs, lifter, searcher, watch)
+            findings = _check_runs(no_runs, lifter, searcher, monitor)
         caveats = _caveats(findings, survey, options, lifter, tuple(waive))
-        result = _result(findings, lifter.instance, searcher, watch, caveats, started)
+        result = _result(findings, lifter.instance, searcher, monitor, caveats, started)
         on_verdict(result)
         if findings.failure is not None:
             # A limit or an interruption only leaves the hints out.
-            with suppress(OutOfTime), stopping_when(watch.must_stop):
+            with suppress(OutOfTime), stopping_when(monitor.must_stop):
                 return with_hints(result, findings.failure, logs, options, searcher)
         return result
 
@@ -107,7 +107,7 @@ def check_logs(
 
 
 def _first_pass(
-    logs: Sequence[JsonLines], options: LogOptions, lifter: BoundLifter, watch: LogWatch
+    logs: Sequence[JsonLines], options: LogOptions, lifter: BoundLifter, monitor: LogMonitor
 ) -> tuple[Survey, tuple[Obstacle, ...]]:
     """Survey the logs, and fit the lifter's instance to them.
 
@@ -117,8 +117,8 @@ def _first_pass(
         surveyed = lifter.instance
         survey = options.new_survey(surveyed)
         try:
-            with stopping_when(watch.must_stop):
-                obstacles = _read(survey, logs, options, lifter, watch)
+            with stopping_when(monitor.must_stop):
+                obstacles = _read(survey, logs, options, lifter, monitor)
                 # Whether the key of a map fits its type depends on the bounds.
                 if obstacles is None or lifter.instance.raised != surveyed.raised:
                     continue
@@ -126,7 +126,7 @@ def _first_pass(
                     lifter.prepare_for_search(survey.largest)
                 return survey, obstacles
         except OutOfTime:
-            return survey, (watch.reason,)
+            return survey, (monitor.reason,)
 
 
 def _read(
@@ -134,7 +134,7 @@ def _read(
     logs: Sequence[JsonLines],
     options: LogOptions,
     lifter: BoundLifter,
-    watch: LogWatch,
+    monitor: LogMonitor,
 ) -> tuple[Obstacle, ...] | None:
     """Read the logs and resize the sorts, or lift the bound that a line exceeds.
 
@@ -142,7 +142,7 @@ def _read(
     that bound cannot be lifted.
     """
     try:
-        survey.read(logs, watch.reading)
+        survey.read(logs, monitor.reading)
     except EventBeyondBounds as beyond:
         # A line has a key of a map or group outside its type. Unless a bound determines that type,
         # the line is invalid.
@@ -168,19 +168,19 @@ class _Findings(NamedTuple):
 
 
 def _check_runs(
-    passed: Explained, lifter: BoundLifter, searcher: Searcher, watch: LogWatch
+    passed: Explained, lifter: BoundLifter, searcher: Searcher, monitor: LogMonitor
 ) -> _Findings:
     """Check the run of each key. A rejection ends the check; an undecided run does not."""
     undecided: Unexplained | None = None
     try:
-        with stopping_when(watch.must_stop):
+        with stopping_when(monitor.must_stop):
             for run in searcher.survey.runs.values():
                 outcome = check_run(run, lifter, searcher, passed.unapplied)
                 if isinstance(outcome, Explained):
-                    watch.finish_run(len(run))
+                    monitor.finish_run(len(run))
                     passed = passed.combined(outcome)
                     continue
-                watch.finish_run(outcome.explained)
+                monitor.finish_run(outcome.explained)
                 if outcome.is_rejected:
                     return _Findings(passed, outcome)
                 undecided = undecided or outcome
@@ -190,7 +190,7 @@ def _check_runs(
             gaps = (*gaps_of_growth(lifter.instance), *gaps_of_disabled(passed.disabled_within))
             return _Findings(passed.combined(Explained(passed.unapplied, gaps=gaps)), None)
     except OutOfTime:
-        return _Findings(passed, Unexplained(lifter.instance, None, (watch.reason,)))
+        return _Findings(passed, Unexplained(lifter.instance, None, (monitor.reason,)))
 
 
 # --- the result ------------------------------------------------------------------------
@@ -226,7 +226,7 @@ def _result(
     findings: _Findings,
     lifted: WidenedCheck,
     searcher: Searcher,
-    watch: LogWatch,
+    monitor: LogMonitor,
     caveats: Caveats,
     started: float,
 ) -> LogResult:
@@ -238,7 +238,7 @@ def _result(
         "explained",
         instance.check,
         survey.events,
-        watch.explained,
+        monitor.explained,
         gaps=survey.gaps,
         skipped=survey.skipped,
         no_arguments=survey.has_parameters and not survey.has_arguments,

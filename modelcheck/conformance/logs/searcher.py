@@ -7,11 +7,11 @@ from typing import Final, NamedTuple
 
 from modelcheck.conformance.logs.events import EventParser
 from modelcheck.conformance.logs.index import RunIndex, Window
+from modelcheck.conformance.logs.monitor import LogMonitor
 from modelcheck.conformance.logs.opaque import OpaqueNumbers
 from modelcheck.conformance.logs.options import LogOptions
 from modelcheck.conformance.logs.search import LogSearch, Problem
 from modelcheck.conformance.logs.survey import Survey
-from modelcheck.conformance.logs.watch import LogWatch
 from modelcheck.conformance.tracking.bounds import WidenedCheck
 from modelcheck.conformance.tracking.obstacles import Obstacle
 from modelcheck.conformance.tracking.patterns import Patterns
@@ -50,11 +50,11 @@ class Searcher:
     """
 
     def __init__(
-        self, survey: Survey, options: LogOptions, watch: LogWatch, most_states: int | None
+        self, survey: Survey, options: LogOptions, monitor: LogMonitor, most_states: int | None
     ) -> None:
         self.survey: Final = survey
         self._options: Final = options
-        self._watch: Final = watch
+        self._monitor: Final = monitor
         self._most_states: Final = most_states or MOST_STATES
         self._last_prepared: _Prepared | None = None
         self.states = 0
@@ -99,7 +99,7 @@ class Searcher:
         )
 
         def report(depth: int) -> None:
-            self._watch.searching("checking" if main else "diagnosing", depth, self.survey.events)
+            self._monitor.searching("checking" if main else "diagnosing", depth, self.survey.events)
 
         def searched(*, by_level: bool) -> LogSearch:
             search = LogSearch(problem, [Window(f, parser) for f in run.files], by_level=by_level)
@@ -108,7 +108,7 @@ class Searcher:
             finally:  # the result also counts a search that was stopped
                 self.states += search.visited
                 if main:
-                    self._watch.note_explained(search.depth)
+                    self._monitor.note_explained(search.depth)
             return search
 
         best = last = searched(by_level=False)

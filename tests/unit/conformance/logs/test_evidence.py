@@ -11,7 +11,7 @@ import pytest
 
 import modelcheck
 from modelcheck import LogResult, SpecError, Status, StopReason
-from modelcheck.conformance.logs import watch
+from modelcheck.conformance.logs import monitor
 from modelcheck.conformance.logs.report import record
 from modelcheck.conformance.tracking.bounds import WidenedCheck
 from modelcheck.conformance.tracking.obstacles import NeedsSettings
@@ -717,7 +717,7 @@ def test_the_time_limit_stops_the_lifting_of_bounds(
     monkeypatch.setattr(WidenedCheck, "with_values", slowly)
     monkeypatch.setattr(stopping, "_BETWEEN_CHECKS_SECONDS", 0)
     monkeypatch.setattr(
-        watch, "Deadline", lambda seconds: Deadline(seconds, clock=lambda: 3600 * len(changes))
+        monitor, "Deadline", lambda seconds: Deadline(seconds, clock=lambda: 3600 * len(changes))
     )
     result = conform(COUNTER, [{"step": "up"}], seconds=60)
     assert result.obstacles == (Stop(StopReason.SECONDS, 60),)

@@ -24,7 +24,7 @@ class LogProgress(NamedTuple):
     total: int | None
 
 
-class LogWatch:
+class LogMonitor:
     """The limits of time and memory, and how far the work has got when one is reached.
 
     report  is called many times a second, and `should_stop` after it
