@@ -24,6 +24,19 @@ def assert_consistent(full: Ran, stopped: Ran, stop: object) -> None:
         assert right.get(place, value) == value, f"{place} is {value}, {context}"
 
 
+def stop_reasons(ran: Ran) -> set[str]:
+    """Return the kinds of limit that have stopped any search of a command, such as "states"."""
+    found: set[str] = set()
+
+    def note(entry: dict[str, Any]) -> dict[str, Any]:
+        if "complete" in entry:
+            found.update(limit.partition(":")[0] for limit in entry.get("limits", ()))
+        return entry
+
+    json.loads(ran.out, object_hook=note)
+    return found
+
+
 def _decisions(data: Any, path: str = "") -> Iterator[tuple[str, object]]:
     """Yield each verdict and status in a JSON document that is not open, with its place."""
     if isinstance(data, list):

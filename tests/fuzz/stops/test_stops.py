@@ -13,9 +13,11 @@ from tests.markers import nightly_after
 from tests.seeds import NewSeeds
 
 from . import commands
-from .answers import UNDECIDED, assert_consistent
+from .answers import UNDECIDED, assert_consistent, stop_reasons
 from .clock import LIMIT_SECONDS, FakeClock, spread
 from .commands import MODELS, Command
+
+REASONS = {"--seconds": "seconds", "--total-seconds": "an interruption"}
 
 
 def stop_by_time(command: Command, limit: str, runs: int, random: Random) -> None:
@@ -31,6 +33,7 @@ def stop_by_time(command: Command, limit: str, runs: int, random: Random) -> Non
         with FakeClock(reading, has_grace=random.random() < 0.5).installed():
             stopped = command.run(*options)
         assert_consistent(full, stopped, f"{limit} in `{command.line}`, at {reading}")
+        assert stop_reasons(stopped) - stop_reasons(full) <= {REASONS[limit]}, reading
 
 
 @pytest.mark.parametrize("command", commands.ALL[:4], ids=str)
