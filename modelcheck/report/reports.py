@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Collection, Iterable
 from contextlib import AbstractContextManager, nullcontext
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal, Protocol, TypeAlias
 
 from attrs import evolve, field
 
@@ -133,6 +133,12 @@ class ShownRuns:
         return "" if first == report.name else f"{INDENT}note: the same steps as in `{first}`"
 
 
+class ErrorHandler(Protocol):
+    """Whoever decides what an error in a part of a report means, such as the console."""
+
+    def guard_optional(self, stage: str) -> AbstractContextManager[object]: ...
+
+
 @frozen
 class ReportOptions:
     """The layout of a report, and which of its expensive parts are built.
@@ -142,8 +148,7 @@ class ReportOptions:
     details, problems, data, pages
                 whether to build these fields of `Report`
     declared    false to leave the declared assumptions out of `line`, if they are printed later
-    guard       given a stage in words, returns the context in which a part is built. If the context
-                swallows an exception, the report lacks that part and keeps its status and line
+    errors      None to let errors propagate: see `guard`
     """
 
     width: int = WIDTH
@@ -153,7 +158,14 @@ class ReportOptions:
     data: bool = False
     pages: bool = False
     declared: bool = True
-    guard: Callable[[str], AbstractContextManager[object]] = nullcontext
+    errors: ErrorHandler | None = None
+
+    def guard(self, stage: str) -> AbstractContextManager[object]:
+        """Return the context in which a part is built, given its stage in words.
+
+        If that swallows an exception, the report lacks the part, and keeps its status and line.
+        """
+        return nullcontext() if self.errors is None else self.errors.guard_optional(stage)
 
     @property
     def needs_all_traces(self) -> bool:

@@ -32,7 +32,6 @@ from modelcheck.conformance.drive.races.tester import OverlapTester
 from modelcheck.conformance.drive.run import RunFailed, Session, SystemRun
 from modelcheck.conformance.drive.schedule import Input
 from modelcheck.core.model.values import State
-from modelcheck.support.deadline import Deadline
 
 _LONGEST_RUN = 80
 """After this many steps a run takes on no more goals. Long runs are slow to shrink."""
@@ -71,7 +70,7 @@ class Campaign:
         self._random = Random(options.seed)
         self._walker = Walker(self._random)
         self._most_steps = DEFAULT_STEPS if options.steps is None else options.steps
-        self._deadline = Deadline(options.seconds).interrupted_by(options.should_stop)
+        self._deadline = options.deadline.within(options.seconds)
         # Plans begin after the fair steps that a new system takes by itself. This maps such a state
         # back to the initial state that the adapter is asked for.
         self._initial_of: dict[Node, Node] = {}

@@ -43,7 +43,6 @@ from modelcheck.conformance.tracking.obstacles import bounds_behind
 from modelcheck.core.model.model import Check, ExpectScenario
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.caveats import Gap
-from modelcheck.support.deadline import Deadline
 
 _MOST_FUTILE_LIFTS = 3
 """Bounds stop growing once they have grown this often in a row without letting a run go on."""
@@ -65,7 +64,7 @@ class EventCampaign:
         self.session = Session(system, self._follower, options.patience)
         self._source = system.interface.events
         self._options = options
-        self._deadline = Deadline(options.seconds).interrupted_by(options.should_stop)
+        self._deadline = options.deadline.within(options.seconds)
         self._is_out_of_time = False
         self._futile_lifts = 0
         self._listed: list[Collection[SystemEvent]] = []

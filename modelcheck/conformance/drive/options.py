@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Literal, TypeAlias, get_args
 
-from modelcheck.support.callbacks import never
+from attrs import field
+
+from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import frozen
 
 Cover: TypeAlias = Literal["guards", "random"]
@@ -37,7 +38,7 @@ class DriveOptions:
     reproduce  a property that fails in the check, to run nothing but its counterexample
     waive     the names of the gaps to accept, which would otherwise make the result undecided.
               Without a model, also those of the outcomes of races: "buy/buy:visits.less"
-    should_stop  once it returns true, the test ends as if `seconds` had passed
+    deadline  once it is over, the test ends as if `seconds` had passed
     """
 
     cover: Cover = "guards"
@@ -50,7 +51,7 @@ class DriveOptions:
     overlap: bool = True
     schedule: tuple[str, ...] | None = None
     reproduce: str | None = None
-    should_stop: Callable[[], bool] = never
+    deadline: Deadline = field(factory=Deadline, eq=False)
 
     def __attrs_post_init__(self) -> None:
         if self.cover not in get_args(Cover):

@@ -33,14 +33,12 @@ from modelcheck.support.lazy_attrs import define
 class Explanation:
     """All that is known about the proof steps that are not proved, by their numbers.
 
-    solver_work  the work that each call of Z3 has taken so far, in Z3's units
-    failures     the results of other methods than induction, and of a table with a suggestion
+    failures  the results of other methods than induction, and of a table with a suggestion
     """
 
     task: Task
     decision: Decision
     violations: Violations
-    solver_work: list[int]
     tables: dict[int, Table] = Factory(dict)
     failures: dict[int, StepResult] = Factory(dict)
     started: float = Factory(time.monotonic)
@@ -151,7 +149,7 @@ class Explanation:
         number, example = first
         table = self.tables[number]
         known = table.obligations.induction.known
-        work = sum(self.solver_work)
+        work = sum(self.task.options.work_done.calls)
         found, is_cut_off = suggest_lemma(self.task, table.proof_step, known, example, work)
         # The lemma's proof assumes what the proof step does, and that includes open ones.
         earlier = (table.obligations for at, table in self.tables.items() if at < number)

@@ -30,7 +30,7 @@ from modelcheck.engines.proving.query_filter import QueryFilter
 from modelcheck.engines.proving.table import Table
 from modelcheck.engines.proving.violations import FalseGoal, Violations
 from modelcheck.engines.solver.certificate import Certificate
-from modelcheck.engines.solver.options import ProofOptions, SolverEffort
+from modelcheck.engines.solver.options import ProofOptions, SolverEffort, WorkCounter
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.stopping import OutOfTime
@@ -61,9 +61,8 @@ def prove(
     Raises Interrupted at Ctrl-C, Disagreement if the solver and a search contradict each other,
     and OSError where a certificate is wanted and cannot be written.
     """
-    solver_work: list[int] = []  # several threads append to it
     options = evolve(
-        options, memory=options.memory or options.new_memory(), on_work=solver_work.append
+        options, memory=options.memory or options.new_memory(), work_done=WorkCounter()
     )
     options = options.watching_memory()
     certificate = None
@@ -72,7 +71,7 @@ def prove(
     task = Task(proof, instances, options, on_progress or (lambda _: None), certificate)
     decision = Decision(task)
     violations = Violations(task, checks if options.suggest else ())
-    explanation = Explanation(task, decision, violations, solver_work)
+    explanation = Explanation(task, decision, violations)
     selected = QueryFilter.of(proof, options.only)
     run = _Run(task, decision, explanation, StrategyHints(proof, options.seed), selected)
     try:

@@ -348,7 +348,7 @@ class Table:
     def _options_for(self, effort: SolverEffort) -> ProofOptions:
         # The preferences stay fixed while threads work on a batch, so `-j` changes no attempt.
         options = evolve(self.task.options, effort=effort, preferred=self.hints.preferred())
-        return evolve(options, hint=self.hints.strategy_for)
+        return evolve(options, hints=self.hints)
 
     def _derive(self, name: str, effort: SolverEffort) -> None:
         """Try to derive the undecided conjuncts of an invariant from other invariants."""

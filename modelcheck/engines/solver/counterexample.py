@@ -37,7 +37,7 @@ from modelcheck.engines.solver.instances import (
     weight,
     with_capacities,
 )
-from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.options import Z3_UNITS, ProofOptions
 from modelcheck.engines.solver.query import Query
 from modelcheck.support.lazy_attrs import define, frozen
 from modelcheck.support.stopping import OutOfTime, WorkLimit
@@ -68,9 +68,6 @@ _SHRINKING_WORK = 500_000
 BRIEF_WORK = 150_000
 FULL_WORK = 1_000_000
 """Amounts of work on finite instances, in the units of `WorkLimit`: about 3 and 20 seconds."""
-
-Z3_UNITS = 100
-"""So many units of Z3's work take about as long as one unit of `WorkLimit`."""
 
 
 @frozen

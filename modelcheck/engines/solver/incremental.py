@@ -60,7 +60,7 @@ class Incremental:
         self._work = work
 
     def limit(self, options: ProofOptions) -> None:
-        """Take the time limits and `on_work` for each later `check` from these options."""
+        """Take the time limits and `work_done` for each later `check` from these options."""
         self._options = options
 
     def add(self, *assertions: Expr) -> None:
@@ -101,7 +101,7 @@ class Incremental:
             return self.status
         self.status, self.reason = _RESULTS[reply.status], words(reply.reason)
         self.work_done += reply.work
-        self._options.on_work(reply.work)
+        self._options.work_done.add(reply.work)
         by_number = dict(self._assumptions[a.ast.value] for a in assumptions)
         self._core = [by_number[number] for number in reply.core]
         return self.status

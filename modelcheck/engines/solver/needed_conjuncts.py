@@ -23,12 +23,11 @@ from modelcheck.engines.solver.counterexample import (
     BRIEF_WORK,
     LARGEST,
     SMALL,
-    Z3_UNITS,
     Examples,
     sizable,
 )
 from modelcheck.engines.solver.incremental import Incremental
-from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.options import Z3_UNITS, ProofOptions, WorkCounter
 from modelcheck.engines.solver.query import Query
 from modelcheck.support.lazy_attrs import define
 
@@ -105,8 +104,7 @@ class NeededConjuncts:
         needed = self._of_query.get(query) or own
         # Every guess keeps the basic hypotheses. Only a report needs to know which of them matter.
         kept = set() if wanted is None else {keys[hypothesis.at] for hypothesis in basic}
-        work: list[int] = []
-        counting = evolve(options, work=_CHECK_WORK, on_work=work.append)
+        counting = evolve(options, work=_CHECK_WORK, work_done=WorkCounter())
         for sizes, conjuncts, finite in self.examples.finite_queries(query, wanted, options, _WORK):
             try:
                 more = _further_hypotheses(finite, conjuncts, needed | kept, counting)
@@ -119,7 +117,7 @@ class NeededConjuncts:
             needed = self._of_query[query] = needed | more
             self._of_line[query.name, query.conjunct] |= needed
             yield needed
-            if sum(work) >= _WORK * Z3_UNITS:
+            if sum(counting.work_done.calls) >= _WORK * Z3_UNITS:
                 return
 
 

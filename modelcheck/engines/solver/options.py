@@ -2,23 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from contextlib import AbstractContextManager
 from enum import Enum, auto
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Protocol
 
-from attrs import evolve, field
+from attrs import Factory, evolve, field
 
 from modelcheck.engines.solver.memory import Memory
 from modelcheck.engines.solver.process.client import Ended, solvers_bytes
 from modelcheck.engines.solver.stored_memory import StoredMemory
 from modelcheck.engines.solver.strategies import GROUPS, Strategy
 from modelcheck.support.deadline import Deadline
-from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.lazy_attrs import define, frozen
 from modelcheck.support.limits import Stop
 from modelcheck.support.memory_watch import MemoryWatch, free_bytes
-from modelcheck.support.stopping import OutOfTime, is_time_up, stopping_when
+from modelcheck.support.stopping import OutOfTime, WorkLimit, is_time_up, stopping_when
 
 if TYPE_CHECKING:
     from modelcheck.engines.solver.query import Query
@@ -28,6 +28,9 @@ OUT_OF_MEMORY = "the memory limit was reached"
 OUT_OF_WORK = "the solver has reached its limit on work"
 STALLED = "the solver stalled, and was stopped by a limit on processor time"
 DIED = "the solver's process could not be started, has crashed, or was killed by the system"
+
+Z3_UNITS = 100
+"""So many units of Z3's work take about as long as one unit of `WorkLimit`."""
 
 _MOST_BYTES = 4 << 30
 """The default limit on memory. Unlike a search, a proof that needs more has run away."""
@@ -73,6 +76,29 @@ _GROUPS_OF: dict[SolverEffort, tuple[str, ...]] = {
 }
 
 
+class Hints(Protocol):
+    """The strategies that have worked in an earlier run."""
+
+    def strategy_for(self, query: Query) -> Strategy | None: ...
+
+
+@define(eq=False)
+class WorkCounter:
+    """The work of each call of Z3, in its own units. Several threads may add to it.
+
+    limit  is charged for that work too
+    """
+
+    limit: WorkLimit | None = None
+    calls: list[int] = Factory(list)
+
+    def add(self, work: int) -> None:
+        """Count one call. Raises OutOfTime if the limit is used up."""
+        self.calls.append(work)
+        if self.limit is not None:
+            self.limit.spend(work // Z3_UNITS)
+
+
 @frozen
 class ProofOptions:
     """The options of the prover: time limits, threads, random seed and optional stages.
@@ -93,9 +119,9 @@ class ProofOptions:
     memory       the formulas and answers so far; by default each proof starts with an empty one
     effort       the strategies that a query gets; the prover sets this for each of its rounds
     work         a lower limit on Z3's work for each query, after which no attempt is begun
-    hint         gives the strategy that `ask` tries first at a query, with any effort but `LEAST`
+    hints        have the strategy that `ask` tries first at a query, with any effort but `LEAST`
     preferred    the strategies that it tries early, as far as the effort has them
-    on_work      called after each call of Z3, with the work that it has counted
+    work_done    gets the work that Z3 has counted, after each call
     only         if not empty, the goals, lemmas and actions to work on. The proof cannot pass
     cache        a directory that keeps the solver's answers for later runs
     most_bytes   by how much this process and the solver's may grow; see `watching_memory`
@@ -113,9 +139,9 @@ class ProofOptions:
     memory: Memory | None = field(default=None, eq=False)
     effort: SolverEffort = SolverEffort.ALL
     work: int | None = None
-    hint: Callable[[Query], Strategy | None] = field(default=lambda _: None, eq=False)
+    hints: Hints | None = field(default=None, eq=False)
     preferred: Sequence[Strategy] = field(default=(), eq=False)
-    on_work: Callable[[int], None] = field(default=lambda _: None, eq=False)
+    work_done: WorkCounter = field(factory=WorkCounter, eq=False)
     only: tuple[str, ...] = ()
     cache: Path | None = None
     most_bytes: int | None = None

@@ -103,7 +103,8 @@ def _strategies(query: Query, options: ProofOptions) -> list[Strategy]:
     # The first is short, and shows most false queries to be false.
     early = [strategy for strategy in options.preferred if strategy in strategies[1:]]
     strategies[1:] = [*early, *(strategy for strategy in strategies[1:] if strategy not in early)]
-    if strategies and (hinted := options.hint(query)) is not None:
+    hinted = options.hints.strategy_for(query) if options.hints else None
+    if strategies and hinted is not None:
         strategies = [hinted, *(strategy for strategy in strategies if strategy != hinted)]
     return strategies
 
@@ -244,7 +245,7 @@ class _HardQuery:
             has_stalled = reply is not Ended.CANCELLED
             failure = FailedAttempt("unknown", options.why_ended(reply), has_stalled=has_stalled)
         else:
-            options.on_work(reply.work)
+            options.work_done.add(reply.work)
             if reply.status == "unsat":
                 self._remember(strategy, chosen, options)
                 return None

@@ -24,6 +24,7 @@ from modelcheck.frontends.api.arguments import StrPath, as_file, require_integer
 from modelcheck.frontends.api.reporter import Relay, Reporter
 from modelcheck.language.loading.file import File
 from modelcheck.report import snippet
+from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.recursion import deep_recursion
 from modelcheck.support.writing import write_named
@@ -125,7 +126,7 @@ def drive(
         overlap=overlap,
         schedule=_as_schedule(schedule),
         reproduce=reproduce,
-        should_stop=relay.should_stop,
+        deadline=Deadline().interrupted_by(lambda: relay.is_stopped),
     )
     try:
         result = _run(subject, arguments, options, settings, relay)

@@ -154,7 +154,7 @@ class TerminalReporter(RunReporter):
         return self.out.guarded(stage)
 
     def guard_optional(self, stage: str) -> AbstractContextManager[object]:
-        return self.out.report_options.guard(stage)
+        return self.out.guard_optional(stage)
 
     def _show_new_causes(self, outcome: Outcome) -> None:
         if lines := list(other_causes(outcome, self.out.report_options.width)):

@@ -114,7 +114,7 @@ class Console:
             problems=self.wants_ci,
             data=self.as_json,
             pages=HTML_REPORT in self.ci_files,
-            guard=self._guarded_part,
+            errors=self,
         )
 
     # --- results ---
@@ -315,7 +315,7 @@ class Console:
                 complain(f"  saved in {directory.name}")
 
     @contextmanager
-    def _guarded_part(self, stage: str) -> Iterator[None]:
+    def guard_optional(self, stage: str) -> Iterator[None]:
         """Guard the building of a part of a report, so that the result line is still printed."""
         has_begun = False  # a context manager cannot skip its block
         try:

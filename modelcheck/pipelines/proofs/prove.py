@@ -55,9 +55,7 @@ def prove_stages(
     Raises Interrupted, Disagreement and OSError, as `prove.prove` does.
     """
     hints = StrategyHints(proof, options.seed)
-    options = evolve(
-        options, memory=options.memory or options.new_memory(), hint=hints.strategy_for
-    )
+    options = evolve(options, memory=options.memory or options.new_memory(), hints=hints)
     options = options.watching_memory()
     certificate = None
     if options.certificate is not None:

@@ -216,7 +216,7 @@ class Spy:
             assert "seen by the spy" in str(error)
         (options,) = self._seen
         # No option sets these.
-        set_by_caller = ("all_traces", "deadline", "should_stop")
+        set_by_caller = ("all_traces", "deadline")
         return asdict(options, filter=lambda field, _: field.name not in set_by_caller)
 
 

@@ -38,7 +38,6 @@ from modelcheck.conformance.drive.schedule import (
 )
 from modelcheck.conformance.drive.tried import NEVER_TRIED, Tried
 from modelcheck.core.results.caveats import Gap
-from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import hint
 from modelcheck.support.text import plural
 
@@ -61,7 +60,7 @@ class SerialSearch:
         self._system: Final = system
         self._calls: Final = calls
         self._options: Final = options
-        self._deadline: Final = Deadline(options.seconds).interrupted_by(options.should_stop)
+        self._deadline: Final = options.deadline.within(options.seconds)
         self._runs: Final = SerialRuns(system, calls, can_observe=can_observe)
         self._outcomes: Final = RaceOutcomes(options.waive)
         self._judge: Final = SerialJudge(system.interface, calls, self._runs, self._outcomes)

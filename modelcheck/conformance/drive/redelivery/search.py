@@ -42,7 +42,6 @@ from modelcheck.conformance.drive.run import System
 from modelcheck.conformance.drive.schedule import Input, Overlap, invalid_entry
 from modelcheck.conformance.drive.tried import Tried
 from modelcheck.core.results.caveats import Caveats, Gap
-from modelcheck.support.deadline import Deadline
 
 _NOT_TRIED = (
     "the loss of memory inside installed packages",
@@ -68,7 +67,7 @@ class RedeliverySearch:
         self._workers: Final = DeliveryWorkers(adapter, stage, self._memory)
         self._system: Final = System(adapter, interface, self._workers, on_step)
         self._options: Final = options
-        self._deadline: Final = Deadline(options.seconds).interrupted_by(options.should_stop)
+        self._deadline: Final = options.deadline.within(options.seconds)
         self._planner: Final = DeliveryPlanner(interface, calls)
         broker = RedeliveringBroker(
             self._system, adapter, self._workers, self._planner, self._memory

@@ -44,9 +44,9 @@ from modelcheck.engines.proving.lemmas.quorum.prove import by_quorum
 from modelcheck.engines.proving.lemmas.search import LemmaSearch
 from modelcheck.engines.proving.lemmas.sizes import Sizes
 from modelcheck.engines.proving.lemmas.text import declaration
-from modelcheck.engines.solver.counterexample import Z3_UNITS, Example
+from modelcheck.engines.solver.counterexample import Example
 from modelcheck.engines.solver.formulas.symbols import Unsupported
-from modelcheck.engines.solver.options import ProofOptions, SolverEffort
+from modelcheck.engines.solver.options import Z3_UNITS, ProofOptions, SolverEffort, WorkCounter
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.stopping import OutOfTime, WorkLimit
 
@@ -147,7 +147,7 @@ def _limits_of_a_search(options: ProofOptions) -> tuple[ProofOptions, WorkLimit]
 
 def _counted(options: ProofOptions, limit: WorkLimit) -> ProofOptions:
     """Return options with which the solver's work counts towards the limit."""
-    return evolve(options, on_work=lambda work: limit.spend(work // Z3_UNITS))
+    return evolve(options, work_done=WorkCounter(limit))
 
 
 def _ended_by(options: ProofOptions, limit: WorkLimit) -> str:

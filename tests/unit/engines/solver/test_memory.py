@@ -142,8 +142,8 @@ def test_a_query_does_not_depend_on_what_the_process_has_done_before() -> None:
         found = []
         text = FILE.replace("v.a += 1", "v.a += count m in Node: m == n")
         for query in induction(text).queries():
-            work: list[int] = []
-            ask_cheaply(query, ProofOptions(on_work=work.append))
+            ask_cheaply(query, options := ProofOptions())
+            work = options.work_done.calls
             found.append((" ".join(formula.sexpr() for formula in query.assertions), sum(work)))
         return found
 

@@ -228,7 +228,7 @@ def test_inference_ends_at_its_limit_on_work_unless_the_user_gives_seconds() -> 
 
 
 def test_the_work_of_the_solver_counts_towards_that_limit(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(lemmas, "Z3_UNITS", 1e-6)
+    monkeypatch.setattr("modelcheck.engines.solver.options.Z3_UNITS", 1e-6)
     (result,) = run_proofs(file_with(THIRDS + BLOCK), options=NO_SELF_CHECK)
     assert "within the limit on work" in describe(result)
 
