@@ -289,11 +289,21 @@ class CleanRunJudge:
     # --- memory ---
 
     def _hinges_on_unclear_memory(self, schedule: DeliverySchedule, run: DeliveryRun) -> bool:
-        """Return true, and record gaps, if the verdict of a run depends on what is a mock."""
-        variables = self._deciding(schedule, run, run.loss.doubtful)
+        """Return true, and record gaps, if the verdict of a run depends on a guess."""
+        doubtful = set(run.loss.doubtful)
+        if run.unacknowledged:
+            # A made-up value can cause an error that a real one would not: no process has that id.
+            doubtful.update(run.loss.renewed)
+        elif not self._has_failed(run):
+            # A handler may rely on the difference, as when it takes over an earlier start's claims.
+            doubtful.difference_update(run.loss.renewed)
+        variables = self._deciding(schedule, run, sorted(doubtful))
         for variable in variables:
             action = schedule.call.action
-            gap = fidelity.unclear_memory(variable, action, fails_if_lost=self._has_failed(run))
+            if origin := run.loss.renewed.get(variable):
+                gap = fidelity.renewed_value(variable, action, origin)
+            else:
+                gap = fidelity.unclear_memory(variable, action, fails_if_lost=self._has_failed(run))
             self.doubts.setdefault(gap.name, gap)
         return bool(variables)
 
@@ -340,7 +350,7 @@ class CleanRunJudge:
         ]
         failure = failed_run(schedule, run, self.clean, effects)
         if variables := self._deciding(schedule, run, run.loss.names):
-            failure = evolve(failure, notes=(lost_memory(variables), *failure.notes))
+            failure = evolve(failure, notes=(*lost_memory(variables, run.loss), *failure.notes))
         assert failure.delivery is not None
         if is_waived:
             self.doubts[schedule.name] = Gap(schedule.name, headline(failure.delivery))

@@ -45,6 +45,7 @@ from modelcheck.core.results.caveats import Caveats, Gap
 
 _NOT_TRIED = (
     "the loss of memory inside installed packages",
+    "another order of a set in the next process",
     "a fault between two contacts",
     "a second fault in a run",
     "an error reply of a server, such as 503",
@@ -85,11 +86,12 @@ class RedeliverySearch:
         hung = None
         no_baseline = None
         try:
-            self._judge.run_clean()
-            if given is None:
-                self._search()
-            else:
-                reason = self._rerun(given)
+            with self._memory.watching():
+                self._judge.run_clean()
+                if given is None:
+                    self._search()
+                else:
+                    reason = self._rerun(given)
         except NoBaseline as error:
             no_baseline = error.gap
             if self._judge.faults:

@@ -37,6 +37,9 @@ class Variable(NamedTuple):
         return self._replace(name=f"{self.name}.{name}" if self.name else name)
 
 
+ENVIRONMENT: Final = Variable("os.environ")
+
+
 class Store(ABC):
     """An object with entries that can change.
 
@@ -168,6 +171,50 @@ class Attributes(Store):
             for name, member in vars(kind).items()
             if type(member) is MemberDescriptorType
         }
+
+
+class Function(Attributes):
+    """A function, whose default arguments count among its attributes."""
+
+    def read(self) -> Entries:
+        """Return a shallow copy of the attributes and the defaults."""
+        return super().read() | self._positional() | self._keywords()
+
+    def write(self, key: Any, value: Any) -> None:
+        """Set or remove an attribute, or set a default."""
+        if key in (positional := self._positional()):
+            self.subject.__defaults__ = tuple((positional | {key: value}).values())
+        elif key in (keywords := self._keywords()):
+            self.subject.__kwdefaults__ = keywords | {key: value}
+        else:
+            super().write(key, value)
+
+    def _positional(self) -> Entries:
+        code, defaults = self.subject.__code__, self.subject.__defaults__ or ()
+        names = code.co_varnames[code.co_argcount - len(defaults) : code.co_argcount]
+        return dict(zip(names, defaults, strict=False))
+
+    def _keywords(self) -> Entries:
+        return self.subject.__kwdefaults__ or {}
+
+
+class Environment(Store):
+    """`os.environ`."""
+
+    def read(self) -> Entries:
+        """Return a copy of the variables."""
+        return dict(self.subject)
+
+    def write(self, key: Any, value: Any) -> None:
+        """Set or remove a variable."""
+        _write(self.subject, key, value)
+
+    def variable_of(self, key: Hashable) -> Variable:
+        """Return the variable with this name."""
+        return self.variable.member(str(key))
+
+    def _is_same(self, one: Any, other: Any) -> bool:
+        return bool(one == other)  # each read decodes the texts anew
 
 
 class Collection(Store):

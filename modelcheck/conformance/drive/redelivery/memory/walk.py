@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import gc
+import os
 import queue
 import sys
 import threading
@@ -25,11 +26,14 @@ from modelcheck.conformance.drive.redelivery.memory.origins import (
 from modelcheck.conformance.drive.redelivery.memory.stores import (
     CACHE,
     COLLECTIONS,
+    ENVIRONMENT,
     Attributes,
     Cache,
     Closure,
     Collection,
     Dictionary,
+    Environment,
+    Function,
     Generator,
     Globals,
     Store,
@@ -70,6 +74,7 @@ class Walk:
         # It has the objects too, so that no `id` is used again.
         self._seen: Final[dict[tuple[int, bool], object]] = {}
         self._pending: Final[deque[tuple[object, Variable, int]]] = deque()
+        self._store(Environment, os.environ, ENVIRONMENT)
 
     def explore(self, root: object) -> list[Store]:
         """Return the further stores that an object reaches. The shortest path names a store."""
@@ -153,15 +158,10 @@ class Walk:
         if not is_users_module(module):
             self._visit_decorator(function, variable)
             return
-        name = _global(module).member(_short(code.co_qualname))
-        self._enter(Attributes, function, name)
+        self._enter(Function, function, variable_of_code(module, code))
         enclosing = _global(module).member(_short(code.co_qualname.rpartition(".<locals>.")[0]))
         for free, cell in zip(code.co_freevars, function.__closure__ or (), strict=True):
             self._enter(Closure, cell, enclosing.member(free))
-        parameters = reversed(code.co_varnames[: code.co_argcount])
-        defaults = dict(zip(parameters, reversed(function.__defaults__ or ()), strict=False))
-        for parameter, default in (defaults | (function.__kwdefaults__ or {})).items():
-            self._add(default, name.member(parameter))
         # Of its module, only what it names is followed: a test module has many other things.
         self._visit_globals(function.__globals__, _names(code))
         for used in _names(code):
@@ -214,6 +214,11 @@ class Walk:
         if key not in self.stores:
             self.stores[key] = self._known.get(key) or kind(subject, variable)
         return self.stores[key]
+
+
+def variable_of_code(module: object, code: CodeType) -> Variable:
+    """Name a function of the module with this name."""
+    return _global(module).member(_short(code.co_qualname))
 
 
 def _global(module: Any) -> Variable:

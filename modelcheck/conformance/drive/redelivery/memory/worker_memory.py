@@ -2,38 +2,63 @@
 
 from __future__ import annotations
 
+import os
 import threading
-from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from functools import partial
 from itertools import pairwise
 from types import CodeType, FrameType, ModuleType
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
+
+from attrs import Factory
 
 from modelcheck.conformance.drive.adapters.adapter import AdapterFailure
 from modelcheck.conformance.drive.adapters.python_adapter import PythonAdapter
-from modelcheck.conformance.drive.pausing.pauses import Contact
+from modelcheck.conformance.drive.pausing.patches import FunctionPatch, patched
+from modelcheck.conformance.drive.pausing.pauses import CodeLine, Contact
+from modelcheck.conformance.drive.pausing.stacks import thread_frames
 from modelcheck.conformance.drive.pausing.stage import pause
+from modelcheck.conformance.drive.redelivery.memory.identity import Identity
 from modelcheck.conformance.drive.redelivery.memory.mocks import Mocks, Moment, Stretch
 from modelcheck.conformance.drive.redelivery.memory.origins import is_users_class
+from modelcheck.conformance.drive.redelivery.memory.other_values import other_value
+from modelcheck.conformance.drive.redelivery.memory.renewal import (
+    is_in_worker,
+    renewed_entries,
+    variable_of_answer,
+)
+from modelcheck.conformance.drive.redelivery.memory.start_values import (
+    StartValues,
+    ValueSource,
+    find_start_values,
+)
 from modelcheck.conformance.drive.redelivery.memory.stores import (
     MISSING,
     Cache,
     Entries,
+    Environment,
     Generator,
+    Globals,
     Store,
     Variable,
 )
 from modelcheck.conformance.drive.redelivery.memory.walk import Walk, users_modules
+from modelcheck.support.lazy_attrs import define
 
 _OUTWARD = (Contact.SEND, Contact.SQLITE, Contact.WRITE, Contact.PROCESS)
 
 
 class MemoryChange(NamedTuple):
-    """An entry of a store that is no longer as in a new process, with the value that it has now."""
+    """An entry of a store that is not as in a new process, with the value that it has now.
+
+    origin  set if each process starts with another value, such as the time
+    """
 
     store: Store
     key: Hashable
     value: object
+    origin: ValueSource | None = None
 
     @property
     def variable(self) -> Variable:
@@ -42,19 +67,25 @@ class MemoryChange(NamedTuple):
 
     def undo(self) -> None:
         """Give the entry the value that it has in a new process."""
-        self.store.write(self.key, self.store.fresh.get(self.key, MISSING))
+        fresh = self.store.fresh.get(self.key, MISSING)
+        self.store.write(self.key, fresh if self.origin is None else other_value(fresh))
 
 
-class Loss(NamedTuple):
+@define
+class Loss:
     """The names of the variables that a run has lost.
 
     doubtful  those among them that may belong to a mock
     stuck     those among them that could not be put back
+    renewed   those among them that have got another value, which is made up
+
+    An answer such as that of `hash` counts as a variable, and is added when the run asks for it.
     """
 
-    names: tuple[str, ...] = ()
-    doubtful: tuple[str, ...] = ()
-    stuck: tuple[str, ...] = ()
+    names: list[str] = Factory(list)
+    doubtful: list[str] = Factory(list)
+    stuck: list[str] = Factory(list)
+    renewed: dict[str, ValueSource] = Factory(dict)
 
 
 def memory_waiver(variable: str) -> str:
@@ -63,7 +94,7 @@ def memory_waiver(variable: str) -> str:
 
 
 class WorkerMemory:
-    """The memory of one test. Enclose each run in `following`.
+    """The memory of one test. Enclose the test in `watching`, and each run in `following`.
 
     atomic    the operations that stand for the environment, such as an expiry
     survived  the names of the variables that were kept at a kill, unless `observe` shows them
@@ -86,6 +117,26 @@ class WorkerMemory:
         self._used: Final[set[Store]] = set()
         self._latest: tuple[Moment, dict[Store, Entries]] | None = None
         self._lock: Final = threading.RLock()
+        self._identity: Final = Identity()
+        self._start: StartValues | None = None
+        self._has_renewed_values = False
+        # The functions that were at work for a call at its contacts, other than mocks.
+        self._running: Final[set[CodeType]] = set()
+        self._exported_by_imports: Final[set[str]] = set()
+
+    @contextmanager
+    def watching(self) -> Iterator[None]:
+        """Enclose a test, to replace the functions that tell a process from another."""
+        putenv = os.putenv
+
+        def export(name: Any, value: Any) -> None:
+            # A new process would import the module again, and so have the variable too.
+            if any(code.co_name == "<module>" for code in _running_code()) and is_in_worker():
+                self._exported_by_imports.add(os.fsdecode(name))
+            putenv(name, value)
+
+        with patched([*self._identity.patches(), FunctionPatch(putenv, export)]):
+            yield
 
     @contextmanager
     def following(self) -> Iterator[None]:
@@ -138,7 +189,8 @@ class WorkerMemory:
         self.find_stores()
         self._latest = Moment(), self._read()
         try:
-            yield
+            with self._answering(self._note_question):
+                yield
         finally:
             with self._lock:
                 self._latest = None
@@ -147,11 +199,29 @@ class WorkerMemory:
         walk = Walk(self._stores, self._adapter.context)
         for root in (*self._adapter.lasting, *known):
             walk.explore(root)
+        self._find_start_values()
         further = [
             module for module in self._modules if not self._used.isdisjoint(walk.explore(module))
         ]
         self._modules = known + further
         self._used.clear()
+
+    def _find_start_values(self) -> None:
+        """Read the sources, and count the start values that a call may reach as used."""
+        namespaces = (s.subject for s in self._stores.values() if isinstance(s, Globals))
+        self._start = find_start_values(namespaces, type(self._adapter.instance))
+        files = {code.co_filename for code in self._running}
+        running = (module for module in self._modules if vars(module).get("__file__") in files)
+        walk = Walk(self._stores, self._adapter.context)
+        for root in (self._adapter.instance, *running):
+            walk.explore(root)
+        stores = {change.store for change in self._start_values(walk.stores.values())}
+        self._has_renewed_values |= bool(stores)
+        self._used.update(stores)
+
+    def _note_question(self, function: str, caller: FrameType) -> bool:
+        self._has_renewed_values |= is_in_worker()
+        return False
 
     @property
     def is_studying(self) -> bool:
@@ -171,6 +241,8 @@ class WorkerMemory:
             self._mocks.stretches.append(Stretch(start, end, changed))
             if action in self._atomic:
                 self._mocks.of_atomic.update(changed)
+            mock = end.pause and end.pause[0]
+            self._running.update(frame.f_code for frame in frames if frame.f_code is not mock)
             if contact in _OUTWARD:
                 self._mocks.worker_code.update(frame.f_code for frame in frames)
 
@@ -189,9 +261,10 @@ class WorkerMemory:
 
     @property
     def is_used(self) -> bool:
-        """True if a clean run changes a variable that is not known to be outside."""
+        """True if a new process may differ from one that has made a clean run."""
         outside = self._mocks.outside()
-        return any(stretch.changed - outside for stretch in self._mocks.stretches)
+        has_changes = any(stretch.changed - outside for stretch in self._mocks.stretches)
+        return has_changes or self._has_renewed_values
 
     @contextmanager
     def lost(self, kept: Collection[str]) -> Iterator[Loss]:
@@ -199,7 +272,9 @@ class WorkerMemory:
 
         Afterwards the values are put back, for the test's own counters and for `close`.
         """
-        changes = [change for change in self._changes() if change.variable.name not in kept]
+        found = (*self._changes(), *self._start_values(self._stores.values()))
+        by_entry = {(change.store, change.key): change for change in found}
+        changes = [change for change in by_entry.values() if change.variable.name not in kept]
         # `observe` may show a variable now that it did not show at the end of the clean run.
         self._find_observed(self._of_workers(changes))
         lost = self._of_workers(changes)
@@ -208,8 +283,46 @@ class WorkerMemory:
         self.survived.update(set(_names(unobserved)) - set(names))
         doubtful = _names(filter(self._is_doubtful, lost))
         stuck = _names(change for change in lost if isinstance(change.store, Generator))
-        with _undone(lost):
-            yield Loss(names, doubtful, stuck)
+        renewed = {change.variable.name: change.origin for change in lost if change.origin}
+        loss = Loss(names, doubtful, stuck, renewed)
+        with _undone(lost), self._answering(partial(self._has_other_answer, loss, kept)):
+            yield loss
+
+    @contextmanager
+    def _answering(self, differs: Callable[[str, FrameType], bool]) -> Iterator[None]:
+        self._identity.differs = differs
+        try:
+            yield
+        finally:
+            self._identity.differs = None
+
+    def _has_other_answer(
+        self, loss: Loss, kept: Collection[str], function: str, caller: FrameType
+    ) -> bool:
+        """Return true, and add to the loss, if a worker asks for its `hash`, pid or host."""
+        variable = variable_of_answer(function, caller, self._mocks.adapter)
+        name = variable.name
+        if name in kept or not is_in_worker():
+            return False
+        if memory_waiver(name) in self._waivers or self._mocks.records_effects(variable.owner):
+            self.survived.add(name)
+            return False
+        if name not in loss.renewed:
+            code = caller.f_code
+            loss.names.append(name)
+            loss.renewed[name] = ValueSource(
+                function, CodeLine(code.co_filename, caller.f_lineno, "")
+            )
+            may_be_mock = any(map(self._mocks.may_be_mock, _running_code()))
+            # Whether the next worker has another host is a matter of the deployment.
+            if may_be_mock or self._mocks.may_be_outside(variable) or function == "gethostname":
+                loss.doubtful.append(name)
+        return True
+
+    def _start_values(self, stores: Collection[Store]) -> Iterator[MemoryChange]:
+        assert self._start is not None
+        for store, key, origin in renewed_entries(stores, self._start, self._running):
+            yield MemoryChange(store, key, store.read().get(key, MISSING), origin)
 
     def reset(self, names: Collection[str]) -> None:
         """Lose some variables for good."""
@@ -222,6 +335,7 @@ class WorkerMemory:
             MemoryChange(store, key, entries.get(key, MISSING))
             for store, entries in self._read().items()
             for key in store.differences(store.fresh, entries)
+            if not (isinstance(store, Environment) and key in self._exported_by_imports)
         )
         return [change for change in changes if change.store.can_lose(change.key, change.value)]
 
@@ -235,7 +349,9 @@ class WorkerMemory:
         ]
 
     def _is_doubtful(self, change: MemoryChange) -> bool:
-        """Return true if an entry may be a mock's, or has an object that may be a mock."""
+        """Return true if an entry may be a mock's or the test's, or may hold a mock."""
+        if change.origin is not None:
+            return True
         kinds = map(type, change.store.values_in(change.value))
         return self._mocks.may_be_outside(change.variable) or any(
             is_users_class(kind) and not self._mocks.is_workers_class(kind) for kind in kinds
@@ -278,13 +394,17 @@ def _undone(changes: Sequence[MemoryChange]) -> Iterator[None]:
     try:
         yield
     finally:
-        for store, key, value in changes:
+        for store, key, value, _ in changes:
             if not isinstance(store, Cache):
                 store.write(key, value)
 
 
-def _names(changes: Iterable[MemoryChange]) -> tuple[str, ...]:
-    return tuple(sorted({change.variable.name for change in changes}))
+def _names(changes: Iterable[MemoryChange]) -> list[str]:
+    return sorted({change.variable.name for change in changes})
+
+
+def _running_code() -> list[CodeType]:
+    return [frame.f_code for frame in thread_frames(threading.get_ident())]
 
 
 def _caller_of_pause(frames: Sequence[FrameType]) -> tuple[CodeType, int] | None:
