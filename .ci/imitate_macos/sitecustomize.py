@@ -74,4 +74,4 @@ builtins.open = io.open = Hiding(io.open)
 sys.__class__ = System
 mmap.PAGESIZE = 16384
 multiprocessing.set_start_method("spawn")
-os.cpu_count = lambda: int(os.environ.get("CORES", 12))
+os.cpu_count = os.process_cpu_count = lambda: int(os.environ.get("CORES", 12))
