@@ -8,6 +8,8 @@ whose stages declare incidents, is left to `elimination.py`.
 
 from __future__ import annotations
 
+from attrs import evolve
+
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.model.view import outermost
 from modelcheck.core.results.check_result import Causes
@@ -71,11 +73,14 @@ class CauseSearch:
         """Find the faults behind each symptom, with at most a few searches."""
         if not self.has_symptoms:
             return ()
-        from modelcheck.explaining.faults.elimination import causes_by_elimination  # slow to load
+        # These are slow to load.
+        from modelcheck.explaining.faults.default_faults import arguments_against_defaults
+        from modelcheck.explaining.faults.elimination import causes_by_elimination
 
-        return causes_by_elimination(
-            self._file, self._outcome, self._symptoms, self._options, deadline
-        )
+        file, outcome, options = self._file, self._outcome, self._options
+        causes = causes_by_elimination(file, outcome, self._symptoms, options, deadline)
+        changes = arguments_against_defaults(file, outcome, causes, options, deadline)
+        return tuple(evolve(c, ruled_out_by=changes[outermost(c.name)]) for c in causes)
 
     @property
     def has_sets_to_try(self) -> bool:

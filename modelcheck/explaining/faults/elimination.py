@@ -37,8 +37,6 @@ def causes_by_elimination(
     deadline: Deadline,
 ) -> tuple[SymptomCause, ...]:
     """Return what is behind each of these violations of `outcome`, which must have traces."""
-    check = outcome.check
-    variants = Variants(options.search, deadline)
     searches_left = _MOST_SEARCHES if outcome.stats.distinct <= _STATES_OF_A_SMALL_CHECK else 1
 
     @cache
@@ -47,15 +45,21 @@ def causes_by_elimination(
         if searches_left == 0 or deadline.is_over():
             return None
         searches_left -= 1
-        settings = options.settings | Settings(budgets=dict.fromkeys(sorted(faults), 0))
-        folded = ArgumentVariants(
-            lambda changes: instance_for_verdicts(file, check.name, settings, changes),
-            variants.within(_STATES_OF_A_SEARCH),
-            states=outcome.stats.distinct // _GROWTH_BY_A_FAULT,
-        )
-        return folded.outcome(())
+        fewer = options.with_settings(Settings(budgets=dict.fromkeys(sorted(faults), 0)))
+        return smaller_variants(file, outcome, fewer, deadline).outcome(())
 
     return tuple(_cause(symptom, without) for symptom in symptoms)
+
+
+def smaller_variants(
+    file: File, outcome: Outcome, options: CheckOptions, deadline: Deadline
+) -> ArgumentVariants:
+    """Return the means to search the check of an outcome with fewer faults."""
+    return ArgumentVariants(
+        lambda changes: instance_for_verdicts(file, outcome.check.name, options.settings, changes),
+        Variants(options.search, deadline).within(_STATES_OF_A_SEARCH),
+        states=outcome.stats.distinct // _GROWTH_BY_A_FAULT,
+    )
 
 
 def _cause(

@@ -15,7 +15,7 @@ from modelcheck.core.model.view import outermost
 from modelcheck.core.results.expectations import matters
 from modelcheck.core.results.leading_run import preferred_run
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.report.checks.symptom_causes import cause_text
+from modelcheck.report.checks.symptom_causes import assumption_text, cause_text
 from modelcheck.report.checks.words import finding, no_fault
 from modelcheck.report.status import INDENT
 from modelcheck.support.diagnostics import listing
@@ -36,7 +36,9 @@ def statements(outcome: Outcome, module: str) -> list[str]:
     is_open = any(r.verdict is Verdict.UNDECIDED and not outcome.as_expected for r in results)
     if not texts:
         return ["undecided"]
-    return [*texts, "its other properties are undecided"] if is_open else texts
+    if is_open:
+        texts.append("its other properties are undecided")
+    return [*texts, *filter(None, [assumption_text(outcome, module)])]
 
 
 def _symptom(outcome: Outcome, result: PropertyResult) -> Iterator[str]:

@@ -37,3 +37,11 @@ def cause_text(outcome: Outcome, result: PropertyResult) -> str:
     )
     contrast = f", not just because {harmless}" if harmless else ""
     return f"this happens only if {conditions}{contrast}"
+
+
+def assumption_text(outcome: Outcome, sink: str) -> str:
+    """Return the edit that rules out the faults for which a sink fails; "" if none is known."""
+    causes = (c for c in CheckResult.of(outcome).symptom_causes if outermost(c.name) == sink)
+    changes = next((cause.ruled_out_by for cause in causes), ())
+    edits = listed(f"`{change.setting} = {change.value}` in {change.module}" for change in changes)
+    return f"to accept that risk, and check the rest without it, write {edits}" if changes else ""

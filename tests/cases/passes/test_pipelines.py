@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -19,6 +20,20 @@ from .files import edited, path_of
 CASE = "producer_crash"
 
 
+EDIT = re.compile(r"`(\w+ = \w+)` in (\w+)")
+
+
+def edits_in(report: str) -> list[tuple[str, str]]:
+    """Return the arguments that a report proposes, each with its stage."""
+    return EDIT.findall(" ".join(report.split()).partition("to accept that risk")[2])
+
+
+def applied(text: str, edits: list[tuple[str, str]]) -> str:
+    for argument, stage in edits:
+        text = text.replace(f") as {stage}\n", f", {argument}) as {stage}\n")
+    return text
+
+
 @pytest.mark.slow
 def test_the_crash_of_a_producer_fails_the_command_pytest_and_the_api(
     project: pytest.Pytester,
@@ -27,9 +42,53 @@ def test_the_crash_of_a_producer_fails_the_command_pytest_and_the_api(
     ran = run("check", "clicks.model")
     assert ran.code == 1 and "this happens only if web crashes" in ran.out
     assert "only with `resends = false`" in ran.out
-    project.runpytest("clicks.model").assert_outcomes(failed=1)
+    tested = project.runpytest("clicks.model")
+    tested.assert_outcomes(failed=1)
     outcome = modelcheck.check(edited(CASE), "deployed")
     assert not outcome and outcome["table.NoLoss"].faults == ("web.crash",)
+    edits = edits_in(ran.out)
+    assert edits == [("failures = 0", "web")]
+    for report in (tested.stdout.str(), modelcheck.describe(outcome)):
+        assert edits_in(report)[:1] == edits
+    text = applied(path_of(CASE).read_text("utf-8"), edits)
+    (project.path / "clicks.model").write_text(text, "utf-8")
+    assert run("check", "clicks.model").code == 0
+
+
+DEFAULT_FAULTS = {
+    "KafkaProducer(client = Librdkafka) | KafkaTopic | Reader": ["failures", "loses_responses"],
+    "KafkaProducer(resends = true) | KafkaTopic | Reader": ["failures"],
+    "Consumer(client = Librdkafka) | KafkaTopic | Reader": ["failures", "loses_responses"],
+    "KafkaProducer | KafkaTopic | Consumer | JdbcSink": ["failures", "failures"],
+    "KafkaTopic | ConnectSink(errors_tolerance = All) | JdbcSink": ["failures", "has_bad_record"],
+    "KafkaTopic | KafkaStreams | KafkaTopic | Reader": ["failures"],
+    "Debezium | KafkaTopic | Reader": ["failures"],
+    "Flink | JdbcSink": ["failures"],
+    "Spark | JdbcSink": ["failures"],
+}
+
+
+@pytest.mark.slow
+@pytest.mark.ci_cases(1)
+@pytest.mark.parametrize("chain", DEFAULT_FAULTS)
+def test_the_edit_against_default_faults_makes_the_check_pass(chain: str) -> None:
+    edits = edits_in(modelcheck.describe(modelcheck.check(load(text_of(chain)), "only")))
+    assert sorted(argument.split()[0] for argument, _ in edits) == DEFAULT_FAULTS[chain]
+    assert modelcheck.check(load(applied(text_of(chain), edits)), "only")
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize(
+    ("chain", "added"),
+    [
+        ("Dataflow | JdbcSink", ""),  # it also fails without a fault
+        ("KafkaProducer | KafkaTopic(loses_disk = true) | Reader", ""),  # the file asks for this
+        ("Consumer(client = Librdkafka) | JdbcSink", "  expect sink.NoLoss fails\n"),
+    ],
+)
+def test_no_edit_is_named_after_which_the_check_would_still_fail(chain: str, added: str) -> None:
+    result = modelcheck.check(load(text_of(chain) + added), "only")
+    assert not result and not edits_in(modelcheck.describe(result))
 
 
 @pytest.mark.nightly

@@ -93,7 +93,9 @@ def observed(text: str) -> object:
         (e.name, e.verdict, e.steps, outcome.cause_without_faults(e.name) is None)
         for e in outcome.results
     ]
-    return outcome.status, outcome.stats, results, outcome.symptom_causes
+    # The edit that a cause proposes has to follow the name of the argument.
+    causes = repr(outcome.symptom_causes).replace("setting='own_", "setting='")
+    return outcome.status, outcome.stats, results, causes
 
 
 @pytest.mark.parametrize("change", CHANGES)
