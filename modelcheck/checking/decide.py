@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
+from typing import override
 
 from attrs import evolve
 
@@ -11,8 +12,11 @@ from modelcheck.checking.long_search import KeptMessagesAttempt
 from modelcheck.checking.neighbours import has_neighbours, neighbours_of
 from modelcheck.checking.options import CheckOptions
 from modelcheck.checking.schedule import Advise, search_with_side_work
+from modelcheck.checking.stopped_faults import faults_at_a_limit, stopped_faults
 from modelcheck.checking.triggers import with_untriggered
+from modelcheck.checking.variants.variants import Variants
 from modelcheck.core.model.model import Check
+from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.control import Control
 from modelcheck.core.results.expectations import expecting_only
@@ -68,7 +72,8 @@ def decide(
     `core/results/expectations.py` compares the verdicts with the `expect` lines. A check that meets
     them passes only if these are true as well:
 
-    - If it is small and holds, one more member or fault breaks nothing (`neighbours.py`).
+    - No `limit` keeps every run from using up a fault's budget (`stopped_faults.py`).
+    - If it is small and holds, one more member or a higher limit breaks nothing (`neighbours.py`).
     - Some check of its file triggers each property that it needs to hold (`triggers.py`).
 
     A caller that wants only some expected violations names them in `options.search.until`. The
@@ -88,12 +93,34 @@ def decide(
             result = CheckResult.of(outcome)
     else:
         result = _with_kept_messages(check, options, monitor, label, deadline, advise)
+    if options.tries_neighbours and (faults := faults_at_a_limit(result)):
+        with _searching(monitor, f"{label} (faults)", seconds, deadline) as control:
+            gaps = stopped_faults(result, faults, _variants(options, control))
+            result = evolve(result, stopped_faults=tuple(gaps))
     if options.tries_neighbours and has_neighbours(result):
         with _searching(monitor, f"{label} (larger)", seconds, deadline) as control:
-            neighbours = neighbours_of(result, options.search, control.part(seconds=seconds))
-            result = evolve(result, neighbours=neighbours)
+            result = evolve(result, neighbours=neighbours_of(result, _variants(options, control)))
     result = _with_triggers(result, options, monitor, deadline)
     return CheckResult.of(expecting_only(result, options.search.until))
+
+
+def _variants(options: CheckOptions, control: Control) -> Variants:
+    """Return the searches of one stage, which share its time limit."""
+    deadline = control.deadline.within(options.limits.seconds)
+    return Variants(options.search, deadline, progress=control.forward)
+
+
+class _CountsOnly(SearchMonitor):
+    """Shows the searches of another check as a part of one stage, without what they find."""
+
+    def __init__(self, stage: Control) -> None:
+        self._stage = stage
+
+    @override
+    def searching(
+        self, label: str, seconds: float | None, deadline: Deadline
+    ) -> AbstractContextManager[Control]:
+        return nullcontext(Control(deadline, self._stage.child().forward))
 
 
 def _with_triggers(
@@ -101,8 +128,16 @@ def _with_triggers(
 ) -> CheckResult:
     """Look for the triggers that a check has not met. All these searches share one time limit."""
     shared = deadline.within(options.limits.seconds).interrupted_by(monitor.should_stop)
+    as_written = evolve(options, settings=Settings(), vacuity="off", tries_neighbours=False)
+    as_written = as_written.with_search(keep_going=False, until=(), traced=())
+
+    def whole(other: Check) -> CheckResult:
+        label = f"{result.check.name} (triggers in {other.name})"
+        with monitor.searching(label, shared.remaining(), shared) as control:
+            return decide(other, as_written, _CountsOnly(control), deadline=control.deadline)
+
     with stopping_when(shared.is_over, TRACE_GRACE_SECONDS):
-        return with_untriggered(result, options, shared)
+        return with_untriggered(result, options, Variants(options.search, shared), whole)
 
 
 def _with_kept_messages(

@@ -1,48 +1,57 @@
-"""Searches the neighbours of a small check that holds: one more member, and one more fault.
+"""Searches the neighbours of a small check that holds: the instances with one number raised by 1.
 
-A size that is one too small often hides a bug. Each search has a limit on states and none on time,
-so its result is the same on every machine. Nothing here can give a pass.
+A size that is one too small often hides a bug. Each search is bounded by its states and its work,
+never by time, so its result is the same on every machine. Nothing here can give a pass.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import NamedTuple
 
 from attrs import evolve
 
+from modelcheck.checking.neighbour_choice import (
+    Candidate,
+    candidates,
+    limit_parameters,
+    written_settings,
+)
 from modelcheck.checking.options import CheckOptions
-from modelcheck.checking.search import search
-from modelcheck.checking.variants.variants import expecting_to_hold, in_memory
-from modelcheck.core.model.model import Action, Check, ExpectHolds, Model, Reachable, is_lemma
+from modelcheck.checking.variants.variants import Variants, expecting_to_hold
+from modelcheck.core.model.model import (
+    Check,
+    ErrorKind,
+    ExpectError,
+    ExpectHolds,
+    Model,
+    Reachable,
+    is_lemma,
+)
+from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.model.settings import Settings
-from modelcheck.core.results.control import ANY_VIOLATION, Control
-from modelcheck.core.results.expectations import expected_failures, wanted
+from modelcheck.core.results.control import ANY_VIOLATION
+from modelcheck.core.results.expectations import expected_failures, wanted, with_results
 from modelcheck.core.results.neighbour import Neighbour, NeighbourVerdict, OneMore
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, by_cause
-from modelcheck.engines.native.options import SearchOptions
-from modelcheck.engines.search.small_searches import MOST_INTERPRETED, interpreted_if_small
+from modelcheck.engines.search.limit_marks import with_limit_marks
 from modelcheck.language.loading import shipped
-from modelcheck.language.loading.file import LoadedCheck, check_info
-from modelcheck.language.parse import tree
+from modelcheck.language.loading.file import LoadedCheck
 from modelcheck.support.acceptances import acceptance_of
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.limits import Limits, StopReason
 
 MOST_STATES = 50_000
-"""Of a check whose neighbours are searched, and of each of them."""
+"""Of a check whose neighbours are searched. Each of them is searched at least as far."""
+
+WORK = 2_000_000
+"""A neighbour is searched beyond `MOST_STATES` until it has taken this: see `Limits.least_work`."""
 
 _MOST_STATES_OF_REFERENCE = 2_000
-"""The same if the user has asked for the reference engine, which is that much slower."""
+"""In place of both, if the user has asked for the reference engine, which is that much slower."""
 
-_GROWTH = {OneMore.MEMBER: 4, OneMore.DEFAULT_BUDGET: 2, OneMore.OWN_BUDGET: 2}
-"""By about this factor a neighbour has more states. It only chooses the way to search."""
-
-
-class _Candidate(NamedTuple):
-    raised: OneMore
-    change: Settings
+_OVERFLOWS: tuple[ErrorKind, ...] = ("range", "capacity")
+"""The errors of a type that was sized for the check, and is too small for its neighbour."""
 
 
 def has_neighbours(outcome: Outcome) -> bool:
@@ -56,17 +65,15 @@ def has_neighbours(outcome: Outcome) -> bool:
     return acceptance_of("check-too-small", check.span) is None
 
 
-def neighbours_of(
-    outcome: Outcome, options: SearchOptions, control: Control
-) -> tuple[Neighbour, ...]:
+def neighbours_of(outcome: Outcome, variants: Variants) -> tuple[Neighbour, ...]:
     """Search the neighbours of an outcome that `has_neighbours`, except those the file rules out.
 
-    Cost: a search of about `MOST_STATES` states at most, for each sort and each fault budget.
+    Cost: usually one search for each size and parameter, and one for all fault budgets.
     """
+    options = variants.options
     most = _MOST_STATES_OF_REFERENCE if options.engine == "reference" else MOST_STATES
-    options = evolve(
-        in_memory(options),
-        limits=Limits(states=most, memory=options.limits.memory),
+    variants = variants.with_options(
+        limits=Limits(states=most, least_work=WORK, memory=options.limits.memory),
         keep_going=False,
         until=(ANY_VIOLATION,),
         unexpected_only=True,
@@ -76,94 +83,56 @@ def neighbours_of(
     )
     check = outcome.check
     assert isinstance(check, LoadedCheck) and check.settings is not None
-    searches = _NeighbourSearches(
-        check, check.settings, outcome.stats.distinct, options, control.child()
+    searches = _NeighbourSearches(check, check.settings, outcome, variants)
+    listed = candidates(outcome, check)
+    holding = searches.holding_together([one for one in listed if one.change.budgets])
+    found = (
+        Neighbour(one.raised, one.change, NeighbourVerdict.HOLDS)
+        if one in holding
+        else searches.of_one(one)
+        for one in listed
     )
-    members = list(_more_members(check))
-    faults = list(dict.fromkeys(_more_faults(outcome, check)))
-    found = [*map(searches.of_one, members), *searches.of_faults(faults)]
     return tuple(neighbour for neighbour in found if neighbour is not None)
-
-
-def _more_members(check: LoadedCheck) -> Iterator[_Candidate]:
-    for name, size in check.numbers.items():
-        if check.file.resolved.unset.get(name):  # true for a sort, and false for a parameter
-            yield _Candidate(OneMore.MEMBER, Settings({name: size + 1}))
-
-
-def _more_faults(outcome: Outcome, check: LoadedCheck) -> Iterator[_Candidate]:
-    written = _written_settings(check).budgets
-    for fault, budget in outcome.used_budgets.items():
-        action = next(action for action in check.model.actions if action.name == fault)
-        parameter = written[fault] if fault in written else _declared_budget(check, fault)
-        if isinstance(parameter, str) and parameter in check.numbers:
-            # A budget that is set directly would bypass an axiom on its parameter.
-            yield _Candidate(OneMore.OWN_BUDGET, Settings({parameter: budget + 1}))
-        else:
-            is_default = fault not in written and _is_shipped(action)
-            raised = OneMore.DEFAULT_BUDGET if is_default else OneMore.OWN_BUDGET
-            yield _Candidate(raised, Settings(budgets={fault: budget + 1}))
-
-
-def _written_settings(check: LoadedCheck) -> Settings:
-    """Return what the `check` block sets, with what the user has overridden."""
-    return check_info(check.file, check.name).settings | (check.settings or Settings())
-
-
-def _declared_budget(check: LoadedCheck, fault: str) -> str | None:
-    """Return `F` if the file declares this fault with `at most F`."""
-    for declaration in check.file.syntax.declarations:
-        match declaration:
-            case tree.Action(name=name, at_most=tree.Upper(parameter)) if name.name == fault:
-                return parameter
-            case _:
-                pass
-    return None
-
-
-def _is_shipped(action: Action) -> bool:
-    return action.span is not None and shipped.is_library(action.span.source)
-
-
-def _without_goals_and_lemmas(model: Model) -> Model:
-    """Neither says anything about a larger instance: both serve to examine the model itself."""
-    kept = (p for p in model.properties if not (isinstance(p, Reachable) or is_lemma(p)))
-    return evolve(model, properties=tuple(kept))
 
 
 @frozen
 class _NeighbourSearches:
-    """Searches the neighbours of a check that has these overridden settings and so many states."""
+    """Searches the neighbours of a check, which has these overridden settings and this outcome."""
 
     check: LoadedCheck
     settings: Settings
-    states: int
-    options: SearchOptions
-    control: Control
+    outcome: Outcome
+    variants: Variants
 
-    def of_faults(self, faults: Sequence[_Candidate]) -> list[Neighbour | None]:
-        """Search with one more of each fault, and first with all at once if that may be small."""
-        growth = _GROWTH[OneMore.OWN_BUDGET] ** len(faults)
-        are_budgets = all(candidate.change.budgets for candidate in faults)
-        # No fault has to happen, so each run of a neighbour is a run with all budgets raised.
-        if len(faults) > 1 and are_budgets and growth * self.states <= MOST_STATES:
-            budgets = {name: n for one in faults for name, n in one.change.budgets.items()}
-            together = self._search(Settings(budgets=budgets), growth)
-            if together is not None and together.verdict == "holds":
-                return [Neighbour(*candidate, NeighbourVerdict.HOLDS) for candidate in faults]
-        return [self.of_one(candidate) for candidate in faults]
+    def holding_together(self, faults: Sequence[Candidate]) -> Sequence[Candidate]:
+        """Raise several budgets at once, to compile only once. Return those that are thus decided.
 
-    def of_one(self, candidate: _Candidate) -> Neighbour | None:
+        No fault has to happen, so each run of a neighbour is a run with all budgets raised.
+        """
+        # The counts of this search could not tell whether a limit has stopped one of the faults.
+        faults = [one for one in faults if not self._limits_of(one)]
+        if len(faults) < 2:
+            return ()
+        budgets = {name: n for one in faults for name, n in one.change.budgets.items()}
+        found = self._search_with_room(Settings(budgets=budgets), OneMore.OWN_BUDGET)
+        if found is None or found[0].verdict != "holds":  # a hang may be due to any of them
+            return ()
+        return faults if self.variants.with_hangs(found[0]).verdict == "holds" else ()
+
+    def of_one(self, candidate: Candidate) -> Neighbour | None:
         """Search a neighbour; None if the file excludes it, or has it as a check of its own."""
-        raised, change = candidate
-        if self._is_a_check(change) or (outcome := self._search(change, _GROWTH[raised])) is None:
+        raised, change, _ = candidate
+        if self._is_a_check(change) or (found := self._search_with_room(change, raised)) is None:
             return None
+        outcome, limits = found
+        if not _real_violations(outcome):
+            outcome = self._beyond_limits(outcome, raised)
         violations = _real_violations(outcome)
         if not violations:
-            return Neighbour(raised, change, _verdict_without_violation(outcome))
+            return Neighbour(raised, change, self._verdict(candidate, outcome), limits)
         if self._is_expected(change, violations):
-            return Neighbour(raised, change, NeighbourVerdict.STATED)
-        command = CheckOptions(settings=self.settings | change).command(
+            return Neighbour(raised, change, NeighbourVerdict.STATED, limits)
+        command = CheckOptions(settings=self.settings | change | limits).command(
             shipped.called(self.check.file.path), self.check.name, violations[0].name
         )
         ((name, number),) = change.numbers.items()
@@ -172,33 +141,92 @@ class _NeighbourSearches:
             raised,
             change,
             NeighbourVerdict.VIOLATED,
+            limits,
             violations[0],
             outcome,
             command,
+            is_sort=self.check.file.resolved.unset.get(name, False),
             has_overrides=bool(self.settings),
             is_size_in_use=any(size >= number for size in sizes),
         )
 
-    def _search(self, change: Settings, growth: int) -> Outcome | None:
+    def _search_with_room(
+        self, change: Settings, raised: OneMore
+    ) -> tuple[Outcome, Settings] | None:
+        """Search an instance, and raise the limits that only it reaches. Also return these.
+
+        A limit that suffices for the check is often used up by one more member or fault. A second
+        search then costs far less than the proofs beyond that limit, and tries the new runs too.
+        """
+        outcome = self._search(change, raised)
+        if outcome is None:
+            return None
+        new = set(outcome.reached_limits) - set(self.outcome.reached_limits)
+        names = [name for name in limit_parameters(self.check, new) if name not in change.values]
+        if names and not outcome.stop_reasons and not _real_violations(outcome):
+            step = len(change.numbers)
+            limits = Settings({name: self.check.numbers[name] + step for name in names})
+            higher = self._search(change | limits, raised)
+            if higher is not None and _is_conclusive(higher):
+                return higher, limits
+        return outcome, Settings()
+
+    def _search(self, change: Settings, raised: OneMore) -> Outcome | None:
         """Return None if an axiom or a type excludes the instance, or the engine rejects it."""
         try:
             instance = self.check.file.instance(self.check.name, self.settings | change)
             # The change explains a violation, and no recent edit or setting of a stage does.
             instance = evolve(instance, blames_edits=False, blames_stages=False)
-            variant = expecting_to_hold(instance.with_model(_without_goals_and_lemmas))
-
-            def run(options: SearchOptions) -> Outcome:
-                return search(variant, options, self.control)
-
-            if growth * self.states <= MOST_INTERPRETED:
-                return interpreted_if_small(run, self.options, MOST_INTERPRETED)
-            return run(self.options)
+            variant = expecting_to_hold(instance.with_model(lambda m: self._narrowed(m, raised)))
+            # An expected error does not end the search, so a violation behind it is still found.
+            expected = (*variant.expectations, *map(ExpectError, _OVERFLOWS))
+            growth = 4 if raised is OneMore.MEMBER else 2  # it only selects the engine
+            variant = evolve(variant, expectations=expected)
+            outcome = self.variants.search(variant, growth * self.outcome.stats.distinct)
         except SpecError:
             return None
+        return with_limit_marks(_expecting_to_hold(outcome))
+
+    def _narrowed(self, model: Model, raised: OneMore) -> Model:
+        """Leave out the properties about which a neighbour can show nothing new."""
+        # Goals and lemmas serve to examine the model itself.
+        kept = [p for p in model.properties if not (isinstance(p, Reachable) or is_lemma(p))]
+        if raised is OneMore.LIMIT:
+            results = self.outcome.results
+            proved = {r.name for r in results if r.without_limits and r.without_limits.is_proved}
+            kept = [prop for prop in kept if prop.name not in proved]
+        return evolve(model, properties=tuple(kept))
+
+    def _beyond_limits(self, outcome: Outcome, raised: OneMore) -> Outcome:
+        """Look for real hangs behind those at a limit, and for endless loops."""
+        # The check has looked for loops at every higher limit, and a note is not worth the time.
+        if raised in (OneMore.LIMIT, OneMore.BOUND):
+            return self.variants.with_options(loops_of=()).with_hangs(outcome)
+        return self.variants.with_hangs(outcome)
+
+    def _verdict(self, candidate: Candidate, outcome: Outcome) -> NeighbourVerdict:
+        """Return the verdict of a neighbour without a violation."""
+        if outcome.stop_reasons - {StopReason.STATES}:
+            return NeighbourVerdict.STOPPED
+        if outcome.stop_reasons:
+            return NeighbourVerdict.TOO_LARGE
+        # A state counts the faults, so a further one that could happen would add states.
+        has_no_new_state = outcome.stats.distinct == self.outcome.stats.distinct
+        is_stopped = has_no_new_state and self._limits_of(candidate) & set(outcome.reached_limits)
+        if outcome.verdict != "holds" or is_stopped:
+            return NeighbourVerdict.UNDECIDED
+        return NeighbourVerdict.HOLDS
+
+    def _limits_of(self, candidate: Candidate) -> set[str | None]:
+        """Return the `limit` lines of the fault whose budget a candidate raises."""
+        faults = (action for action in self.check.model.actions if action.name == candidate.fault)
+        return {guard.limit for fault in faults for guard in limits_of(fault)}
+
+    # --- what the file says about a neighbour ---
 
     def _is_a_check(self, change: Settings) -> bool:
         """Return true if the file has this very instance, whose own result then counts."""
-        settings = _written_settings(self.check) | change
+        settings = written_settings(self.check) | change
         file = self.check.file
         same = (other.name for other in file.checks if other.settings == settings)
         return any(_says_whether_it_holds(file[name]) for name in same)
@@ -206,17 +234,21 @@ class _NeighbourSearches:
     def _is_expected(self, change: Settings, violations: Sequence[PropertyResult]) -> bool:
         """Return true if a check of the same design with this size expects such a violation."""
         names = {violation.name for violation in violations}
+        return any(
+            not self._fails_without(change, other) for other in self._checks_of_size(change, names)
+        )
+
+    def _checks_of_size(self, change: Settings, names: set[str]) -> Iterator[str]:
+        """Yield the checks of the same design and size that expect one of these to fail."""
         file = self.check.file
         for other in file.checks:
             if names.intersection(expected_failures(other.expectations)):
-                model = file[other.name].model
-                budgets = {action.name: action.at_most for action in model.actions}
-                numbers = {**model.settings.values, **budgets}
+                check = file[other.name]
+                budgets = {action.name: action.at_most for action in check.model.actions}
+                numbers = {**check.numbers, **budgets}
                 has_size = all(numbers.get(name) == n for name, n in change.numbers.items())
-                is_alike = has_size and _design(model) == _design(self.check.model)
-                if is_alike and not self._fails_without(change, other.name):
-                    return True
-        return False
+                if has_size and _design(check.model) == _design(self.check.model):
+                    yield other.name
 
     def _fails_without(self, change: Settings, name: str) -> bool:
         """Return true if the check `name` also fails with one fewer than `change` has.
@@ -225,8 +257,20 @@ class _NeighbourSearches:
         """
         fewer = change.changes_to({raised: n - 1 for raised, n in change.numbers.items()})
         other = evolve(self, check=self.check.file[name], settings=Settings())
-        outcome = other._search(fewer, growth=1)
-        return outcome is not None and bool(_real_violations(outcome))
+        outcome = other._search(fewer, OneMore.OWN_BUDGET)
+        return outcome is not None and bool(_real_violations(self.variants.with_hangs(outcome)))
+
+
+def _expecting_to_hold(outcome: Outcome) -> Outcome:
+    """Drop the expected errors, which a report of the outcome must not show."""
+    check = evolve(outcome.check, expectations=(ExpectHolds(),))
+    return with_results(evolve(outcome, check=check), outcome.results)
+
+
+def _is_conclusive(outcome: Outcome) -> bool:
+    """Return true if a search has found a violation, or that all holds and no hang is in doubt."""
+    is_in_doubt = any(result.is_pending_at_limit for result in outcome.results)
+    return bool(_real_violations(outcome)) or (outcome.verdict == "holds" and not is_in_doubt)
 
 
 def _says_whether_it_holds(check: Check) -> bool:
@@ -245,16 +289,8 @@ def _design(model: Model) -> tuple[dict[str, object], frozenset[str]]:
 def _real_violations(outcome: Outcome) -> list[PropertyResult]:
     """Return the violations that are not due to a `limit`, a range or a capacity being too low."""
     violated = [result for result in outcome.results if result.verdict in VIOLATED]
-    real = [r for r in violated if r.is_refuted and r.kind not in ("range", "capacity")]
-    if any(result.kind in ("range", "capacity") for result in violated):
-        # A step that overflows is not taken, which may be all that causes a hang.
-        real = [r for r in real if not (r.misses_a_goal or r.kind == "deadlock")]
+    real = [r for r in violated if r.is_refuted and r.kind not in _OVERFLOWS]
+    if any(result.kind in _OVERFLOWS for result in violated):
+        # A step that overflows is not taken, which may be all that keeps a run from its goal.
+        real = [result for result in real if not result.misses_a_goal]
     return by_cause(real)
-
-
-def _verdict_without_violation(outcome: Outcome) -> NeighbourVerdict:
-    if outcome.verdict == "holds":
-        return NeighbourVerdict.HOLDS
-    if outcome.stop_reasons - {StopReason.STATES}:
-        return NeighbourVerdict.STOPPED
-    return NeighbourVerdict.TOO_LARGE if outcome.stop_reasons else NeighbourVerdict.UNDECIDED

@@ -52,6 +52,8 @@ class Limits:
 
     states   the search ends after the level in which this number is reached, or while it still
              enumerates initial states
+    least_work  the native engine goes on past `states` until it has done this much work, in word
+             steps at one word a state. A state of a symmetric model costs little
     depth    the search ends after this number of levels, of which the initial states are the first.
              This is the unit of `Stats.depth`
     seconds  the time limit, which can end the search in the middle of a level
@@ -61,6 +63,7 @@ class Limits:
     """
 
     states: int | None = None
+    least_work: int = field(default=0, kw_only=True)
     depth: int | None = None
     # An outcome that one of these has cut short is never cached, and no other depends on them.
     seconds: float | None = field(default=None, metadata=NOT_IN_CACHE_KEY)

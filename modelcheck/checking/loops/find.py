@@ -86,13 +86,15 @@ class BeyondLimits:
     def _examination(self) -> Examination:
         from modelcheck.checking.loops.search import Examination
 
-        return Examination(self._check, self._name, self._holds, self._deadline)
+        return Examination(
+            self._check, self._name, self._holds, self._deadline, is_brief=self._is_brief
+        )
 
     def prove(self) -> WithoutLimits:
         """Try to prove that the property holds without the limits."""
         if self._known is not None:
             return self._known
-        result = self._examination.prove(is_brief=self._is_brief)
+        result = self._examination.prove()
         if result.is_proved:
             self._store(result)
         return result

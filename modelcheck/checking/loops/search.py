@@ -55,14 +55,19 @@ class Examination:
     """The proof that a property holds without limits, and the search for a loop that violates it.
 
     holds    whether it holds within the limits
+    is_brief  true to spend no more on the proof than on the search for a loop, whatever holds
     failure  a runtime error of a real run that the search for a loop has met
     """
 
-    def __init__(self, check: Check, name: str, holds: bool, deadline: Deadline) -> None:
+    def __init__(
+        self, check: Check, name: str, holds: bool, deadline: Deadline, *, is_brief: bool = False
+    ) -> None:
         self._check = check
         self._name = name
         has_finite = any(action.is_finite for action in check.model.actions)
-        self._factor = 1 if holds else _WITH_FINITE_FAULTS if has_finite else _IF_UNDECIDED
+        if_undecided = _WITH_FINITE_FAULTS if has_finite else _IF_UNDECIDED
+        self._factor = 1 if holds or is_brief else if_undecided
+        self._is_brief = is_brief
         self._deadline = deadline
         self._best: _Candidate | None = None
         self.has_met_cycle = False
@@ -82,12 +87,9 @@ class Examination:
         with suppress(OutOfTime), WorkLimit(self._deadline.is_over, self._factor * polls).applied():
             yield
 
-    def prove(self, *, is_brief: bool = False) -> WithoutLimits:
-        """Try to prove the property. This ends early if it meets a loop.
-
-        is_brief  true to spend no more on it than on the search for a loop
-        """
-        work = min(PROOF_WORK, LOOP_WORK) if is_brief else self._factor * PROOF_WORK
+    def prove(self) -> WithoutLimits:
+        """Try to prove the property. This ends early if it meets a loop."""
+        work = min(PROOF_WORK, LOOP_WORK) if self._is_brief else self._factor * PROOF_WORK
         result = OUT_OF_WORK
         with self._limited(_POLLS_PER_WORK * LOOP_WORK):
             absence = Absence(self.design, work, self._is_loop)

@@ -18,6 +18,7 @@ from modelcheck.core.results.progress import Progress, only_counts
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.search import dispatch
+from modelcheck.engines.search.limit_marks import with_limit_marks
 from modelcheck.engines.search.small_searches import MOST_INTERPRETED, interpreted_if_small
 from modelcheck.support.callbacks import ignore
 from modelcheck.support.deadline import Deadline
@@ -104,12 +105,16 @@ class Variants:
 
     def search_and_mark(self, check: Check) -> Outcome:
         """Search a variant, and tell the hangs that rely on a `limit` from those that do not."""
+        return self.with_hangs(with_limit_marks(self.search(check)))
+
+    def with_hangs(self, outcome: Outcome) -> Outcome:
+        """Look for the real hangs and the loops behind an outcome of `with_limit_marks`."""
+        if not outcome.reached_limits:
+            return outcome
         from modelcheck.checking.hang_proofs import with_hang_proofs
         from modelcheck.checking.real_hangs import with_real_hangs
-        from modelcheck.engines.search.limit_marks import with_limit_marks
 
-        marked = with_limit_marks(self.search(check))
-        real = with_real_hangs(marked, self.options, Control(self._next_deadline()))
+        real = with_real_hangs(outcome, self.options, self._next_control())
         return self._charged_for_loops(with_hang_proofs(real, self.options, self._next_deadline()))
 
     def with_loops(self, outcome: Outcome, names: Collection[str]) -> tuple[Outcome, int]:

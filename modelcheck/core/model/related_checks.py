@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Mapping, Set
 from typing import TypeAlias
+
+from attrs import field
 
 from modelcheck.core.model.model import Check
 from modelcheck.core.model.settings import Settings, Undone
@@ -16,10 +18,19 @@ class Growth:
 
     sizes       the sorts, parameters and fault budgets to raise, with their values in the check
     left_alone  the number parameters that are not known to be upper bounds
+    derived     the names that each computed parameter reads, as `TOP = MAX + 1` reads `MAX`
     """
 
     sizes: Settings
     left_alone: tuple[str, ...] = ()
+    derived: Mapping[str, Set[str]] = field(factory=dict, eq=False)
+
+    def sources_of(self, names: Iterable[str]) -> list[str]:
+        """Return the `sizes` to raise so that these sorts and parameters grow, in file order."""
+        found = set(names)
+        while more := {n for name in found for n in self.derived.get(name, ())} - found:
+            found |= more
+        return [name for name in self.sizes.values if name in found]
 
 
 Baseline: TypeAlias = tuple[Undone, Callable[[], Check | None]]

@@ -29,9 +29,10 @@ class CheckResult(Outcome):
     causes             of each unexpected violation whose trace has a fault; None if not searched
     symptom_causes     the faults behind each unexpected violation in a sink of a pipeline
     kept_messages      the search in which messages stay; None if there was none
-    neighbours         the check with one more member or fault, if it is small and holds
+    neighbours         the instances that are larger by one, if it is small and holds
     smaller_instances  None if none was tried
     larger_instances   None if not requested. If one fails, so does this result
+    stopped_faults     a gap for each fault budget that a `limit` keeps every run from using up
     untriggered        a gap for each property that holds, but that no check of the file triggers
     file_warnings      the warnings about the file, if `modelcheck.check` has run this check alone.
                        A vacuity error among them makes this result fail
@@ -44,6 +45,7 @@ class CheckResult(Outcome):
     neighbours: tuple[Neighbour, ...] = ()
     smaller_instances: SmallerInstances | None = None
     larger_instances: LargerInstances | None = None
+    stopped_faults: tuple[Gap, ...] = ()
     untriggered: tuple[Gap, ...] = ()
     file_warnings: tuple[Diagnostic, ...] = ()
     vacuity_gap: Gap | None = None
@@ -68,9 +70,9 @@ class CheckResult(Outcome):
 
     @property
     def caveats(self) -> Caveats:
-        """The caveats of the outcome, and the gaps that are due to vacuity."""
+        """The caveats of the outcome, and the gaps that are due to limits and vacuity."""
         vacuity = () if self.vacuity_gap is None else (self.vacuity_gap,)
-        return evolve(super().caveats, gaps=(*self.untriggered, *vacuity))
+        return evolve(super().caveats, gaps=(*self.stopped_faults, *self.untriggered, *vacuity))
 
     @property
     def reached_limits(self) -> list[str]:

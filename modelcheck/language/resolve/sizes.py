@@ -58,8 +58,8 @@ def sizes_of(check: Check, module: SymbolTable, *, ranges: bool) -> Settings:
 
 
 def members_of(check: Check, module: SymbolTable) -> Settings:
-    """Return the sizes of the sorts, and the parameters on which the keys of groups depend."""
-    keys = _dependencies(module, _group_keys, ranges=False)
+    """Return the sizes of the sorts, and the parameters that count numbered members."""
+    keys = _dependencies(module, _member_types, ranges=False)
     return evolve(_sizes(check, module, keys), budgets={})
 
 
@@ -100,7 +100,8 @@ def growth_of(
         bounds |= sources
     sizes = _sizes(check, module, bounds - derived.keys())
     left_alone = (name for name in parameters if name not in sizes.values and name not in derived)
-    return Growth(sizes, tuple(left_alone))
+    read = {name: names_in([value]) for name, value in derived.items()}
+    return Growth(sizes, tuple(left_alone), read)
 
 
 def limit_parameters(check: Check, module: SymbolTable, limits: Container[str]) -> dict[str, int]:
@@ -263,6 +264,16 @@ def _with_aliases(names: set[str], template: tree.Node) -> set[str]:
 def _group_keys(whole: tree.Node) -> list[tree.Node]:
     nodes = tree.nodes(whole)
     return [node.name for node in nodes if isinstance(node, tree.Group) and node.kind == "each"]
+
+
+def _member_types(whole: tree.Node) -> list[tree.Node]:
+    """Return the keys of `each` groups, and those of maps from which actions choose."""
+    nodes = list(tree.nodes(whole))
+    actions = (node for node in nodes if isinstance(node, tree.Action))
+    chosen = names_in([binder.domain for action in actions for binder in action.binders])
+    keys = (node.key for node in nodes if isinstance(node, tree.MapType))
+    named = (key for key in keys if isinstance(key, tree.NamedType) and key.name in chosen)
+    return [*_group_keys(whole), *named]
 
 
 def _bounds(whole: tree.Node, all_types: bool) -> list[tree.Node]:

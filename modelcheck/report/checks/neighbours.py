@@ -1,4 +1,4 @@
-"""Formats what the neighbours of a check have shown: those with one more member or fault."""
+"""Formats what the neighbours of a check have shown: the instances that are larger by one."""
 
 from __future__ import annotations
 
@@ -8,13 +8,20 @@ from typing import Any
 
 from modelcheck.core.model.model import ERROR_KINDS
 from modelcheck.core.results.check_result import CheckResult
-from modelcheck.core.results.neighbour import Neighbour, NeighbourVerdict, OneMore
+from modelcheck.core.results.neighbour import Neighbour, NeighbourVerdict
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.report.checks.words import clause
 
+_WHY_UNTRIED = {
+    NeighbourVerdict.TOO_LARGE: "too large",
+    NeighbourVerdict.UNDECIDED: "a limit or a type is too small",
+    NeighbourVerdict.STOPPED: "stopped",
+}
+
 
 def _with(neighbour: Neighbour) -> str:
-    return ", ".join(f"{name} = {number}" for name, number in neighbour.change.numbers.items())
+    numbers = neighbour.change.numbers | neighbour.limits.numbers
+    return " and ".join(f"{name} = {number}" for name, number in numbers.items())
 
 
 def _finding(neighbour: Neighbour) -> str:
@@ -39,9 +46,13 @@ def neighbour_notes(outcome: Outcome) -> Iterator[str]:
     for neighbour in neighbours:
         if neighbour.violation is not None and not neighbour.withholds_pass:
             yield f"{_finding(neighbour)}; see `{neighbour.command}`"
-    too_large = [n for n in neighbours if n.verdict is NeighbourVerdict.TOO_LARGE]
-    if too_large:
-        yield f"too large to try: {'; '.join(map(_with, too_large))}"
+    untried = [
+        f"{', '.join(map(_with, alike))} ({why})"
+        for verdict, why in _WHY_UNTRIED.items()
+        if (alike := [n for n in neighbours if n.verdict is verdict and not n.withholds_pass])
+    ]
+    if untried:
+        yield f"not tried in full: {'; '.join(untried)}"
 
 
 def objection_paragraphs(outcome: Outcome, width: int) -> Iterator[str]:
@@ -69,14 +80,16 @@ def _answers(check: str, neighbour: Neighbour) -> str:
     failed = neighbour.violation.name
     expected = failed if failed in ("deadlock", *ERROR_KINDS) else f"{failed} fails"
     suffix = re.sub(r"[^a-z0-9]+", "_", name.lower()).strip("_")
-    if neighbour.raised is OneMore.MEMBER:
-        setting = f"{name} = {number}"
-        axiom = [f"  axiom Most{name}", f"    size({name}) < {number}"]
+    values = neighbour.change.excluding_faults() | neighbour.limits
+    settings = [str(values)] if values else []
+    if not neighbour.change.budgets:
+        size = f"size({name})" if neighbour.is_sort else name
+        axiom = [f"  axiom Most{name}", f"    {size} < {number}"]
         shorter = [] if neighbour.is_size_in_use else ["or rule that size out:", "", *axiom]
     else:
         # A `faults` line replaces the inherited one, so it must repeat the other budgets.
         assert neighbour.outcome is not None
-        setting = neighbour.outcome.check.model.settings.phrases()["faults"]
+        settings.append(neighbour.outcome.check.model.settings.phrases()["faults"])
         shorter = [
             f"or state the budget in the `faults` line of `{check}`: `{name} = {number - 1}`"
         ]
@@ -84,7 +97,7 @@ def _answers(check: str, neighbour: Neighbour) -> str:
         f"help: if the design is not meant for {name} = {number}, record that failure:",
         "",
         f"  check {check}_{suffix}_{number} like {check}",
-        f"    {setting}",
+        *(f"    {line}" for line in settings),
         f"    expect {expected}",
         "",
     ]
@@ -96,7 +109,7 @@ def neighbour_records(outcome: Outcome) -> list[dict[str, Any]]:
     return [
         {
             "raised": neighbour.raised.value,
-            "settings": neighbour.change.written(),
+            "settings": (neighbour.change | neighbour.limits).written(),
             "verdict": neighbour.verdict.value,
             "property": neighbour.violation and neighbour.violation.name,
             "command": neighbour.command or None,

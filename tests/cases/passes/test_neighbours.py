@@ -1,4 +1,4 @@
-"""A small check passes only after it has tried one more member, and one more fault."""
+"""A small check passes only after it has tried the instances that are larger by one."""
 
 from __future__ import annotations
 
@@ -20,10 +20,14 @@ from .files import edited, path_of
 
 CASES = {
     "fourth_node": (3, "but with Node = 4, OneLeader fails after 4 steps"),
-    "second_crash": (3, "but with machines.crash = 2, Durable fails after 3 steps"),
+    "second_crash_loses": (3, "but with machines.crash = 2, Durable fails after 3 steps"),
     "holds_only_because": (3, "but with Buyer = 3, NotOverbooked fails"),
     "second_reload": (0, "note: with reload = 2, there is a deadlock after 3 steps; see `"),
     "spare_member": (0, "note: with time_out = 2, there is a deadlock after 4 steps; see `"),
+    "capacity_error": (3, "but with Node = 4, OneLeader fails after 6 steps"),
+    "limit_one_too_low": (3, "but with MAX = 2, OneLeader fails after 2 steps"),
+    "numbered_nodes": (3, "but with N = 4, OneLeader fails after 4 steps"),
+    "second_crash_is_reported": (3, "but with MAX = 2, Durable fails after 3 steps"),
 }
 """For each model: the exit code, and what the report says about a neighbour."""
 
@@ -39,8 +43,13 @@ def found(result):
     return {name: n.verdict.value for n in result.neighbours for name in n.change.numbers}
 
 
-@pytest.mark.parametrize("engine", ["reference", pytest.param("native", marks=pytest.mark.slow)])
-@pytest.mark.parametrize("name", CASES)
+@pytest.mark.parametrize(
+    ("name", "engine"),
+    [
+        *((name, "reference") for name in CASES if name != "capacity_error"),  # it is too large
+        *(pytest.param(name, "native", marks=pytest.mark.slow) for name in CASES),
+    ],
+)
 def test_the_command_and_the_api_say_what_a_neighbour_breaks(name, engine):
     code, words = CASES[name]
     ran = run("check", str(path_of(name)), "--engine", engine)
@@ -54,7 +63,7 @@ def test_pytest_agrees(project: pytest.Pytester):
     for name in CASES:
         (project.path / f"{name}.model").write_bytes(path_of(name).read_bytes())
     tested = project.runpytest("-rP")
-    tested.assert_outcomes(passed=2, failed=3)
+    tested.assert_outcomes(passed=2, failed=7)
     for _, words in CASES.values():
         assert words in tested.stdout.str()
 
@@ -69,7 +78,7 @@ def test_other_commands_agree(here: Path, command):
 
 
 def test_json_has_the_neighbours_and_the_budgets():
-    ran = run("check", str(path_of("second_crash")), "--engine", "reference", "--format=json")
+    ran = run("check", str(path_of("second_crash_loses")), "--engine", "reference", "--format=json")
     (check,) = json.loads(ran.out)["files"][0]["checks"]
     assert (check["status"], check["fault_budgets"]) == ("undecided", {"machines.crash": 1})
     assert check["as_expected"] is None
@@ -80,13 +89,17 @@ def test_json_has_the_neighbours_and_the_budgets():
 
 
 @pytest.mark.parametrize(
-    ("name", "budget"), [("second_crash", "machines.crash = 1"), ("second_reload", "reload = 1")]
+    ("name", "budget"),
+    [("second_crash_loses", "machines.crash = 1"), ("second_reload", "reload = 1")],
 )
 def test_a_budget_of_a_module_or_of_the_model_is_in_the_result_line(name, budget):
     assert f"faults {budget}" in str(checked(edited(name))).split("\n\n")[0]
 
 
-@pytest.mark.parametrize(("name", "count"), [("fourth_node", 2), ("second_crash", 1)])
+@pytest.mark.parametrize(
+    ("name", "count"),
+    [("fourth_node", 2), ("second_crash_loses", 1), ("limit_one", 2), ("numbered_nodes", 2)],
+)
 def test_each_offered_block_restores_the_pass(name, count):
     ran = run("check", str(path_of(name)), "--engine", "reference")
     blocks = re.findall(r"^  (?:check|axiom) .*\n(?:    .*\n)+", ran.out, re.MULTILINE)
@@ -125,7 +138,9 @@ def test_the_offered_command_shows_the_violation():
 
 
 def test_a_budget_that_the_check_states_is_the_users_own():
-    result = checked(edited("second_crash", "Node = 2", "Node = 2\n  faults machines.crash = 1"))
+    result = checked(
+        edited("second_crash_loses", "Node = 2", "Node = 2\n  faults machines.crash = 1")
+    )
     assert result and "with machines.crash = 2, Durable fails" in str(result)
 
 
@@ -253,22 +268,103 @@ def test_a_hang_that_only_a_limit_causes_does_not_count():
     assert result and found(result) == {"Client": "undecided"}
 
 
-def test_a_range_that_is_too_small_for_one_more_member_does_not_count():
-    counted = edited(
-        "fourth_node",
+@pytest.mark.parametrize(("quorum", "verdict"), [(">= 2", "violated"), (">= 3", "undecided")])
+def test_a_range_that_is_too_small_for_one_more_member_is_no_failure_and_hides_none(
+    quorum, verdict
+):
+    text = path_of("fourth_node").read_text("utf-8").replace(">= 2", quorum)
+    text = text.replace("  each Node\n", "  room\n    voters: 0..3 = 0\n  each Node\n")
+    tally = "action tally\n  when forall n in Node: n.voted_for == none\n"
+    result = checked(load(f"{text}{tally}  room.voters := size(Node)\n"))
+    assert found(result) == {"Node": verdict} and bool(result) == (verdict == "undecided")
+    assert ("not tried in full: Node = 4 (a limit or a type" in str(result)) == bool(result)
+
+
+def test_a_deadlock_counts_beside_a_range_that_is_too_small():
+    stuck = edited(
+        "second_reload",
         "  each Node\n",
-        "  room\n    voters: 0..3 = 0\n  each Node\n",
-        added="action tally\n  when forall n in Node: n.voted_for == none\n"
-        "  room.voters := size(Node)\n",
+        "  room\n    loads: 0..1 = 0\n  each Node\n",
+        added="action tally\n  when forall n in Node: n.stale\n  room.loads := size(Node)\n",
     )
-    result = checked(counted)
-    assert result and found(result) == {"Node": "undecided"}
+    assert "with reload = 2, there is a deadlock" in str(checked(stuck))
+
+
+def test_a_parameter_is_raised_through_the_one_that_it_follows():
+    file = edited(
+        "limit_one", "param MAX: int = 1", "param TERMS: int = 2\nparam MAX: int = TERMS - 1"
+    )
+    assert found(checked(file)) == {"Node": "holds", "TERMS": "violated"}
+    assert not checked(file)
+
+
+def test_numbered_members_may_be_the_keys_of_maps():
+    text = path_of("numbered_nodes").read_text("utf-8").replace("each Node", "all")
+    text = re.sub(r"(voted|votes): ", r"\1: map Node to ", text)
+    result = checked(load(re.sub(r"(\w)\.(voted|votes)", r"all.\2[\1]", text)))
+    assert result.status is Status.UNDECIDED and found(result) == {"N": "violated"}
+
+
+def test_a_limit_that_no_run_reaches_is_not_raised():
+    file = edited("limit_one", "when not n.leads", "when registry.term == 0")
+    assert found(checked(file, settings={"MAX": 2})) == {"Node": "holds"}
+
+
+def test_a_bound_of_the_design_gets_a_note():
+    result = checked(edited("limit_one", "limit registry", "when registry"))
+    assert result and "note: with MAX = 2, OneLeader fails after 2 steps; see `" in str(result)
+
+
+def test_a_limit_that_only_a_neighbour_reaches_is_raised_with_it():
+    result = checked(edited("neighbours_slow"))
+    assert result and set(found(result).values()) == {"holds"} and "note" not in str(result)
+
+
+def test_a_failure_behind_such_a_limit_is_reported_with_both_numbers():
+    text = path_of("limit_one").read_text("utf-8").replace("Node = 2", "Node = 1")
+    result = checked(load(text))
+    assert "but with Node = 2 and MAX = 2, OneLeader fails after 2 steps" in str(result)
+    (block,) = re.findall(r"^  check .*\n(?:    .*\n)+", str(result), re.MULTILINE)
+    assert modelcheck.check(load(text + textwrap.dedent(block)), engine="reference")
+
+
+@pytest.mark.parametrize("engine", ["reference", pytest.param("native", marks=pytest.mark.slow)])
+@pytest.mark.parametrize(("budget", "is_used_up"), [(1, True), (2, False), (3, False)])
+def test_a_budget_that_a_limit_cuts_short_is_a_gap(budget, is_used_up, engine):
+    text = path_of("second_crash_is").read_text("utf-8").replace("epoch < MAX", "epoch < 1")
+    result = modelcheck.check(load(text.replace("crash = 2", f"crash = {budget}")), engine=engine)
+    gap = f"not examined: `crash = {budget}`, because the limit `store.epoch < 1` stops it"
+    assert bool(result) == is_used_up and (gap in str(result)) != is_used_up
+    assert f"not tried in full: crash = {budget + 1}" in str(result)
+
+
+def test_a_budget_is_no_gap_if_the_limit_stops_only_other_steps():
+    file = edited(
+        "second_crash_is",
+        "when store.copies > 0",
+        "when store.epoch == 0",
+        added="action renew\n  limit store.epoch < MAX\n  store.epoch += 1\n",
+    )
+    result = checked(file)
+    assert result and result.reached_limits
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("threads", [1, 3])
+def test_a_neighbour_is_searched_beyond_the_states_while_that_is_little_work(threads, monkeypatch):
+    def larger():
+        file = edited("neighbour_of_half")
+        return found(modelcheck.check(file, "repaired", threads=threads))["File"]
+
+    assert larger() == "holds"
+    monkeypatch.setattr(neighbours, "WORK", 0)
+    assert larger() == "too large"
 
 
 def test_a_neighbour_that_is_too_large_is_named(monkeypatch):
     monkeypatch.setattr(neighbours, "_MOST_STATES_OF_REFERENCE", 70)
     result = checked(edited("fourth_node"))
-    assert result and "too large to try: Node = 4" in str(result)
+    assert result and "not tried in full: Node = 4 (too large)" in str(result)
 
 
 def test_a_large_check_has_no_neighbours(monkeypatch):

@@ -116,9 +116,63 @@ def test_it_is_enough_that_another_check_triggers_it(names: tuple[str, ...]) -> 
 
 
 def test_another_check_that_is_too_large_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(triggers, "MOST_STATES", 5)
-    ran = command(SOUND, "small")
+    monkeypatch.setattr(triggers, "ROUNDS", (5,))
+    ran = command(SOUND, "small", "--states", "70")
     assert ran.code == 3 and "`large` could be searched only in part" in " ".join(ran.out.split())
+
+
+@pytest.mark.parametrize("names", [(), ("small",)])
+def test_the_last_round_searches_a_check_to_its_end(monkeypatch, names) -> None:
+    monkeypatch.setattr(triggers, "ROUNDS", (5,))
+    assert command(SOUND, *names).code == 0
+
+
+@pytest.mark.slow
+def test_a_trigger_after_a_million_states_counts(project: pytest.Pytester) -> None:
+    path = path_of("trigger_in_a_large")
+    assert run("check", str(path), "quick").code == 0
+    assert modelcheck.check(path)
+    (project.path / path.name).write_bytes(path.read_bytes())
+    project.runpytest(path.name).assert_outcomes(passed=2)
+
+
+@pytest.fixture
+def searches(monkeypatch: pytest.MonkeyPatch) -> list[tuple[str, int | None]]:
+    """The searches for a trigger: each check with its limit on states."""
+    made = []
+    search = triggers.TriggerSearch._search
+
+    def recorded(self, name, states):
+        made.append((name, states))
+        search(self, name, states)
+
+    monkeypatch.setattr(triggers.TriggerSearch, "_search", recorded)
+    return made
+
+
+@pytest.mark.slow
+def test_an_early_trigger_needs_only_a_short_search(searches) -> None:
+    assert modelcheck.check(edited("small_check_waits"), "quiet")
+    assert searches == [("busy", 50_000)]
+
+
+def test_a_check_that_has_finished_is_not_searched_again(searches) -> None:
+    before = "check first\n  Replica = 4\n  expect holds\ncheck small"
+    assert command(SOUND.replace("check small", before)).code == 0 and not searches
+
+
+def test_a_later_run_begins_with_the_check_that_has_the_trigger(
+    searches, monkeypatch, here
+) -> None:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(here / "cache"))
+    monkeypatch.delenv("MODELCHECK_CACHE", raising=False)
+    text = SOUND.replace("check large", "check two\n  Replica = 2\n  expect holds\ncheck large")
+    for expected in (["two", "large"], ["large"]):
+        searches.clear()
+        assert command(text, "small").code == 0
+        assert [name for name, _ in searches] == expected
+    # The entry is only a hint, which an edit may have made wrong.
+    assert command(text.replace("== 4", "== 5"), "small").code == 3
 
 
 def test_an_override_that_loses_the_trigger_gets_a_note() -> None:

@@ -45,7 +45,7 @@ def test_a_starter_checks_at_once_and_what_it_proposes_works(starter: str) -> No
     assert code == 0 and f"\n{passes} passed, {bugs} failed as expected in " in output
     assert "warning" not in output
     report = output[output.index("PASS ") : output.index(" as expected in ")]
-    lines = [line for line in report.splitlines() if "note: too large to try" not in line]
+    lines = [line for line in report.splitlines() if "note: not tried in full" not in line]
     assert len(lines) <= (12 if starter in ("pipeline", "election") else 5)
     most_steps = 12 if starter == "pipeline" else 8  # each of its stages runs to its end
     trace, without, browse = proposed(output)

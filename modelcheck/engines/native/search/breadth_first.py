@@ -19,7 +19,7 @@ from modelcheck.core.results.control import STATES_OF_A_FAILED_CHECK, Control
 from modelcheck.core.results.estimate import Estimate
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.core.results.reasons import Stopped, UndecidedReason
-from modelcheck.core.results.word_steps import QUICK_WORK
+from modelcheck.core.results.word_steps import QUICK_WORK, word_steps
 from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.search.advance import (
     FINISHED,
@@ -176,6 +176,8 @@ class BreadthFirstSearch:
                 most_states = min(most_states, STATES_OF_A_FAILED_CHECK)
             if stops := self._limits_reached():
                 return Stopped(stops)
+            if (distinct := self._tally.exact.distinct) >= most_states:  # it has work left
+                most_states = min(distinct + distinct // 4, NO_LIMIT - 1)
             result = self._store.advance(most_states)
             if result is FULL and self._store is self._memory and self._fallback is not None:
                 self._store = self._fallback.take_over(self._memory)
@@ -185,8 +187,13 @@ class BreadthFirstSearch:
     def _limits_reached(self) -> tuple[Stop, ...]:
         """Return the limits on states and depth that the finished levels have reached."""
         stops = []
-        if self._limits.states is not None and self._tally.exact.distinct >= self._limits.states:
-            stops.append(Stop(StopReason.STATES, self._limits.states))
+        counts, most = self._tally.exact, self._limits.states
+        # The width of a state is left out, since it varies with the guesses at inferred bounds.
+        members = self._shape.symmetry.members
+        work = word_steps(counts.generated, counts.stored, counts.distinct, 1, members)
+        has_worked = work >= self._limits.least_work
+        if most is not None and counts.distinct >= most and has_worked:
+            stops.append(Stop(StopReason.STATES, most))
         if self._limits.depth is not None and self._tally.levels >= self._limits.depth:
             stops.append(Stop(StopReason.DEPTH, self._limits.depth))
         return tuple(stops)

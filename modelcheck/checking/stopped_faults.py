@@ -1,0 +1,89 @@
+"""Keeps a check from passing for a fault budget that a `limit` does not let any run use up."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import partial
+
+from attrs import evolve
+
+from modelcheck.checking.variants.variants import Variants, narrowed_to
+from modelcheck.core.analysis.limits import stopped
+from modelcheck.core.model.model import Action, Initial, Model, Reachable
+from modelcheck.core.model.open_model import limits_of
+from modelcheck.core.model.statements import Assign, Place
+from modelcheck.core.model.terms import Arithmetic, Compare, Read, literal
+from modelcheck.core.model.types import Range
+from modelcheck.core.model.variables import Owner, Variable
+from modelcheck.core.results.caveats import Gap
+from modelcheck.core.results.outcome import Outcome, Verdict
+
+_COUNTS = Owner(".faults", "single")  # no name in a file begins with a dot
+
+
+def faults_at_a_limit(outcome: Outcome) -> list[Action]:
+    """Return the faults of a passing check that have a budget, and a limit that it has reached."""
+    is_exhaustive = outcome.complete and not outcome.stats.with_kept_messages
+    if not (is_exhaustive and outcome.as_expected and outcome.says_holds):
+        return []
+    reached = outcome.reached_limits
+    return [
+        action
+        for action in outcome.check.model.actions
+        if action.at_most and any(guard.limit in reached for guard in limits_of(action))
+    ]
+
+
+def stopped_faults(outcome: Outcome, faults: Sequence[Action], variants: Variants) -> Iterator[Gap]:
+    """Yield a gap for each of the faults that a limit stops, and that no run uses up.
+
+    Cost: one search, which ends as soon as each budget has been used up.
+    """
+    names = [fault.name for fault in faults]
+    counting = narrowed_to(outcome.check, ()).with_model(partial(_with_counts, names=names))
+    variants = variants.with_options(keep_going=False, until=tuple(map(_used_up, names)), traced=())
+    found = variants.search(counting, outcome.stats.distinct)
+    for fault in faults:
+        is_used_up = found[_used_up(fault.name)].verdict is Verdict.HOLDS
+        if not is_used_up and found[_stopped(fault.name)].verdict is not Verdict.FAILS:
+            yield _gap(fault, outcome.reached_limits, is_certain=found.complete)
+
+
+def _used_up(fault: str) -> str:
+    return f"{fault} is used up"
+
+
+def _stopped(fault: str) -> str:
+    return f"{fault} is stopped"
+
+
+def _with_counts(model: Model, names: Sequence[str]) -> Model:
+    """Return the model with two `reachable` goals for each of these faults."""
+    for fault in [action for action in model.actions if action.name in names]:
+        # No expression can read a fault's own counter. This copy of it adds no states.
+        assert fault.at_most is not None
+        count = Variable(fault.name, _COUNTS, Range(0, fault.at_most), len(model.variables))
+        model = model.with_variables({count: Initial(literal(0))})
+        so_far, budget = Read(count, type=count.type), literal(fault.at_most)
+        more = Arithmetic("+", so_far, literal(1), type=Range(1, fault.at_most + 1))
+        body = (*fault.guards, Assign(Place(count, type=count.type), more), *fault.updates)
+        is_stopped = stopped(fault, model.limits)
+        assert is_stopped is not None
+        goals = (
+            Reachable(_used_up(fault.name), (Compare(">=", (so_far,), (budget,)),)),
+            Reachable(_stopped(fault.name), (is_stopped,)),
+        )
+        actions = (evolve(a, body=body) if a.name == fault.name else a for a in model.actions)
+        model = evolve(model, actions=tuple(actions), properties=(*model.properties, *goals))
+    return model
+
+
+def _gap(fault: Action, reached: Sequence[str], *, is_certain: bool) -> Gap:
+    guard = next(guard for guard in limits_of(fault) if guard.limit in reached)
+    verb = "stops" if is_certain else "may stop"
+    return Gap(
+        None,
+        f"`{fault.name} = {fault.at_most}`, because the limit `{guard.limit}` {verb} it earlier",
+        "raise the limit, or lower the budget in the check's `faults` line",
+        guard.span,
+    )
