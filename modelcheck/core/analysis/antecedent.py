@@ -15,6 +15,7 @@ from __future__ import annotations
 
 from attrs import evolve
 
+from modelcheck.core.analysis.members import is_unbounded
 from modelcheck.core.model.model import (
     Invariant,
     Linearizable,
@@ -37,7 +38,9 @@ from modelcheck.core.model.terms import (
     Universe,
     Values,
 )
+from modelcheck.core.model.types import Sort, Type
 from modelcheck.core.model.values import cardinality
+from modelcheck.core.model.visit import dependence
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.source import Span
 
@@ -148,6 +151,13 @@ def _is_never_empty(binders: tuple[Binder, ...]) -> bool:
         binder.where is None
         and isinstance(binder.domain, Values)
         and isinstance(binder.domain.term, Universe)
-        and cardinality(binder.domain.term.of) > 0
+        and _has_values(binder.domain.term.of)
         for binder in binders
     )
+
+
+def _has_values(type_: Type) -> bool:
+    """Return true if a type is certainly not empty, also where a proof leaves its size open."""
+    if is_unbounded(type_) or dependence(type_) is not None:
+        return isinstance(type_, Sort)
+    return cardinality(type_) > 0

@@ -34,7 +34,7 @@ from modelcheck.core.results.query_subject import Subject
 from modelcheck.core.results.rank import FailedCondition
 from modelcheck.core.results.result import Status
 from modelcheck.core.results.trace import Trace
-from modelcheck.support.diagnostics import Diagnostic
+from modelcheck.support.diagnostics import Diagnostic, listing
 from modelcheck.support.lazy_attrs import frozen
 
 if TYPE_CHECKING:
@@ -282,6 +282,30 @@ class StepResult:
         return next(iter(self.counterexamples), None)
 
 
+@frozen
+class FixedLimits:
+    """The limits that no open parameter of a proof can raise, and the goals that rely on them.
+
+    may_exceed_a_type  true if only a runtime error keeps the goals from being proved without them
+    """
+
+    limits: tuple[str, ...] = ()
+    goals: tuple[str, ...] = ()
+    may_exceed_a_type: bool = False
+
+    def gaps(self) -> Iterator[Gap]:
+        """Yield the gap of these goals, if there are any."""
+        if self.goals:
+            limits = " and ".join(f"`{text}`" for text in self.limits)
+            why = ", where a step may exceed a type" if self.may_exceed_a_type else ""
+            yield Gap(
+                "limit",
+                f"{listing(self.goals)} beyond the limit {limits}{why}",
+                "write a parameter in place of the number, in the types too, and prove it `for any`"
+                " value; if the real system stops there, write `when` and declare an `assumption`",
+            )
+
+
 @frozen(repr=False)
 class ProofResult(PublicResult):
     """The result of a whole proof, successful or not, with the result of each proof step.
@@ -301,6 +325,8 @@ class ProofResult(PublicResult):
     module_results  the proof steps of `Proof.module_lemmas` and `Proof.limit_lemmas` that are
                     proved
     unproved_module_steps  those of modules that were tried in vain. Nothing assumes them
+    fixed_limits    what has come of trying the goals without them
+    untriggered     a gap for each goal that no check triggers
     failing_checks  a gap for each check that the proof does not cover, and in which a goal fails
     unfinished_checks  the other checks that it does not cover, unless their search was complete
     waivers         the names of the gaps that the user accepts
@@ -321,6 +347,8 @@ class ProofResult(PublicResult):
     failing_checks: tuple[Gap, ...] = ()
     unfinished_checks: tuple[str, ...] = ()
     only: tuple[str, ...] = ()
+    fixed_limits: FixedLimits = FixedLimits()
+    untriggered: tuple[Gap, ...] = ()
 
     @property
     def steps(self) -> tuple[StepResult, ...]:
@@ -347,8 +375,10 @@ class ProofResult(PublicResult):
         if self.verdict is not ProofVerdict.PROVED:
             return Caveats()
         gaps = () if self.proof.chosen is None else tuple(_gaps(self.proof.chosen))
-        assumed = tuple(assumptions(self.proof, self.size_conditions))
-        return Caveats((*gaps, *self.failing_checks), assumed, self.waivers)
+        gaps += (*self.failing_checks, *self.fixed_limits.gaps(), *self.untriggered)
+        needless = () if self.fixed_limits.goals else self.fixed_limits.limits
+        assumed = tuple(assumptions(self.proof, self.size_conditions, needless))
+        return Caveats(gaps, assumed, self.waivers)
 
     def _status_of_verdict(self) -> Status:
         if self.verdict is ProofVerdict.UNKNOWN:

@@ -5,7 +5,7 @@ Whatever narrows the claim for all sizes is listed here, so that it is shown wit
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator
 
 from modelcheck.core.analysis.crashes import uncrashed_in_modules
 from modelcheck.core.analysis.possible_errors import errors_of
@@ -21,10 +21,13 @@ from modelcheck.core.model.visit import dependence, walk
 INITIAL_STATE_EXISTS = "an initial state exists"
 
 
-def assumptions(proof: Proof, sizes: Iterable[SizeCondition]) -> Iterator[str]:
+def assumptions(
+    proof: Proof, sizes: Iterable[SizeCondition], needless: Container[str] = ()
+) -> Iterator[str]:
     """Yield the assumptions of a proof: `NOISE = 0`, `MAX >= 1`, `axiom Large`, `crash at most 2`.
 
-    sizes  the conditions on its open parameters
+    sizes     the conditions on its open parameters
+    needless  the texts of the limits without which it is proved too
     """
     model = proof.model
     yield from proof.fixed_settings.phrases().values()
@@ -34,7 +37,7 @@ def assumptions(proof: Proof, sizes: Iterable[SizeCondition]) -> Iterator[str]:
     yield from (f"axiom {axiom.name}" for axiom in proof.axioms)
     has_ranks = any(step.rankings for step in proof.steps)
     if proof.goal_names or not has_ranks:  # a rank holds without the limits
-        yield from limit_clauses(proof)
+        yield from limit_clauses(proof, needless)
     yield from (f"{action.name} at most {action.at_most}" for action in proof.assumed_budgets)
     if has_ranks:  # nothing else uses an open budget
         yield from (f"{a.name} eventually stops" for a in model.actions if a.is_finite)
@@ -47,7 +50,7 @@ def assumptions(proof: Proof, sizes: Iterable[SizeCondition]) -> Iterator[str]:
             yield f"no runtime error in the domain of a `forall` of {claim.name}"
 
 
-def limit_clauses(proof: Proof) -> list[str]:
+def limit_clauses(proof: Proof, needless: Container[str] = ()) -> list[str]:
     """List the limits, each with the fixed numbers that it names: `limit n < MOST (MOST = 2)`.
 
     Without these, the argument of a module would look like an open parameter. The proof's own
@@ -56,7 +59,7 @@ def limit_clauses(proof: Proof) -> list[str]:
     stated = proof.fixed_settings.values.items()
     clauses = []
     for line in (line for action in proof.model.actions for line in action.body):
-        if isinstance(line, Guard) and line.limit:
+        if isinstance(line, Guard) and line.limit and line.limit not in needless:
             fixed = (
                 named_number
                 for named_number in named_numbers(line.condition)

@@ -13,6 +13,8 @@ A proof is `proved` if all of this has happened:
    error. So this is not circular.
 4. The self-check has found no violation in small instances. Only tests switch it off.
 
+A goal that is proved only below a fixed limit is then a gap: `fixed_limits.py`.
+
 The other modules of this package choose what to try and with how much work, and explain failures.
 They call this one, and never hand it an answer: it asks the solver itself.
 """
@@ -29,8 +31,15 @@ from modelcheck.core.model.model import Invariant
 from modelcheck.core.model.proof import CheckModels, Goal, ProofStep
 from modelcheck.core.model.rank import RankObligation
 from modelcheck.core.model.size_conditions import SizeCondition
-from modelcheck.core.results.proof import ProofResult, ProofVerdict, QueryResult, StepResult
+from modelcheck.core.results.proof import (
+    FixedLimits,
+    ProofResult,
+    ProofVerdict,
+    QueryResult,
+    StepResult,
+)
 from modelcheck.engines.proving.election import ElectionClaim, proved_queries
+from modelcheck.engines.proving.fixed_limits import without_fixed_limits
 from modelcheck.engines.proving.non_vacuity import live_instance
 from modelcheck.engines.proving.obligations import Obligations
 from modelcheck.engines.proving.self_check import self_check
@@ -77,6 +86,8 @@ class Decision:
     _obligations: dict[int, Obligations] = Factory(dict)
     _relied_on: dict[int, Obligations] = Factory(dict)
     _elections: dict[int, StepResult] = Factory(dict)
+    _election_claims: list[ElectionClaim] = Factory(list)
+    _fixed_limits: FixedLimits = FixedLimits()
     _built_in: list[StepResult] | None = None
     _unproved_modules: list[ProofStep] = Factory(list)
     _alive: dict[str, int] | None = None
@@ -160,6 +171,7 @@ class Decision:
                 step = ProofStep(claim.goals, (), "induction")
                 result = StepResult(step, ProofVerdict.PROVED, queries, quorum=claim.description)
                 self._elections[self.number] = result
+                self._election_claims.append(claim)
                 return result
         return None
 
@@ -247,6 +259,7 @@ class Decision:
         """
         if self._alive is None or not all(result.is_proved for result in self.step_results()):
             return False
+        self._fixed_limits = without_fixed_limits(self._task, self.inferred, self._election_claims)
         if self._task.options.self_check:
             self._has_begun_self_check = True
             built_in = [name for result in self._built_in or () for name in result.proof_step.names]
@@ -303,6 +316,7 @@ class Decision:
             alive=None if self._alive is None else self._task.proof.shown(self._alive),
             stopped=stopped,
             size_conditions=self._sizes,
+            fixed_limits=self._fixed_limits,
             module_results=tuple(built_in),
             unproved_module_steps=tuple(self._unproved_modules),
         )

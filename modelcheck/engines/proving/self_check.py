@@ -10,14 +10,13 @@ searched. The proof's own instance is searched too where that model cannot stand
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from itertools import chain
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from attrs import evolve
 
 from modelcheck.core.analysis.fingerprint import digest
 from modelcheck.core.model.model import Model, is_lemma
-from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, CheckModels, Proof
+from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, CheckModels, Instances, Proof
 from modelcheck.core.model.visit import dependencies
 from modelcheck.core.results.outcome import Outcome, PropertyResult
 from modelcheck.engines.proving.proof_search import (
@@ -61,10 +60,11 @@ def self_check(
     memory = options.memory or Memory()
     # Only a memory that `is_kept` across edits, as by `--watch`, can meet this proof again.
     subject = _subject(proof) if memory.is_kept else None
-    smallest = list(extreme_scopes(proof, task.instances))
     is_repeated = subject in memory.done
-    larger = () if is_repeated else _with_three_members(task, smallest)
-    for sizes, instance in smallest[-1:] if is_repeated else chain(smallest, larger):
+    searched: Iterable[tuple[dict[str, int], Proof]] = small_instances(proof, task.instances)
+    if is_repeated:
+        searched = list(extreme_scopes(proof, task.instances))[-1:]
+    for sizes, instance in searched:
         claims = [*_claim_names(instance), *built_in]
         if is_repeated:
             lemmas = [name for name in claims if is_lemma(instance.model.property(name))]
@@ -128,19 +128,18 @@ def _stands_in_for(checked: Model, instance: Proof) -> bool:
     return not (has_proof_variables or instance.fixed or checked.history is not None)
 
 
-def _with_three_members(
-    task: Task, smallest: Sequence[tuple[dict[str, int], Proof]]
-) -> Iterator[tuple[dict[str, int], Proof]]:
-    """Yield for each setting of the Booleans an instance with three members in each group.
+def small_instances(proof: Proof, instances: Instances) -> Iterator[tuple[dict[str, int], Proof]]:
+    """Yield the smallest instances, and for each setting of the Booleans one with three members.
 
     Of two members, a majority is all of them. So a bug in an election or a quorum needs three.
     """
-    proof = task.proof
+    smallest = list(extreme_scopes(proof, instances))
+    yield from smallest
     groups = dependencies(tuple(owner.key for owner in proof.model.owners if owner.key is not None))
     by_truths = {tuple(sizes[name] for name in proof.truths): sizes for sizes, _ in smallest}
     for sizes in by_truths.values():
         members = {name: LARGEST for name in (*proof.sorts, *groups) if sizes.get(name) == SMALL}
-        if members and (whole := task.instances(sizes | members)) and (ready := searchable(whole)):
+        if members and (whole := instances(sizes | members)) and (ready := searchable(whole)):
             yield sizes | members, ready
 
 

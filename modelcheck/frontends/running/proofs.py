@@ -96,20 +96,14 @@ def run_proofs(
     proofs = (
         evolve(open_proof(file.resolved, proof_name, others), chosen=scope) for proof_name in chosen
     )
-    results = (
-        prove(
-            proof,
-            instances(file.resolved, proof.name, others),
-            check_models(file.resolved, proof, others),
-            options,
-            progress,
-            early,
-            check_scopes(file.resolved, proof),
-        )
-        for proof in proofs
-    )
-    compared = (with_uncovered_checks(file, result, given, options, progress) for result in results)
-    return ProofResults(tuple(evolve(result, waivers=waivers) for result in compared))
+    results = []
+    for proof in proofs:
+        finite = instances(file.resolved, proof.name, others)
+        models = check_models(file.resolved, proof, others)
+        scopes = check_scopes(file.resolved, proof)
+        result = prove(proof, finite, models, options, progress, early, scopes)
+        results.append(with_uncovered_checks(file, result, finite, given, options, progress))
+    return ProofResults(tuple(evolve(result, waivers=waivers) for result in results))
 
 
 def _require_selectable(only: Sequence[str], proofs: Iterable[Proof]) -> None:

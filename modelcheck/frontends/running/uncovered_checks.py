@@ -16,7 +16,7 @@ from attrs import evolve
 
 from modelcheck.checking.variants.variants import Variants, narrowed_to
 from modelcheck.core.model.model import ERROR_KINDS, Check, ExpectError
-from modelcheck.core.model.proof import Proof
+from modelcheck.core.model.proof import Instances, Proof
 from modelcheck.core.model.settings import LINES, Settings, value_text
 from modelcheck.core.results.caveats import Gap
 from modelcheck.core.results.outcome import (
@@ -32,6 +32,7 @@ from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.proving.proof_search import as_counterexample
 from modelcheck.engines.proving.self_check import BUDGET
 from modelcheck.engines.solver.options import TIME_UP, ProofOptions
+from modelcheck.frontends.running.untriggered_goals import untriggered_goals
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File
 from modelcheck.language.loading.settings import as_overrides
@@ -42,7 +43,7 @@ from modelcheck.support.limits import Limits, StopReason
 from modelcheck.support.stopping import OutOfTime
 from modelcheck.support.text import command_line
 
-_STAGE = "while the checks that the proof does not cover were searched"
+_STAGE = "while the checks of the file were searched"
 
 _MOST_WORK = 40_000_000
 """For each check, in words of successor states: a few processor seconds, and at most 320 MB."""
@@ -55,11 +56,14 @@ _USUAL_SUCCESSORS = 10
 def with_uncovered_checks(
     file: File,
     result: ProofResult,
+    instances: Instances,
     settings: Settings,
     options: ProofOptions,
     progress: Callable[[str], None],
 ) -> ProofResult:
-    """Add to a successful proof what the checks outside its scope show. Raises Interrupted.
+    """Add to a successful proof what the file's checks show. Raises Interrupted.
+
+    These are violations in the checks outside its scope, and the goals that no check triggers.
 
     settings  those that the caller has overridden. They apply to the checks too
 
@@ -76,6 +80,9 @@ def with_uncovered_checks(
                 if goals and result.verdict is ProofVerdict.PROVED:
                     progress(f"comparing the proof with the check {info.name}")
                     result = _with_check(file, info.name, goals, result, settings, options)
+            if result.verdict is ProofVerdict.PROVED:
+                gaps = untriggered_goals(file, result.proof, instances, options, progress)
+                result = evolve(result, untriggered=tuple(gaps))
     except OutOfTime:
         result = evolve(result, stopped=f"{TIME_UP} {_STAGE}")
     except KeyboardInterrupt:

@@ -21,6 +21,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import starmap
+from typing import NamedTuple
 
 from attrs import evolve
 
@@ -152,15 +153,9 @@ def _proved_again(
     proof = limited.unlimited.applied_to(task.proof)
     task = evolve(task, proof=proof, options=evolve(task.options, effort=SolverEffort.USUAL))
     task.on_progress(f"{ranking.name}: proving the lemmas without the limits")
-    known: tuple[Invariant, ...] = ()
-    queries: tuple[QueryResult, ...] = ()
-    for step in (*proof.module_lemmas, *proof.limit_lemmas, *proof.steps):
-        if step.method == "inference":
-            step = ProofStep(step.claims, tuple(inferred), "induction")
-        if (result := try_induction(task, step, known, ask)) is not None:
-            known += tuple(c for c in step.claims if isinstance(c, Invariant) and c not in known)
-            queries += result.queries
-        elif ranking in step.rankings:
+    known, queries, failed = repeated_inductions(task, inferred)
+    for step in failed:
+        if ranking in step.rankings:
             lemmas = _quoted([lemma.name for lemma in step.lemmas])
             raise ReliesOnLimit(f"{without}, but then {lemmas} cannot be proved; {advice}")
     if (result := try_induction(task, proof.runtime_errors, known, ask)) is None:
@@ -169,6 +164,36 @@ def _proved_again(
         )
     assumed = tuple(invariant for invariant in limited.assumed if invariant in known)
     return Premises(limited.unlimited, assumed, (*queries, *result.queries))
+
+
+class Repeated(NamedTuple):
+    """The invariants that are proved again, their queries, and the proof steps that have failed."""
+
+    known: tuple[Invariant, ...]
+    queries: tuple[QueryResult, ...]
+    failed: tuple[ProofStep, ...]
+
+
+def repeated_inductions(
+    task: Task, inferred: Sequence[Invariant], known: tuple[Invariant, ...] = ()
+) -> Repeated:
+    """Try each induction of a finished proof for the task's model, which has fewer limits.
+
+    known  the invariants that are proved of that model already
+    """
+    proof = task.proof
+    queries: tuple[QueryResult, ...] = ()
+    failed = []
+    for step in (*proof.module_lemmas, *proof.limit_lemmas, *proof.steps):
+        if step.method == "inference":
+            goals = tuple(claim for claim in step.claims if claim not in known)
+            step = ProofStep(goals, tuple(inferred), "induction")
+        if (result := try_induction(task, step, known, ask)) is None:
+            failed.append(step)
+        else:
+            known += tuple(c for c in step.claims if isinstance(c, Invariant) and c not in known)
+            queries += result.queries
+    return Repeated(known, queries, tuple(failed))
 
 
 def _quoted(names: Iterable[str]) -> str:

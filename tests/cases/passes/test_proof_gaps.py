@@ -1,0 +1,89 @@
+"""`prove` does not pass with a goal that nothing triggers, or that needs a fixed limit."""
+
+from __future__ import annotations
+
+import pytest
+
+import modelcheck
+from modelcheck.core.results.result import Status
+from tests.command import run
+from tests.loading import load
+
+from .files import path_of
+
+pytestmark = pytest.mark.slow
+
+VACUOUS = path_of("prove_passes_what").read_text("utf-8")
+LIMITED = path_of("false_invariant_is_proved").read_text("utf-8")
+DURABLE = "proof All\n  for any Node\n  Durable by induction\n"
+UNIQUE = """\
+lemma Below
+  0 <= server.last
+  forall c in Client: c.token <= server.last
+proof All
+  for any Client
+  Unique by induction using Below
+"""
+GAPS = {
+    "prove_passes_what": "`Durable`, which is never triggered in any check",
+    "false_invariant_is_proved": "`Unique` beyond the limit `server.last < 3`",
+}
+
+
+def proved(text, **options):
+    (result,) = modelcheck.prove(load(text), **options)
+    return result
+
+
+def gaps(result):
+    return [gap.description for gap in result.caveats.open]
+
+
+@pytest.mark.parametrize("name", GAPS)
+def test_the_default_proof_is_undecided(name):
+    ran = run("prove", str(path_of(name)))
+    assert ran.code == 3 and f"not examined: {GAPS[name]}" in ran.out
+
+
+def test_pytest_fails_both_proofs(project: pytest.Pytester):
+    project.makefile(".model", vacuous=VACUOUS + DURABLE, limited=LIMITED + UNIQUE)
+    tested = project.runpytest("-k", "All")
+    tested.assert_outcomes(failed=2)
+    assert all(gap in tested.stdout.str() for gap in GAPS.values())
+
+
+@pytest.mark.parametrize("has_check", [True, False])
+def test_a_goal_needs_a_trigger_or_a_comment(has_check):
+    text = (VACUOUS if has_check else VACUOUS.partition("check two")[0]) + DURABLE
+    assert proved(text).status is Status.UNDECIDED
+    assert proved(text.replace("when n.committed", "when n.prepared"))
+    assert proved(text.replace("  forall n", "  # audit(vacuous): commits come later\n  forall n"))
+
+
+def test_a_goal_that_also_holds_without_the_limit_does_not_assume_it():
+    result = proved(LIMITED.replace("next mod 4", "next") + UNIQUE)
+    assert result and not result.caveats.assumptions
+
+
+def test_a_type_does_not_take_the_place_of_the_limit():
+    text = LIMITED.replace("last: int", "last: 0..3").replace("next mod 4", "next")
+    (gap,) = gaps(proved(text + UNIQUE))
+    assert gap.endswith("`server.last < 3`, where a step may exceed a type")
+
+
+def test_only_the_goals_that_need_the_limit_are_named():
+    text = f"{LIMITED}invariant Counts\n  server.last >= 0\n{UNIQUE}  Counts by induction\n"
+    assert gaps(proved(text)) == [GAPS["false_invariant_is_proved"]]
+
+
+def test_the_gap_can_be_waived_and_the_limit_is_then_assumed():
+    result = proved(LIMITED + UNIQUE, waive="limit")
+    assert result and result.caveats.assumptions == ("limit server.last < 3",)
+
+
+def test_a_limit_that_the_proof_sets_is_no_gap():
+    text = LIMITED.replace("last < 3", "last < MAX").replace(
+        "state\n", "param MAX: int = 3\nstate\n"
+    )
+    result = proved(text + UNIQUE)
+    assert result and "with MAX = 3" in str(result)
