@@ -14,7 +14,7 @@ from attrs import evolve
 from modelcheck.core.analysis.exits import with_exits
 from modelcheck.core.model.model import AlwaysPossible, ExpectHolds, Liveness, Model, Refinement
 from modelcheck.core.results.control import Control
-from modelcheck.core.results.expectations import foresees, matters, with_results
+from modelcheck.core.results.expectations import is_expected, matters, with_results
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.core.results.progress import only_counts
 from modelcheck.core.results.trace import Trace
@@ -92,7 +92,7 @@ def _result_to_report(outcome: Outcome, marked: PropertyResult, second: Outcome)
     # The goal may be within reach beyond the limit, so calling the real hang `blocks` must not
     # refute `expect P livelocks`.
     for result in (preferred, real):
-        if foresees(outcome.check, result.name, result.steps, result.verdict):
+        if is_expected(outcome.check, result.name, result.steps, result.verdict):
             return result
     return preferred
 

@@ -104,7 +104,7 @@ class Campaign:
         for planner in self.required:
             planner.survey()
         self._required_runs()
-        if self.session.routes.sightings:
+        if self.session.routes.observed_routes:
             self._overlapping_runs()
         else:
             self._optional_runs()

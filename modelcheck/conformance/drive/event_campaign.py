@@ -44,7 +44,7 @@ from modelcheck.core.model.model import Check, ExpectScenario
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.caveats import Gap
 
-_MOST_FUTILE_LIFTS = 3
+_MOST_FAILED_LIFTS = 3
 """Bounds stop growing once they have grown this often in a row without letting a run go on."""
 
 
@@ -66,7 +66,7 @@ class EventCampaign:
         self._options = options
         self._deadline = options.deadline.within(options.seconds)
         self._is_out_of_time = False
-        self._futile_lifts = 0
+        self._failed_lifts = 0
         self._listed: list[Collection[SystemEvent]] = []
         self.evidence = Evidence(instance, self._source.left_out)
         self.runs = 0
@@ -114,7 +114,7 @@ class EventCampaign:
 
         This replaces the follower, so all later runs have the larger bounds too.
         """
-        while (end := run.deviation) and end.obstacles and self._futile_lifts < _MOST_FUTILE_LIFTS:
+        while (end := run.deviation) and end.obstacles and self._failed_lifts < _MOST_FAILED_LIFTS:
             instance = self._follower.instance
             larger = instance.with_lifted(bounds_behind(instance, end.obstacles))
             if larger is instance:
@@ -126,8 +126,8 @@ class EventCampaign:
             before = run
             run = self._run(exactly(self._options.schedule or map(str, run.entries)))
             is_stopped = run.deviation is not None and not run.has_failed
-            is_futile = is_stopped and len(run.records) <= len(before.records)
-            self._futile_lifts = self._futile_lifts + 1 if is_futile else 0
+            is_no_further = is_stopped and len(run.records) <= len(before.records)
+            self._failed_lifts = self._failed_lifts + 1 if is_no_further else 0
         return run
 
     def totals(self, check: Check) -> DriveResult:

@@ -13,7 +13,7 @@ from contextlib import suppress
 from modelcheck.conformance.drive.planning.graph import ModelGraph, Node
 from modelcheck.conformance.drive.races.plans import Plans
 from modelcheck.conformance.drive.races.racer import Avoided, Plan, Racer
-from modelcheck.conformance.drive.races.tester import ModelJudge
+from modelcheck.conformance.drive.races.tester import ModelOracle
 from modelcheck.conformance.drive.run import RunFailed, Session, SystemRun
 from modelcheck.conformance.drive.schedule import Input, Overlap, invalid_entry, read_entry
 from modelcheck.core.results.caveats import Caveats, Gap
@@ -43,7 +43,7 @@ def rerun(session: Session, schedule: Sequence[str]) -> Caveats:
         if run.deviation is not None:
             raise RunFailed(run)
     plans = Plans(session.graph, session.behaviour, session.routes)
-    racer = Racer(ModelJudge(session, plans, session.run))
+    racer = Racer(ModelOracle(session, plans, session.run))
     gaps = []
     for position, entry in enumerate(entries):
         if isinstance(entry, Overlap):

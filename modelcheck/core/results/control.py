@@ -45,7 +45,7 @@ from modelcheck.core.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
-from modelcheck.core.results.expectations import all_decided, foresees
+from modelcheck.core.results.expectations import all_decided, is_expected
 from modelcheck.core.results.outcome import KINDS, PropertyKind, PropertyResult, Verdict
 from modelcheck.core.results.progress import NOTHING, Progress, Snapshot, only_counts
 from modelcheck.core.results.reasons import Reason, UndecidedReason
@@ -220,7 +220,7 @@ class StoppingRule:
         """Return true if the search can end after the level that it has just finished.
 
         It also stores `steps` and the violations so far, which all other methods rely on. A
-        violation is unexpected unless the check `foresees` it: it expects one, of this length if it
+        violation is unexpected unless the check expects one (`is_expected`), of this length if it
         gives a length, or does not depend on that property.
 
         steps  given the name of a property, `deadlock` or a runtime error, returns the number of
@@ -234,7 +234,7 @@ class StoppingRule:
         self._violated = tuple(
             PropertyResult(name, kind, Verdict.FAILS, away)
             for name, kind in self._kinds.items()
-            if (away := steps(name)) is not None and not foresees(self._check, name, away)
+            if (away := steps(name)) is not None and not is_expected(self._check, name, away)
         )
         return self.is_enough(lambda name: steps(name) is not None)
 

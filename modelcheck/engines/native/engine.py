@@ -44,7 +44,7 @@ from modelcheck.core.model.terms import Term
 from modelcheck.core.model.values import State
 from modelcheck.core.results.conclude import why_incomplete
 from modelcheck.core.results.control import Control, StoppingRule
-from modelcheck.core.results.expectations import expects_length, foresees, matters
+from modelcheck.core.results.expectations import expects_length, is_expected, matters
 from modelcheck.core.results.outcome import (
     KINDS,
     Coverage,
@@ -426,7 +426,7 @@ class NativeRun:
             verdict = Verdict.HOLDS if reason is None else Verdict.UNDECIDED
             return PropertyResult(prop.name, kind, verdict, reason=reason, coverage=coverage)
         result = PropertyResult(prop.name, kind, Verdict.FAILS, steps, coverage=coverage)
-        if self.is_foreseen(prop.name, steps):
+        if self.is_untraced(prop.name, steps):
             return result
         is_step = isinstance(prop, StepProperty)
         goal = Goal(steps, stepping=number) if is_step else Goal(steps, checking=number)
@@ -464,11 +464,11 @@ class NativeRun:
         verdict = Verdict.FAILS if reason is None else Verdict.UNDECIDED
         return PropertyResult(prop.name, "reachable", verdict, reason=reason)
 
-    def is_foreseen(self, name: str, steps: int | None, verdict: Verdict = Verdict.FAILS) -> bool:
+    def is_untraced(self, name: str, steps: int | None, verdict: Verdict = Verdict.FAILS) -> bool:
         """Return true if the trace of a violation is skipped: it is expected, or not wanted."""
         if self.options.traced is not None:
             return name not in self.options.traced
-        return self.options.unexpected_only and foresees(self.check, name, steps, verdict)
+        return self.options.unexpected_only and is_expected(self.check, name, steps, verdict)
 
     def is_unseen(self, name: str, steps: int | None, verdict: Verdict) -> bool:
         """Return true if nothing needs the trace to a state or loop that misses a goal."""
@@ -478,7 +478,7 @@ class NativeRun:
         # The length of a livelock is known only from its shortest trace.
         if steps is None and expects_length(self.check, name):
             return False
-        return self.is_foreseen(name, steps, verdict)
+        return self.is_untraced(name, steps, verdict)
 
     def _why_undecided(self, number: int) -> Reason | None:
         """Return why a property whose event was never seen has no verdict; None if it has one."""
@@ -508,7 +508,7 @@ class NativeRun:
         if steps is None:
             return self._absent("deadlock")
         result = PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps)
-        if self.is_foreseen("deadlock", steps):
+        if self.is_untraced("deadlock", steps):
             return result
         return self.traced(result, Goal(steps, expanding=self.events.deadlock))[0]
 

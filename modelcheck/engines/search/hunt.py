@@ -26,7 +26,7 @@ from modelcheck.core.model.model import Check, Reachable
 from modelcheck.core.results.control import STATES_OF_A_FAILED_CHECK
 from modelcheck.core.results.expectations import (
     all_decided,
-    foresees,
+    is_expected,
     matters,
     should_hold,
     with_results,
@@ -157,7 +157,7 @@ class Hunt:
         """
         found = () if _is_near_its_end(so_far) else self._refuting()
         # A run says nothing about the length of the shortest trace.
-        names = [result.name for result in found if foresees(self._check, result.name, None)]
+        names = [result.name for result in found if is_expected(self._check, result.name, None)]
         is_large = so_far.distinct >= STATES_OF_A_FAILED_CHECK
         # An unexpected violation ends only a large search, and only after that has had the grace
         # period to find a shortest trace.

@@ -36,7 +36,7 @@ def orders(interface: Interface, record: CallRecord) -> Iterator[Order]:
     """Yield the orders of a call and of those that were made at its stops."""
     during = [call for stop in record.stops if not stop.stop.interruption for call in stop.others]
     after = [call for stop in record.stops if stop.stop.interruption for call in stop.others]
-    choices = (_courses(interface, calls) for calls in ([record], during, after))
+    choices = (_step_orders(interface, calls) for calls in ([record], during, after))
     for own, others, last in product(*choices):
         yield from (merged + last for merged in _merges(own, others))
 
@@ -62,13 +62,13 @@ def is_offered(graph: ModelGraph, node: Node, overlap: Overlap) -> bool:
     return True
 
 
-def _courses(interface: Interface, calls: Sequence[CallRecord]) -> list[Order]:
+def _step_orders(interface: Interface, calls: Sequence[CallRecord]) -> list[Order]:
     """Return the ways in which calls that follow each other may have gone."""
-    choices = (_courses_of_call(interface, call) for call in calls)
-    return [tuple(chain(*courses)) for courses in product(*choices)]
+    choices = (_step_orders_of_call(interface, call) for call in calls)
+    return [tuple(chain(*chosen)) for chosen in product(*choices)]
 
 
-def _courses_of_call(interface: Interface, call: CallRecord) -> list[Order]:
+def _step_orders_of_call(interface: Interface, call: CallRecord) -> list[Order]:
     """List the sequences of steps that one call may have taken, given how it has ended."""
     later = len(interface.later_steps(call.input.action))
     steps = (

@@ -18,7 +18,7 @@ MOST_ROUTES = 64
 """An action with more routes than this probably has random text in its statements."""
 
 
-class Sighting(NamedTuple):
+class ObservedRoute(NamedTuple):
     """The entries that have led from the initial state `start` to a call."""
 
     start: Node | None
@@ -29,12 +29,12 @@ class Sighting(NamedTuple):
 class Routes:
     """The routes of the calls that ran alone. Each one has to be tested with overlapping calls.
 
-    sightings  for each action and route that has a contact, the shortest run that has shown it
+    observed_routes  for each action and route with a contact, the shortest run that has shown it
     countless  the actions with further routes that were not kept, as an ordered set
     """
 
     def __init__(self) -> None:
-        self.sightings: dict[tuple[str, Route], Sighting] = {}
+        self.observed_routes: dict[tuple[str, Route], ObservedRoute] = {}
         self.countless: dict[str, None] = {}
         self._latest: dict[tuple[Node, Input], Route] = {}
         self._counts: Counter[str] = Counter()
@@ -54,14 +54,14 @@ class Routes:
         if not route or call.input.is_fault:
             return
         entries = tuple(prefix())
-        known = self.sightings.get((action, route))
+        known = self.observed_routes.get((action, route))
         if sum(isinstance(entry, Overlap) for entry in entries) > 1:
             return  # each further interruption could leave more behind, without end
         if known is None and self._counts[action] >= MOST_ROUTES:
             self.countless[action] = None
         elif known is None or len(entries) <= len(known.prefix):
             self._counts[action] += known is None
-            self.sightings[action, route] = Sighting(start, entries, edge)
+            self.observed_routes[action, route] = ObservedRoute(start, entries, edge)
 
     def of(self, edge: InputEdge) -> Route | None:
         """Return the route of an input in a state; None if it was not given there."""

@@ -50,7 +50,7 @@ _ONE_EXCEPTION = (
 )
 
 
-class SerialJudge:
+class SerialOracle:
     """Checks each run against the serial orders of its calls, and adds its findings to `outcomes`.
 
     schedules            the number of runs that were checked

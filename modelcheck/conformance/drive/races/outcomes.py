@@ -48,10 +48,10 @@ def symptoms(expected: object, actual: object, path: tuple[str, ...]) -> Iterato
             yield from symptoms(expected.parts[key], actual.parts[key], longer)
         if keys and has_same_keys:
             return
-    yield ".".join([*(path or ["state"]), _manner(expected, actual)])
+    yield ".".join([*(path or ["state"]), _kind_of_difference(expected, actual)])
 
 
-def _manner(expected: object, actual: object) -> str:
+def _kind_of_difference(expected: object, actual: object) -> str:
     if isinstance(actual, Raised):
         return actual.kind.__name__
     if str(actual) in _CONSTANTS or {str(expected), str(actual)} <= _STATUS_CODES:

@@ -20,7 +20,7 @@ from modelcheck.conformance.drive.planning.criteria import Criterion, changed_va
 from modelcheck.conformance.drive.planning.graph import InputEdge, ModelGraph, Node
 from modelcheck.conformance.drive.planning.orders import is_offered
 from modelcheck.conformance.drive.planning.planner import Planner, PlanPosition
-from modelcheck.conformance.drive.planning.routes import Routes, Sighting
+from modelcheck.conformance.drive.planning.routes import ObservedRoute, Routes
 from modelcheck.conformance.drive.races.racer import Plan
 from modelcheck.conformance.drive.schedule import Overlap, Phase
 
@@ -60,7 +60,7 @@ class _Call(NamedTuple):
     goal: Hashable
     route: Route | None
     faults: Hashable
-    way: Callable[[], Sighting]
+    way: Callable[[], ObservedRoute]
 
 
 class Plans:
@@ -110,9 +110,9 @@ class Plans:
         graph = self._graph
         planner = Planner(self._graph, self._behaviour, _FaultsSoFar(self._graph))
 
-        def way_to(position: PlanPosition, edge: InputEdge) -> Sighting:
+        def way_to(position: PlanPosition, edge: InputEdge) -> ObservedRoute:
             path = planner.path_to(position, edge)
-            return Sighting(path.start, tuple(e.input for e in path.edges[:-1]), edge)
+            return ObservedRoute(path.start, tuple(e.input for e in path.edges[:-1]), edge)
 
         # A position is a pair of a state's number and the faults so far, or None before the first.
         rejections = []
@@ -136,10 +136,10 @@ class Plans:
             self._add_call(call)
         self._add_guesses()
 
-    def add_sighting(self, route: Route, sighting: Sighting) -> None:
+    def add_route(self, route: Route, observed: ObservedRoute) -> None:
         """Plan for a route that the shortest way to its state does not show, or that is new."""
         self._add_call(
-            _Call(sighting.edge, (sighting.edge.input.action,), route, None, lambda: sighting)
+            _Call(observed.edge, (observed.edge.input.action,), route, None, lambda: observed)
         )
         self._add_guesses()
 

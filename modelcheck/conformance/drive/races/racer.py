@@ -42,7 +42,7 @@ class Avoided(Exception):
     """Gives a plan up: the system has taken other steps, or the plan has nothing more to show."""
 
 
-class Judge(Protocol):
+class Oracle(Protocol):
     """Makes and checks the runs of a `Racer`: by a model, by serial orders, or by a clean run."""
 
     def attempt(self, plan: Plan, entry: Input | Overlap) -> CallRecord:
@@ -67,7 +67,7 @@ class RaceCoverage(NamedTuple):
 
     paused       the actions whose calls were paused
     interrupted  pairs of an action and an interruption of its call, or the fault of its kill
-    given_up     the plans for which the judge has raised Avoided
+    given_up     the plans for which the oracle has raised Avoided
     """
 
     paused: frozenset[str] = frozenset()
@@ -86,14 +86,14 @@ class RaceCoverage(NamedTuple):
 
 
 class Racer:
-    """Chooses the contacts at which calls are stopped, and has a judge make the runs.
+    """Chooses the contacts at which calls are stopped, and has an oracle make the runs.
 
     Each method asks `must_stop` before every run, and raises OutOfBudget if that returns true.
     """
 
-    def __init__(self, judge: Judge) -> None:
+    def __init__(self, oracle: Oracle) -> None:
         self.coverage = RaceCoverage()
-        self._judge: Final = judge
+        self._oracle: Final = oracle
         self._alone: dict[Hashable, Sequence[ContactPoint]] = {}
         self._retries: list[StoppedRun] = []
         self._second_goals: set[Hashable] = set()
@@ -138,7 +138,7 @@ class Racer:
         if not later:
             return
         with suppress(Avoided):
-            for key, second in self._judge.second_phases(plan, first):
+            for key, second in self._oracle.second_phases(plan, first):
                 goal = record.input.action, group, key
                 if goal in self._second_goals:
                     continue
@@ -185,7 +185,7 @@ class Racer:
         if must_stop():
             raise OutOfBudget
         try:
-            return self._judge.attempt(plan, entry)
+            return self._oracle.attempt(plan, entry)
         except Avoided:
             self.coverage = self.coverage._replace(given_up=self.coverage.given_up | {plan})
             raise

@@ -21,7 +21,7 @@ from attrs import evolve
 from modelcheck.conformance.drive.adapters.adapter import AdapterFailure
 from modelcheck.conformance.drive.options import DEFAULT_OVERLAP_STEPS, DriveOptions
 from modelcheck.conformance.drive.pausing.pauses import Breakpoint
-from modelcheck.conformance.drive.races.comparison import SerialJudge, reply_phrase
+from modelcheck.conformance.drive.races.comparison import SerialOracle, reply_phrase
 from modelcheck.conformance.drive.races.outcomes import RaceOutcomes
 from modelcheck.conformance.drive.races.racer import Avoided, OutOfBudget, Plan, Racer, StoppedRun
 from modelcheck.conformance.drive.races.serial_runs import DEPTH, CallSeries, SerialRuns
@@ -63,8 +63,8 @@ class SerialSearch:
         self._deadline: Final = options.deadline.within(options.seconds)
         self._runs: Final = SerialRuns(system, calls, can_observe=can_observe)
         self._outcomes: Final = RaceOutcomes(options.waive)
-        self._judge: Final = SerialJudge(system.interface, calls, self._runs, self._outcomes)
-        self._racer: Final = Racer(self._judge)
+        self._oracle: Final = SerialOracle(system.interface, calls, self._runs, self._outcomes)
+        self._racer: Final = Racer(self._oracle)
         self._refusals: list[Gap] = []
         self._coverage: list[Coverage] = []
         self._has_optional_runs_left = False
@@ -85,7 +85,7 @@ class SerialSearch:
             # is the user's error.
             if failure.invalid or not failure.fatal or not self._runs.records:
                 raise
-            hung = evolve(self._judge.failed(self._runs.records), diagnostic=failure.diagnostic)
+            hung = evolve(self._oracle.failed(self._runs.records), diagnostic=failure.diagnostic)
             reason = "`timeout` expired"
         races = self._outcomes.races()
         result = DriveResult(None, name, self._system.runs, self._system.overlapper.steps, 0)
@@ -115,18 +115,18 @@ class SerialSearch:
         plans = []
         for prefix, call in product(self._runs.prefixes, self._calls):
             if self._runs.serial((*prefix, call)).records[-1].points:
-                for phase in self._judge.phases(call):
+                for phase in self._oracle.phases(call):
                     plans.append(plan := Plan(None, prefix, Overlap(call, (phase,))))
                     goals.setdefault(self._goal(prefix, plan.overlap), plan)
         required = list(goals.values())
-        first = [plan for plan in required if not self._judge.is_deferred(plan.overlap)]
+        first = [plan for plan in required if not self._oracle.is_deferred(plan.overlap)]
         runs: list[StoppedRun] = []
         for name, is_cut in ("overlapping pairs", False), ("interrupted calls", True):
             group = [plan for plan in first if plan.overlap.is_interrupted == is_cut]
             runs += self._race_all(name, group, self._is_over_budget, is_required=True)
         self._racer.race_retries(runs, self._is_over_budget)
         if not self._outcomes.races():
-            group = [plan for plan in required if self._judge.is_deferred(plan.overlap)]
+            group = [plan for plan in required if self._oracle.is_deferred(plan.overlap)]
             runs = self._race_all(
                 "pairs of one caller", group, self._is_over_budget, is_required=True
             )
@@ -140,10 +140,10 @@ class SerialSearch:
         done = set(required)
         further = [plan for plan in plans if plan not in done]
         for plan in required:
-            for phase in self._judge.phases(plan.overlap.stopped):
+            for phase in self._oracle.phases(plan.overlap.stopped):
                 others = plan.overlap.others + phase.others
                 overlap = Overlap(plan.overlap.stopped, (Phase(Breakpoint(), others),))
-                if len(others) == 2 and not self._judge.is_deferred(overlap):
+                if len(others) == 2 and not self._oracle.is_deferred(overlap):
                     further.append(plan._replace(overlap=overlap))
         further.sort(key=self._rank)
         end = self._system.overlapper.steps + DEFAULT_OVERLAP_STEPS
@@ -181,7 +181,7 @@ class SerialSearch:
             for calls in ((plan.overlap.stopped,), others)
             for behaviour in self._runs.behaviours(prefix, calls)
         )
-        return self._judge.is_deferred(plan.overlap), idle, -len(others)
+        return self._oracle.is_deferred(plan.overlap), idle, -len(others)
 
     def _race_all(
         self, name: str, plans: Sequence[Plan], must_stop: Callable[[], bool], *, is_required: bool
@@ -213,7 +213,7 @@ class SerialSearch:
         # may renumber them. Avoided means that `attempt` has recorded races or a gap.
         plan = Plan(None, tuple(map(call, schedule[:-1])), Overlap(stopped, overlap.phases[:1]))
         with suppress(Avoided):
-            self._judge.attempt(plan, overlap)
+            self._oracle.attempt(plan, overlap)
             if self._outcomes.races():
                 return ""
             if not (runs := self._racer.race(plan, self._is_over_budget)):
@@ -246,7 +246,7 @@ class SerialSearch:
         if self._options.schedule is not None:
             call_caveats = self._system.overlapper.evidence.caveats(frozenset())
             assumptions = ("only the given schedule matters", *call_caveats.assumptions)
-            tried = Tried(self._judge.schedules, operations=(), waived_pairs=self._outcomes.pairs)
+            tried = Tried(self._oracle.schedules, operations=(), waived_pairs=self._outcomes.pairs)
             gaps += call_caveats.gaps
             return evolve(result, gaps=tuple(gaps), assumptions=assumptions, tried=tried)
         operations = list(self._system.interface.inputs)
@@ -259,7 +259,7 @@ class SerialSearch:
             help = "return what the caller learns from each method, or add `observe`"
             gaps.append(Gap(None, "no call was seen to change the state", help))
         has_waiver = any(gap.name in self._options.waive for gap in self._outcomes.gaps())
-        if has_waiver and all(map(self._outcomes.has_findings, self._judge.pairs)):
+        if has_waiver and all(map(self._outcomes.has_findings, self._oracle.pairs)):
             gaps.append(_ALL_WAIVED)
         gaps += call_caveats.gaps
         return evolve(
@@ -271,10 +271,10 @@ class SerialSearch:
             self._runs.tally.operation(name, changes_state=name in self._runs.changing)
             for name in self._system.interface.inputs
         )
-        if not self._judge.schedules:
+        if not self._oracle.schedules:
             return Tried(0, operations, not_tried=())
         return Tried(
-            self._judge.schedules,
+            self._oracle.schedules,
             operations,
             tuple(self._scope()),
             tuple(self._not_tried()),
@@ -288,7 +288,7 @@ class SerialSearch:
                 str(len(series)) for series in self._runs.boundaries if series[0] == call
             ]:
                 yield f"the states after {', '.join(counts)} calls of {call}"
-        if self._judge.has_repeated_caller and not self._judge.kept_apart:
+        if self._oracle.has_repeated_caller and not self._oracle.kept_apart:
             yield "two calls of one caller"
         if kinds := paused_kinds(self._system):
             yield f"pauses at {', '.join(kinds)}"
@@ -297,8 +297,8 @@ class SerialSearch:
         yield from NEVER_TRIED
         if self._system.interface.shared is False:
             yield "two calls of one caller (`shared = False`)"
-        if self._judge.kept_apart:
-            names = ", ".join(self._judge.kept_apart)
+        if self._oracle.kept_apart:
+            names = ", ".join(self._oracle.kept_apart)
             yield f"two calls of one caller on separate connections ({names})"
         if self._has_optional_runs_left:
             left = sum((coverage.total or 0) - coverage.covered for coverage in self._coverage)

@@ -1,7 +1,7 @@
 """Runs the overlaps that are planned from a model, and says what was left untested.
 
-A *sighting* is a run in which a call that ran alone took some route. Every route that was seen has
-to be raced. If the plans from the model miss one, further plans are made from its sighting.
+Every route that a call was observed to take, when it ran alone, has to be raced. If the plans from
+the model miss one, further plans are made from the run that showed it.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ _ATTEMPTS = 3
 _NewRun: TypeAlias = Callable[[Node | None], AbstractContextManager[SystemRun]]
 
 
-class ModelJudge:
+class ModelOracle:
     """Checks each run against the model. Its runs raise RunFailed and AdapterFailure.
 
     new_run  starts a run in a state from which plans begin
@@ -114,33 +114,33 @@ class OverlapTester:
         self._session: Final = session
         self._graph: Final = session.graph
         self._plans: Final = Plans(session.graph, session.behaviour, session.routes)
-        self._racer: Final = Racer(ModelJudge(session, self._plans, new_run))
+        self._racer: Final = Racer(ModelOracle(session, self._plans, new_run))
         self._planned_starts = 0
         self._has_optional_runs_left = False
         # For each plan that was run, whether its call was stopped at all.
         self._done: dict[Plan, bool] = {}
-        # Pairs of an action and a route: those that were raced, those that were planned from their
-        # sighting, and those of the latter that the call did not take again.
+        # Pairs of an action and a route: those that were raced, those that were planned from an
+        # observed run, and those of the latter that the call did not take again.
         self._raced: set[tuple[str, Route | None]] = set()
-        self._sighted: set[tuple[str, Route]] = set()
+        self._observed: set[tuple[str, Route]] = set()
         self._vanished: set[tuple[str, Route | None]] = set()
 
     def run_required(
         self, must_stop: Callable[[], bool], is_out_of_time: Callable[[], bool]
     ) -> None:
         """Run the interruptions and the pairs. Ordinary runs have to show first what can pause."""
-        sightings = self._session.routes.sightings
+        observed_routes = self._session.routes.observed_routes
         # Plan once some call has shown a contact, and again whenever there are new starts.
-        if sightings and self._planned_starts != len(self._session.behaviour.starts):
+        if observed_routes and self._planned_starts != len(self._session.behaviour.starts):
             self._planned_starts = len(self._session.behaviour.starts)
             self._plans.add_all(is_out_of_time)
         with suppress(OutOfBudget):
             self._run_all(self._required(), must_stop)
-            while unraced := [k for k in sightings if k not in self._raced | self._sighted]:
+            while unraced := [k for k in observed_routes if k not in self._raced | self._observed]:
                 if must_stop():
                     return
-                self._sighted.add(unraced[0])
-                self._plans.add_sighting(unraced[0][1], sightings[unraced[0]])
+                self._observed.add(unraced[0])
+                self._plans.add_route(unraced[0][1], observed_routes[unraced[0]])
                 self._run_all(self._required(), must_stop)
 
     def run_optional(self, must_stop: Callable[[], bool]) -> None:
@@ -165,7 +165,7 @@ class OverlapTester:
         goal = plan.overlap.stopped.action, plan.route
         is_on_route = route_of(self._racer.points_alone(plan, must_stop)) == plan.route
         # A route that does not come again is work that is done once, such as connecting.
-        if goal in self._sighted and not is_on_route:
+        if goal in self._observed and not is_on_route:
             self._vanished.add(goal)
             self._done[plan] = False
             return []
@@ -242,10 +242,12 @@ class OverlapTester:
             yield Gap("missed-overlaps", f"{plural(missed, 'required overlap')} {description}")
         interface = self._graph.interface
         # Routes that the code was seen to take, but for which the model predicts no overlap.
-        unraced = (self._sighted & self._plans.left_out()) - self._raced - self._vanished
-        sightings = self._session.routes.sightings.items()
+        unraced = (self._observed & self._plans.left_out()) - self._raced - self._vanished
+        observed_routes = self._session.routes.observed_routes.items()
         examples = {
-            interface.name_of(key[0]): sighting for key, sighting in sightings if key in unraced
+            interface.name_of(key[0]): observed
+            for key, observed in observed_routes
+            if key in unraced
         }
         for name, (_, prefix, edge) in examples.items():
             yield Gap(

@@ -6,7 +6,7 @@
    After a kill, `memory/` takes from the later calls what the dead process would have lost.
 3. A run that ends otherwise is repeated. It is a failure, unless `fidelity.py` has a doubt.
 
-`judge.py` makes and checks the runs. This file orders the schedules, and builds the result.
+`oracle.py` makes and checks the runs. This file orders the schedules, and builds the result.
 """
 
 from __future__ import annotations
@@ -30,11 +30,11 @@ from modelcheck.conformance.drive.redelivery.broker import (
     RedeliveringBroker,
     has_called_acknowledge,
 )
-from modelcheck.conformance.drive.redelivery.judge import CleanRunJudge, NoBaseline
 from modelcheck.conformance.drive.redelivery.memory.worker_memory import (
     WorkerMemory,
     memory_waiver,
 )
+from modelcheck.conformance.drive.redelivery.oracle import CleanRunOracle, NoBaseline
 from modelcheck.conformance.drive.redelivery.schedules import DeliveryPlanner, DeliverySchedule
 from modelcheck.conformance.drive.redelivery.workers import DeliveryWorkers
 from modelcheck.conformance.drive.result import DriveResult
@@ -73,10 +73,10 @@ class RedeliverySearch:
         broker = RedeliveringBroker(
             self._system, adapter, self._workers, self._planner, self._memory
         )
-        self._judge: Final = CleanRunJudge(
+        self._oracle: Final = CleanRunOracle(
             self._system, broker, self._planner, options.waive, self._is_over_budget
         )
-        self._racer: Final = Racer(self._judge)
+        self._racer: Final = Racer(self._oracle)
 
     def run(self, name: str) -> DriveResult:
         """Make all runs. The result has this name."""
@@ -87,28 +87,28 @@ class RedeliverySearch:
         no_baseline = None
         try:
             with self._memory.watching():
-                self._judge.run_clean()
+                self._oracle.run_clean()
                 if given is None:
                     self._search()
                 else:
                     reason = self._rerun(given)
         except NoBaseline as error:
             no_baseline = error.gap
-            if self._judge.faults:
+            if self._oracle.faults:
                 reason = "the test ended early, because runs without a fault changed"
                 no_baseline = self._after_last_fault(error.gap)
         except OutOfBudget:
             reason = "the budget ended before all schedules were tried"
         except AdapterFailure as failure:
-            hung = self._judge.hung_run(failure)
+            hung = self._oracle.hung_run(failure)
             if hung is None:
                 raise
             reason = "`timeout` expired"
         # A second test in this process would take their last values for those of a new process.
-        self._memory.reset(self._judge.deciding_memory)
+        self._memory.reset(self._oracle.deciding_memory)
         result = DriveResult(None, name, self._system.runs, self._system.overlapper.steps, 0)
         result = evolve(result, redelivered=self._system.interface.redelivered)
-        if failures := tuple(self._judge.failures.values()):
+        if failures := tuple(self._oracle.failures.values()):
             gaps = (Gap(None, reason),) if reason else ()
             return evolve(result, failure=failures[0], races=failures, gaps=gaps)
         if hung:
@@ -120,10 +120,10 @@ class RedeliverySearch:
     def _search(self) -> None:
         for schedule in self._planner.duplicates():
             self._run_everywhere(schedule)
-        if not self._judge.failures:  # otherwise every fault would only show the duplicate again
+        if not self._oracle.failures:  # otherwise every fault would only show the duplicate again
             for schedule in self._planner.stops():
                 self._run_everywhere(schedule)
-        if not self._judge.failures:  # a kill shows the same loss of memory more clearly
+        if not self._oracle.failures:  # a kill shows the same loss of memory more clearly
             for schedule in self._planner.duplicates():
                 self._run_in_new_process(schedule)
 
@@ -143,21 +143,21 @@ class RedeliverySearch:
             raise invalid_entry(schedule.texts[-1], "does not continue the clean run", help)
         if schedule.phases:
             with suppress(Avoided):
-                self._judge.check(schedule)
+                self._oracle.check(schedule)
         self._run_everywhere(schedule)
         if not schedule.phases:
             self._run_in_new_process(schedule)
-        return "" if self._judge.faults else f"{schedule.call} has no contact for this schedule"
+        return "" if self._oracle.faults else f"{schedule.call} has no contact for this schedule"
 
     def _run_everywhere(self, schedule: DeliverySchedule) -> None:
-        if schedule.name in self._judge.failed_names:
+        if schedule.name in self._oracle.failed_names:
             return
         with suppress(Avoided):
             if schedule.phases:
                 plan = Plan(None, schedule.prefix, Overlap(schedule.call, schedule.phases))
                 self._racer.race(plan, self._is_over_budget)
             else:
-                self._judge.check(schedule)
+                self._oracle.check(schedule)
 
     def _is_over_budget(self) -> bool:
         steps = self._options.steps
@@ -169,33 +169,33 @@ class RedeliverySearch:
     def _after_last_fault(self, gap: Gap) -> Gap:
         """Name the fault that may have spoiled the later runs, since it is often the finding."""
         help = f"{gap.help}; that fault may have left something behind, such as a lock file"
-        return Gap(None, f"after `{self._judge.last_fault}`, {gap.description}", help)
+        return Gap(None, f"after `{self._oracle.last_fault}`, {gap.description}", help)
 
     def _summary(self, result: DriveResult, no_baseline: Gap | None) -> DriveResult:
         interface = self._system.interface
         caveats = self._system.overlapper.evidence.caveats(interface.atomic)
-        doubts = self._judge.doubts | ({} if no_baseline is None else {None: no_baseline})
+        doubts = self._oracle.doubts | ({} if no_baseline is None else {None: no_baseline})
         for name in interface.inputs:
             # Another request may have been on its way at the kill, which `pause()` cannot prevent.
             if any(gap.name == f"{name}.parallel" for gap in caveats.gaps):
                 doubts.pop(f"{name}.after-kill", None)
         gaps = dict.fromkeys((*doubts.values(), *self._unseen_responses(), *caveats.gaps))
-        if not self._judge.faults:
+        if not self._oracle.faults:
             return evolve(result, gaps=tuple(gaps), reason=result.reason or "no schedule was tried")
         if self._options.schedule is None and not result.reason:
-            gaps |= dict.fromkeys(missed_interruptions(interface, self._judge.coverage))
+            gaps |= dict.fromkeys(missed_interruptions(interface, self._oracle.coverage))
         changing = {
             after.scheduled[-1].input.action
-            for before, after in pairwise(self._judge.beginnings)
+            for before, after in pairwise(self._oracle.beginnings)
             if before.state != after.state
         }
         tried = Tried(
-            self._judge.faults.total(),
+            self._oracle.faults.total(),
             tuple(
-                self._judge.tally.operation(n, changes_state=n in changing)
+                self._oracle.tally.operation(n, changes_state=n in changing)
                 for n in interface.inputs
             ),
-            (", ".join(f"{fault} ({count:,})" for fault, count in self._judge.faults.items()),),
+            (", ".join(f"{fault} ({count:,})" for fault, count in self._oracle.faults.items()),),
             (*_NOT_TRIED, *self._left_out()),
         )
         named = {gap.name for gap in gaps}
@@ -223,14 +223,14 @@ class RedeliverySearch:
             yield "first deliveries that overlap, or come in another order"
         if interface.atomic:
             yield f"a fault in an `atomic` operation ({', '.join(sorted(interface.atomic))})"
-        if self._judge.has_spared_a_call:
+        if self._oracle.has_spared_a_call:
             yield "a kill while the second worker waits for a lock outside the database"
         if self._options.schedule is not None:
             yield "any other schedule than the given one"
 
     def _unseen_responses(self) -> Iterator[Gap]:
         """Yield a gap for each message whose real server may acknowledge it before its return."""
-        reported = {c.input.action for c in self._judge.clean.records if has_called_acknowledge(c)}
+        reported = {c.input.action for c in self._oracle.clean.records if has_called_acknowledge(c)}
         for name in self._system.interface.redelivered:
             if name in self._workers.asgi_callers - reported:
                 yield Gap(
@@ -247,7 +247,7 @@ class RedeliverySearch:
         # Any code may read a file, such as a template, so that does not show the right connection.
         pausable = {
             call.input.action
-            for call in self._judge.beginnings[-1].scheduled
+            for call in self._oracle.beginnings[-1].scheduled
             if any(Breakpoint().counts(p) and p.contact is not Contact.READ for p in call.points)
         }
         for name in interface.inputs:

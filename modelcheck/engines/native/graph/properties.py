@@ -284,7 +284,7 @@ class GraphChecker:
         elif refined.initial is not None:
             state = run.unpack(run.explored.initial_state(refined.initial))
             self.results[refinement.name] = failed(0, Trace((state,), ()), reason=wrong_state)
-        elif refined.goal is not None and run.is_foreseen(refinement.name, refined.goal.steps):
+        elif refined.goal is not None and run.is_untraced(refinement.name, refined.goal.steps):
             self.results[refinement.name] = failed(refined.goal.steps)
         elif refined.goal is not None:
             result, path = run.traced(failed(refined.goal.steps), refined.goal)

@@ -61,7 +61,7 @@ class NoBaseline(Exception):
         self.gap = Gap(None, description, help)
 
 
-class CleanRunJudge:
+class CleanRunOracle:
     """Makes the runs of one test. Call `run_clean` first. Raises NoBaseline and AdapterFailure.
 
     clean              the run without a fault, whose final state is expected of all others
@@ -188,7 +188,7 @@ class CleanRunJudge:
         gap = self._effect_after_kill(schedule)
         if run.shares_transaction:
             gap = fidelity.shared_transaction(call.input.action)
-        if gap is None and self._hinges_on_unclear_memory(schedule, run):
+        if gap is None and self._depends_on_a_guess(schedule, run):
             return run
         if gap is None and self._has_failed(run):
             gap = fidelity.doubt(run, self._system.overlapper.evidence.caveats(frozenset()).gaps)
@@ -288,7 +288,7 @@ class CleanRunJudge:
 
     # --- memory ---
 
-    def _hinges_on_unclear_memory(self, schedule: DeliverySchedule, run: DeliveryRun) -> bool:
+    def _depends_on_a_guess(self, schedule: DeliverySchedule, run: DeliveryRun) -> bool:
         """Return true, and record gaps, if the verdict of a run depends on a guess."""
         doubtful = set(run.loss.doubtful)
         if run.unacknowledged:
