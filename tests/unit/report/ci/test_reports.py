@@ -146,7 +146,7 @@ def test_a_search_that_breaks_off_is_an_error(trouble, code, monkeypatch):
         return search(asked, *rest, **how)
 
     Path("r.xml").write_text("older")
-    monkeypatch.setattr("modelcheck.checking.decide.search", check)
+    monkeypatch.setattr("modelcheck.checking.schedule.search", check)
     made = reports(COUNTER)
     assert (made.code, made.tests[:2]) == (code, ["small passed", "large error"])
     assert made.run["invocations"][0]["executionSuccessful"] == (code == 3)
