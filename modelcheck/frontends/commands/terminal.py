@@ -77,7 +77,8 @@ def complete_output() -> Iterator[None]:
         try:
             yield
         finally:
-            write("")  # click and the user's adapters print by other means
+            if not sys.stdout.closed:  # the language server closes it
+                write("")  # click and the user's adapters print by other means
 
 
 class Printer:
