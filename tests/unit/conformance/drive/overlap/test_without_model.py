@@ -18,6 +18,7 @@ import modelcheck
 from modelcheck import SpecError, Status
 from modelcheck.conformance.drive.adapters.python_adapter import _snapshot
 from modelcheck.conformance.drive.races import comparison, serial
+from modelcheck.support.deadline import Deadline
 from modelcheck.support.recursion import DEEPEST_RECURSION
 
 from .test_races import Awaiting
@@ -119,9 +120,9 @@ def test_a_failure_says_if_the_search_was_cut_short(drive_alone, monkeypatch):
     cut = drive_alone(WithCounter, steps=whole.steps * 3 // 4)
     assert "cut short by `steps`, so other pairs may race too" in " ".join(str(cut).split())
     # The time is up as soon as there is a race.
-    monkeypatch.setattr(serial.Deadline, "has_expired", False)
+    monkeypatch.setattr(Deadline, "has_expired", False)
     monkeypatch.setattr(
-        comparison, "timeline", lambda *_: setattr(serial.Deadline, "has_expired", True) or ()
+        comparison, "timeline", lambda *_: setattr(Deadline, "has_expired", True) or ()
     )
     assert "cut short by `seconds`" in " ".join(str(drive_alone(WithCounter)).split())
 
