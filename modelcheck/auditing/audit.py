@@ -51,7 +51,7 @@ from modelcheck.checking.decide import decide
 from modelcheck.checking.options import CheckOptions
 from modelcheck.checking.variants.variants import Variants
 from modelcheck.core.analysis.fairness_instances import promises
-from modelcheck.core.model.model import Liveness, Refinement, is_lemma
+from modelcheck.core.model.model import Liveness, Refinement, is_lemma, sampling_of
 from modelcheck.core.results.outcome import Outcome, declared
 from modelcheck.core.results.runs.wanted import Wanted
 from modelcheck.engines.native.options import SearchOptions
@@ -106,7 +106,11 @@ def _audit_protocol(
     monitor: Monitor,
     on_section: Callable[[Audit, Section], None],
 ) -> Audit:
-    names = list(dict.fromkeys(checks or file))
+    # A mutant that random runs miss may still be wrong, so only searched checks can be audited.
+    sampled = {check.name for check in file.checks if sampling_of(check.expectations)}
+    names = list(dict.fromkeys(checks)) or [name for name in file if name not in sampled]
+    if not names or sampled.intersection(names):
+        raise _nothing_to_audit("a check with random runs cannot be audited")
     tree = file.syntax
     # The protocol gets its own copy of each `let` that a property uses too, so that no mutant
     # changes a property.

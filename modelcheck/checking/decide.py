@@ -15,7 +15,7 @@ from modelcheck.checking.schedule import Advise, search_with_side_work
 from modelcheck.checking.stopped_faults import faults_at_a_limit, stopped_faults
 from modelcheck.checking.triggers import with_untriggered
 from modelcheck.checking.variants.variants import Variants
-from modelcheck.core.model.model import Check
+from modelcheck.core.model.model import Check, sampling_of
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.control import Control
@@ -67,7 +67,8 @@ def decide(
     4. Wherever a `limit` may have ended an endless retry, the search for that loop has used up its
        budget of work, not its time, and has found none (`hang_proofs.py`).
 
-    A search that begins at the end of a given run never gives it (`from_a_run.py`).
+    A search that begins at the end of a given run never gives it (`from_a_run.py`). Nor does a
+    check that asks for random runs, whose conditions are in `sampled.py`.
 
     `core/results/expectations.py` compares the verdicts with the `expect` lines. A check that meets
     them passes only if these are true as well:
@@ -87,6 +88,11 @@ def decide(
     label = label or check.name
     deadline = deadline or Deadline()
     seconds = options.limits.seconds
+    if (sampling := sampling_of(check.expectations)) and options.search.start is None:
+        from modelcheck.checking.sampled import sampled_result  # loads LLVM
+
+        with _searching(monitor, label, seconds, deadline) as control:
+            return sampled_result(check, sampling, options, control)
     if options.needs_real_states or options.search.start is not None:
         with _searching(monitor, label, seconds, deadline) as control:
             outcome = search_with_side_work(check, options.search, control, advise=advise)

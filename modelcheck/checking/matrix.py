@@ -7,7 +7,7 @@ from math import prod
 
 from attrs import evolve
 
-from modelcheck.core.model.model import ExpectHolds, has_only_scenarios
+from modelcheck.core.model.model import ExpectHolds, has_only_scenarios, sampling_of
 from modelcheck.core.model.settings import Settings, SettingsLike, as_names
 from modelcheck.core.results.matrix import Axis, Cell
 from modelcheck.language.loading.file import File, check_info, no_checks
@@ -81,8 +81,12 @@ def cells_at(
     own_settings = check_info(file, name).settings
     overrides = given | Settings.from_text(zip(axes, place, strict=True))
     wanted = set_apart(file.resolved, own_settings | overrides.excluding_faults())
-    # A check without an `expect` line is not searched, so it has no verdict for a cell.
-    searched = (check for check in file.checks if not has_only_scenarios(check.expectations))
+    # A check with random runs or without an `expect` line is not searched, and is no cell.
+    searched = (
+        check
+        for check in file.checks
+        if not (has_only_scenarios(check.expectations) or sampling_of(check.expectations))
+    )
     own = [check.name for check in searched if set_apart(file.resolved, check.settings) == wanted]
     # The check's own `faults`, `init` and `constraint` lines apply anyway, and each check
     # leaves out its own properties.

@@ -228,7 +228,8 @@ class _NeighbourSearches:
         """Return true if the file has this very instance, whose own result then counts."""
         settings = written_settings(self.check) | change
         file = self.check.file
-        same = (other.name for other in file.checks if other.settings == settings)
+        searched = (other for other in file.checks if not sampling_of(other.expectations))
+        same = (other.name for other in searched if other.settings == settings)
         return any(_says_whether_it_holds(file[name]) for name in same)
 
     def _is_expected(self, change: Settings, violations: Sequence[PropertyResult]) -> bool:

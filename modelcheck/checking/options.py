@@ -31,6 +31,7 @@ class CheckOptions:
     grow      seconds for larger instances of each check that holds
     stats     whether reports show the time and memory of each search
     base      the Git revision with whose merge base a failure is compared
+    seed      selects the random runs of the checks that ask for some
     all_traces  false to leave out the traces that the text of a report does not show
     needs_real_states  true if no search with kept messages may stand in for that of the check
     tries_neighbours   false for an instance that gets a verdict, but neither passes nor fails
@@ -44,6 +45,7 @@ class CheckOptions:
     shown: tuple[str, ...] = ()
     private: bool = False
     base: str | None = None
+    seed: int = 0
     all_traces: bool = True
     needs_real_states: bool = False
     tries_neighbours: bool = True

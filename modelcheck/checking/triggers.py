@@ -29,6 +29,7 @@ from modelcheck.core.results.caveats import Gap
 from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.expectations import should_hold
 from modelcheck.core.results.outcome import VIOLATED, Coverage, Outcome, Verdict
+from modelcheck.core.results.reasons import NotInRuns
 from modelcheck.core.results.vacuous_lines import places_of, vacuous_lines
 from modelcheck.language.loading.file import File, LoadedCheck, check_info
 from modelcheck.support.acceptances import acceptance_of
@@ -155,7 +156,7 @@ def with_untriggered(
     search = TriggerSearch(file, variants, whole)
     gaps = []
     notes: list[Diagnostic] = []
-    for name, at in _never_triggered(result):
+    for name, at in never_triggered(result):
         if own and search.find(name, own):
             notes.append(_lost_by_overrides(name))
             continue
@@ -169,12 +170,13 @@ def with_untriggered(
     return evolve(result, untriggered=tuple(gaps), warnings=(*result.warnings, *notes))
 
 
-def _never_triggered(outcome: Outcome) -> Iterator[tuple[str, Span]]:
+def never_triggered(outcome: Outcome) -> Iterator[tuple[str, Span]]:
     """Yield the name and place of each property that a check needs to hold, but never triggers."""
     model = outcome.check.model
     for prop in model.properties:
         result = outcome[prop.name]
-        is_vacuous = result.verdict is Verdict.HOLDS and not result.triggered
+        is_unviolated = result.verdict is Verdict.HOLDS or isinstance(result.reason, NotInRuns)
+        is_vacuous = is_unviolated and not result.triggered
         if not (is_vacuous and should_hold(outcome.check, prop.name)):
             continue
         if (at := _place_of_trigger(model, prop, result.coverage)) is not None:

@@ -22,6 +22,7 @@ from modelcheck.core.results.check_result import CheckResult, Proposal, SmallerI
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.core.results.runs.wanted import Wanted
+from modelcheck.core.results.selection import unexpected_violations
 from modelcheck.explaining import fewer_members, other_sizes
 from modelcheck.explaining.consultation import AdviceMonitor, Adviser, Occasion, Work, consult
 from modelcheck.explaining.explanations import OF_SHOWN_RUNS, for_readers
@@ -77,6 +78,8 @@ class Explainer:
         check = decided.check
         if decided.began is not None or self.options.search.start is not None:
             wanted &= Topic.RUNS | Topic.REPORT  # the others search from the initial states
+        if CheckResult.of(decided).simulation is not None:
+            wanted &= ~(Topic.LEADING_RUN | Topic.SYMPTOMS)  # these would search the instance
         path = check.file.path if isinstance(check, LoadedCheck) else ""
         seconds = self.options.limits.seconds
         occasion = Occasion(check.name, path, self.deadline, seconds, self.monitor)
@@ -226,6 +229,8 @@ def _needs_smaller_instances(case: Case) -> bool:
     # Smaller instances can take a minute, and one proposal is enough to show the way.
     if not is_too_large(case.result) or case.result.smaller_instances is not None:
         return False
+    if case.result.simulation is not None:
+        return False
     # This comes last, because a worker waits in `is_set` until all earlier checks have ended.
     return not (explainer.monitor.should_stop() or explainer.tried_smaller.is_set())
 
@@ -237,6 +242,19 @@ def _smaller_instances(case: Case, _: Deadline) -> Advice | None:
         return None
     explainer.tried_smaller.set()
     return Advice(smaller_instances=found)
+
+
+def _has_failed_in_its_runs(case: Case) -> bool:
+    result = case.result
+    is_failed = result.simulation is not None and result.as_expected is False
+    return is_failed and bool(unexpected_violations(result))
+
+
+def _runs_with_fewer_members(case: Case, deadline: Deadline) -> Advice | None:
+    from modelcheck.explaining.smaller_sample import shorter_with_fewer_members  # loads LLVM
+
+    found = shorter_with_fewer_members(case.result, case.explainer.options, deadline)
+    return None if found is None else Advice(smaller_instances=found)
 
 
 def _needs_larger_instances(case: Case) -> bool:
@@ -283,6 +301,15 @@ OF_A_CHECK: tuple[tuple[Topic, Adviser[Case, Advice]], ...] = (
     (
         Topic.FURTHER_SEARCHES,
         Adviser("smaller instances", _smaller_instances, _needs_smaller_instances, Work.SELF_TIMED),
+    ),
+    (
+        Topic.FURTHER_SEARCHES,
+        Adviser(
+            "runs with fewer members",
+            _runs_with_fewer_members,
+            _has_failed_in_its_runs,
+            Work.SEARCHING,
+        ),
     ),
     (
         Topic.FURTHER_SEARCHES,

@@ -30,7 +30,7 @@ _STYLES = {
 _PATTERNS = (
     r"(?m)^(?P<error>(error|violated|unproved)\[[a-z-]+\]):",
     r"(?m)^(?P<warning>warning\[[a-z-]+\]):",
-    r"(?m)^((?P<good>PASS|XFAIL)|(?P<bad>FAIL)|(?P<open>UNDECIDED))  ",
+    r"(?m)^((?P<good>PASS|XFAIL|SAMPLED)|(?P<bad>FAIL)|(?P<open>UNDECIDED))  ",
     r"(?m)^(?P<bad>FAILED) ",
     r"  (?P<bad>FAIL): ",  # a cell of a matrix
     r"(?m)^(?P<kind>\S+):$",  # the heading of a file
@@ -43,10 +43,11 @@ _PATTERNS = (
 )
 
 _SUMMARY = re.compile(
-    r"(?m)^[\d,]+ (passed|failed( as expected)?|undecided|not run|errors?)(, [\w, ]+)? in [\d.]+ s"
+    r"(?m)^[\d,]+ (passed|sampled|failed( as expected)?|undecided|not run|errors?)"
+    r"(, [\w, ]+)? in [\d.]+ s"
 )
 _COUNTS = {
-    "good": r"\d[\d,]* (passed|failed as expected)",
+    "good": r"\d[\d,]* (passed|sampled|failed as expected)",
     "bad": r"\d[\d,]* (failed(?! as expected)|errors?)",
     "open": r"\d[\d,]* (undecided|not run)|stopped early",
 }

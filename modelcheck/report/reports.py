@@ -82,6 +82,7 @@ class Report:
     about        the doc comment of the check, as one line
     pages        the data of an HTML page for each trace, see `frontends/browse/documents.py`
     is_expected_failure  true for a check that has passed with a counterexample: XFAIL
+    is_sampled   true for a check that has passed on random runs: SAMPLED
     run_key      the trace and excerpt that `details` begins with, without what names the check
     recap        the line that repeats a failure at the end of a run with several results
     """
@@ -105,6 +106,7 @@ class Report:
     about: str = ""
     pages: tuple[dict[str, Any], ...] = field(default=(), hash=False)
     is_expected_failure: bool = False
+    is_sampled: bool = False
     run_key: str = ""
     recap: str = ""
 

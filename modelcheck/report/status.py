@@ -6,7 +6,8 @@
     1 failed, 1 passed, 1 failed as expected in 0.6 s
 
 The status says whether a result is the expected one, as in a test runner. The verdict that follows
-it says what was found. XFAIL is how the text spells the PASS of a check that expects a failure.
+it says what was found. XFAIL is how the text spells the PASS of a check that expects a failure,
+and SAMPLED that of a check whose random runs have found none.
 """
 
 from __future__ import annotations
@@ -25,6 +26,7 @@ INDENT = " " * len("PASS  ")
 """The margin of the notes below a result line."""
 
 XFAIL = "XFAIL"
+SAMPLED = "SAMPLED"
 
 _NARROWEST_TEXT = 44
 """Continuation lines are aligned with the verdict only if that leaves them so many columns."""
@@ -57,13 +59,14 @@ def result_line(
     width: int | None = None,
     *,
     is_expected_failure: bool = False,
+    is_sampled: bool = False,
 ) -> str:
     """Format a result line, without a trailing newline. Control characters are escaped.
 
     width  the column at which to wrap; None for a single line. Settings that do not fit beside the
            verdict go on lines of their own.
     """
-    word = XFAIL if is_expected_failure else status.name
+    word = XFAIL if is_expected_failure else SAMPLED if is_sampled else status.name
     head = f"{word.ljust(columns.status)}  {visible(name).ljust(columns.name)}  "
     verdict = visible(verdict)
     settings = visible(settings)
@@ -92,6 +95,7 @@ def summary_line(
     seconds: float,
     *,
     expected_failures: int = 0,
+    sampled: int = 0,
     errors: int = 0,
     not_run: int = 0,
     incomplete: bool = False,
@@ -100,6 +104,7 @@ def summary_line(
     """Format the last line of a run: `1 failed, 2 passed in 0.6 s`.
 
     expected_failures  how many of the results that have passed are XFAIL
+    sampled     how many of them are SAMPLED
     errors      the number of errors in files, on the command line, or in modelcheck itself
     not_run     the number of selected checks or proofs that have no result
     incomplete  true if the run ended early although the counts do not show it
@@ -107,7 +112,8 @@ def summary_line(
     """
     counts = [
         (statuses.count(Status.FAIL), "failed"),
-        (statuses.count(Status.PASS) - expected_failures, "passed"),
+        (statuses.count(Status.PASS) - expected_failures - sampled, "passed"),
+        (sampled, "sampled"),
         (expected_failures, "failed as expected"),
         (statuses.count(Status.UNDECIDED), "undecided"),
         (not_run, "not run"),

@@ -13,7 +13,9 @@ from pathlib import Path
 
 from attrs import frozen
 
-from modelcheck.core.model.model import ExpectHolds
+from modelcheck.checking.decide import decide
+from modelcheck.checking.options import CheckOptions
+from modelcheck.core.model.model import ExpectHolds, sampling_of
 from modelcheck.core.results.expectations import is_listed, wanted
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.language.loading import loader, shipped
@@ -78,7 +80,10 @@ def shipped_protocol(file: str) -> File:
 @cache
 def outcome(file: str, check: str) -> Outcome:
     """What comes of a check as the file has it."""
-    return plain_search(shipped_protocol(file)[check])
+    instance = shipped_protocol(file)[check]
+    if sampling_of(instance.expectations):
+        return decide(instance, CheckOptions())
+    return plain_search(instance)
 
 
 def files(every: Iterable[Claim]) -> list[str]:

@@ -14,7 +14,7 @@ from pathlib import Path
 from attrs import frozen
 
 from modelcheck.core.model.assumption import Assumption
-from modelcheck.core.model.model import ExpectHolds, ExpectProperty
+from modelcheck.core.model.model import ExpectHolds, ExpectProperty, sampling_of
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.results.proof_assumptions import assumptions
 from modelcheck.engines.solver.assumed_sizes import assumed_sizes
@@ -271,7 +271,8 @@ def _expects_to_hold(check: CheckInfo, properties: tuple[str, ...]) -> bool:
         if isinstance(each, ExpectProperty) and each.verdict != "holds"
     }
     unchecked = failing | set(check.settings.left_out)
-    return ExpectHolds() in check.expectations and unchecked.isdisjoint(properties)
+    is_searched = sampling_of(check.expectations) is None
+    return is_searched and ExpectHolds() in check.expectations and unchecked.isdisjoint(properties)
 
 
 @cache

@@ -39,7 +39,9 @@ PROVED = [
     if declared.proofs(ROOT / "protocols" / f"{name}.model")
 ]
 
-_FAILURE = re.compile(r"^\s+(?!#).*\bExactlyOnce\.(OneEffect|NoLoss) fails", re.MULTILINE)
+_FAILURE = re.compile(
+    r"^\s+(?!#).*\bExactlyOnce\.(OneEffect|NoLoss) fails(?!.* runs)", re.MULTILINE
+)
 
 
 def broken_checks(name: str) -> list[str]:
@@ -50,10 +52,12 @@ def broken_checks(name: str) -> list[str]:
 
 
 def expected_failures(file: File, check: str) -> set[str]:
-    """The exactly-once properties that a check expects to fail."""
+    """The exactly-once properties that a search of a check must find violated."""
     (info,) = (each for each in file.checks if each.name == check)
     expected = (each for each in info.expectations if isinstance(each, ExpectProperty))
-    return {each.name for each in expected if each.verdict == "fails"} & set(EXACTLY_ONCE)
+    return {each.name for each in expected if each.verdict == "fails" and not each.sampling} & set(
+        EXACTLY_ONCE
+    )
 
 
 def variants() -> list[Any]:

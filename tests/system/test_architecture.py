@@ -75,11 +75,11 @@ def test_the_guides_to_the_source_name_what_is_there(page: str) -> None:
     assert stale_pointers("__init__", (ROOT / page).read_text("utf-8")) == []
 
 
-def test_the_ways_to_a_pass_lie_in_five_files() -> None:
+def test_the_ways_to_a_pass_lie_in_six_files() -> None:
     page = (ROOT / "ARCHITECTURE.md").read_text("utf-8")
     section = page.split("## Every way to a PASS")[1].split("\n## ")[0]
     places = re.findall(r"\| `(?:\w+\.)?(\w+)` in \[?`([\w/.]+)`", section)
-    assert len(places) == 7 and len({path for _, path in places}) == 5
+    assert len(places) == 8 and len({path for _, path in places}) == 6
     for function, path in places:
         assert f"def {function}(" in (ROOT / PACKAGE / path).read_text("utf-8")
 
@@ -103,8 +103,10 @@ def test_only_known_modules_say_that_a_check_is_as_expected() -> None:
         "checking.hang_proofs",
         "checking.scenarios",
         "checking.kept_messages",
-        # No result of `check`: `simulate`, a bounded search by the solver, and vacuity under pytest
+        # Random runs: those that a check asks for, and `simulate`
+        "checking.sampled",
         "engines.native.simulation.verdicts",
+        # No result of `check`: a bounded search by the solver, and vacuity under pytest
         "engines.proving.bounded",
         "frontends.running.coverage",
     }

@@ -553,9 +553,30 @@ ERROR_KINDS: tuple[ErrorKind, ...] = ("range", "capacity", "undefined", "two-wri
 """The four kinds of runtime error that a step or an expression can have."""
 
 
+MOST_RUNS = 1 << 48
+MOST_STEPS = 1_000_000
+"""The most random runs that a user can ask for, and the most steps in one."""
+
+
+@frozen
+class Sampling:
+    """The random runs with which a check is decided, in place of a search.
+
+    steps  the maximum length of a run; None for the default
+
+    Expectations are compared without this, because it says how a claim is tested, and not what is
+    claimed. So code that searches or proves a check takes `no failure in 100 runs` for `holds`.
+    """
+
+    runs: int
+    steps: int | None = None
+
+
 @frozen
 class ExpectHolds:
     """The expectation that all properties hold, with no deadlock and no runtime error."""
+
+    sampling: Sampling | None = field(default=None, eq=False, repr=False)
 
 
 @frozen
@@ -568,6 +589,7 @@ class ExpectProperty:
     name: str
     verdict: Literal["holds", "fails", "blocks", "livelocks"]
     steps: int | None = None
+    sampling: Sampling | None = field(default=None, eq=False, repr=False)
 
 
 @frozen
@@ -575,6 +597,7 @@ class ExpectError:
     """The expectation that a check finds a deadlock or a given kind of runtime error."""
 
     kind: Literal["deadlock", "range", "capacity", "undefined", "two-writes"]
+    sampling: Sampling | None = field(default=None, eq=False, repr=False)
 
 
 @frozen
@@ -600,6 +623,12 @@ def has_only_scenarios(expectations: Sequence[Expectation]) -> bool:
     return bool(expectations) and all(
         isinstance(expectation, ExpectScenario) for expectation in expectations
     )
+
+
+def sampling_of(expectations: Sequence[Expectation]) -> Sampling | None:
+    """Return the random runs that a check asks for; None if it is to be searched."""
+    lines = (e for e in expectations if isinstance(e, ExpectHolds | ExpectProperty | ExpectError))
+    return next((line.sampling for line in lines if line.sampling is not None), None)
 
 
 def is_lemma(prop: object) -> bool:

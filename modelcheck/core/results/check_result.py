@@ -16,6 +16,7 @@ from modelcheck.core.results.caveats import Caveats, Gap
 from modelcheck.core.results.neighbour import Neighbour
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.result import Status
+from modelcheck.core.results.sample import SimulationResult
 from modelcheck.core.results.symptom_causes import SymptomCause
 from modelcheck.support.diagnostics import Diagnostic, Severity
 from modelcheck.support.lazy_attrs import frozen
@@ -29,11 +30,13 @@ class CheckResult(Outcome):
     causes             of each unexpected violation whose trace has a fault; None if not searched
     symptom_causes     the faults behind each unexpected violation in a sink of a pipeline
     kept_messages      the search in which messages stay; None if there was none
+    simulation         the random runs of a check that asks for them in place of a search
     neighbours         the instances that are larger by one, if it is small and holds
     smaller_instances  None if none was tried
     larger_instances   None if not requested. If one fails, so does this result
     stopped_faults     a gap for each fault budget that a `limit` keeps every run from using up
-    untriggered        a gap for each property that holds, but that no check of the file triggers
+    untriggered        a gap for each property that holds, but that no check of the file triggers.
+                       After random runs, for each that these have not triggered
     file_warnings      the warnings about the file, if `modelcheck.check` has run this check alone.
                        A vacuity error among them makes this result fail
     vacuity_gap        set if that call made vacuity an error, but a limit prevented its analysis
@@ -42,6 +45,7 @@ class CheckResult(Outcome):
     causes: tuple[Causes, ...] | None = None
     symptom_causes: tuple[SymptomCause, ...] = ()
     kept_messages: KeptMessages | None = None
+    simulation: SimulationResult | None = None
     neighbours: tuple[Neighbour, ...] = ()
     smaller_instances: SmallerInstances | None = None
     larger_instances: LargerInstances | None = None

@@ -51,6 +51,7 @@ class Snapshot:
     words     the size of a state in 64-bit words; 0 if unknown
     goals     the names of the `reachable` properties that the finished levels have not reached
     decided   what a search with kept messages has shown meanwhile; None if nothing
+    runs      for a check that asks for random runs: how many are made, and how many are wanted
     """
 
     distinct: int
@@ -71,6 +72,7 @@ class Snapshot:
     words: int = 0
     goals: tuple[str, ...] = ()
     decided: Decided | None = None
+    runs: tuple[int, int] | None = None
 
     @property
     def is_long(self) -> bool:

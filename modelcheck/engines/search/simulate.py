@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from functools import partial
 from math import inf
+from pathlib import Path
 
 from attrs import evolve
 
@@ -33,6 +34,7 @@ from modelcheck.engines.native.simulation.walks import Walks, compile_walks
 from modelcheck.engines.native.tier_up import stop_optimising
 from modelcheck.engines.reference.confirm import confirmed
 from modelcheck.engines.search.native import liveness_choices
+from modelcheck.engines.search.verdict_cache import cached_runs
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.stopping import OutOfTime, stopping_when
@@ -42,12 +44,31 @@ _LEAPS = {"capacity": 2, "range": 4}
 
 
 def simulate(
-    check: Check, options: SimulationOptions, deadline: Deadline, progress: Progress | None = None
+    check: Check,
+    options: SimulationOptions,
+    deadline: Deadline,
+    progress: Progress | None = None,
+    cache: Path | None = None,
 ) -> SimulationResult:
     """Check a model on random runs. Raises SpecError, Unsupported, OutOfMemory.
 
     An interruption ends the simulation, and the result then covers the runs made so far.
+
+    cache  the folder of the verdict cache
     """
+    run = partial(_simulate, check, options, deadline, progress)
+    if cache is None:
+        return run()
+    try:
+        first, _ = _resized(check, _ample_sizes(check))
+    except SpecError:
+        return run()
+    return cached_runs(first, repr(evolve(options, seconds=None, threads=1)), cache, run)
+
+
+def _simulate(
+    check: Check, options: SimulationOptions, deadline: Deadline, progress: Progress | None
+) -> SimulationResult:
     try:
         sampler = Sampler(check, options, deadline, progress)
     except OutOfTime:
@@ -85,10 +106,10 @@ class Sampler:
         self._deadline = deadline
         self._progress = progress
         self.processor_seconds = 0.0
-        inferred = check.model.inferred if check.resized else ()
+        inferred = _ample_sizes(check)
         self._largest: frozenset[Inferred] = frozenset()
         try:
-            self._start({bound: AMPLE[bound.kind] for bound in inferred})
+            self._start(inferred)
         except SpecError, Unsupported:
             if not inferred:
                 raise
@@ -138,13 +159,9 @@ class Sampler:
 
     def _start(self, sizes: dict[Inferred, int]) -> None:
         """Compile the model with these sizes, and begin a new simulation of it."""
-        check = self._check
         grace = 0.0 if self._options.seconds is None else LEAST_SECONDS
         with stopping_when(self._deadline.is_over, grace):
-            model = check.model
-            if sizes and check.resized:
-                model, sizes = check.resized(sizes)
-            check = evolve(check, model=evolve(model, inferred=()))
+            check, sizes = _resized(self._check, sizes)
             choices = liveness_choices if self._options.liveness else None
             walks = compile_walks(check.model, choices, partial(matters, check))
         stop_optimising()  # the code for smaller sizes
@@ -156,6 +173,18 @@ class Sampler:
         self.simulation = Simulation(
             check, walks, self._sizes, self._largest, self._options, self._deadline, self._progress
         )
+
+
+def _ample_sizes(check: Check) -> dict[Inferred, int]:
+    return {bound: AMPLE[bound.kind] for bound in check.model.inferred if check.resized}
+
+
+def _resized(check: Check, sizes: dict[Inferred, int]) -> tuple[Check, dict[Inferred, int]]:
+    """Return the check with these sizes, and the sizes that it has got. Raises SpecError."""
+    model = check.model
+    if sizes and check.resized:
+        model, sizes = check.resized(sizes)
+    return evolve(check, model=evolve(model, inferred=())), sizes
 
 
 def _raised(bound: Inferred, size: int, *, leap: bool) -> int:

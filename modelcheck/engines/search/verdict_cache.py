@@ -11,6 +11,7 @@ import json
 from collections.abc import Callable
 from contextlib import suppress
 from enum import Enum
+from pathlib import Path
 from typing import Any, get_args
 
 from attrs import astuple, evolve
@@ -25,12 +26,14 @@ from modelcheck.core.results.outcome import (
     DiskUse,
     Machines,
     Measured,
+    Origin,
     Outcome,
     PropertyResult,
     Stats,
     Verdict,
 )
 from modelcheck.core.results.reasons import Evaluated, Reason, TraceLost, UndecidedReason
+from modelcheck.core.results.sample import SimulationResult
 from modelcheck.core.results.trace import Process, Step, Trace
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference.replay import with_own_histories
@@ -42,7 +45,7 @@ _CLASSES = {
     class_.__name__: class_
     for class_ in (
         *(Outcome, Stats, Measured, PropertyResult, Verdict, Failure, Coverage),
-        *(Trace, Step, Process, ExpectHolds, Estimate, Machines, DiskUse),
+        *(Trace, Step, Process, ExpectHolds, Estimate, Machines, DiskUse, Origin, SimulationResult),
         *(Stop, StopReason, Overflow, Diagnostic, Severity, Evaluated, *get_args(Reason)),
     )
 }
@@ -52,18 +55,47 @@ def cached_search(check: Check, options: SearchOptions, search: Callable[[], Out
     """Return the cached outcome of an equal check, or else call `search` and cache its outcome."""
     if (folder := options.cache) is None:
         return search()
-    parts = _Parts(check)
-    # The digest of our own code keeps a wrong verdict from outliving the fix of its bug.
-    key = [code_digest(), options.cache_key(), parts.text]
-    if (content := load(folder, key)) is not None:
-        kept = with_own_histories(parts.decode(json.loads(content)))
-        return evolve(kept, stats=evolve(kept.stats, cached=True))
+    if (kept := _load(folder, check, options.cache_key())) is not None:
+        return _marked(kept)
     outcome = search()
     is_repeatable = options.caches_unfinished and outcome.stop_reasons == {StopReason.STATES}
     if is_repeatable or _is_final(outcome):
-        with suppress(_Foreign):
-            store(folder, key, json.dumps(parts.encode(outcome)).encode())
+        _store(folder, check, options.cache_key(), outcome)
     return outcome
+
+
+def cached_runs(
+    check: Check, options: str, folder: Path, simulate: Callable[[], SimulationResult]
+) -> SimulationResult:
+    """Return the cached result of the same random runs, or else call `simulate` and cache it.
+
+    check    has the inferred bounds with which the runs begin
+    options  all that the runs depend on besides
+    """
+    if (kept := _load(folder, check, options)) is not None:
+        return evolve(kept, outcome=_marked(kept.outcome))
+    result = simulate()
+    # The key has the model that was run. If its bounds had to be raised, that is not `check`,
+    # which may have lost a comparison with a large number; such an entry is never found.
+    if not result.outcome.stop_reasons:
+        _store(folder, result.outcome.check, options, result)
+    return result
+
+
+def _load(folder: Path, check: Check, options: str) -> Any:
+    parts = _Parts(check)
+    content = load(folder, parts.key(options))
+    return None if content is None else parts.decode(json.loads(content))
+
+
+def _store(folder: Path, check: Check, options: str, result: object) -> None:
+    parts = _Parts(check)
+    with suppress(_Foreign):
+        store(folder, parts.key(options), json.dumps(parts.encode(result)).encode())
+
+
+def _marked(kept: Outcome) -> Outcome:
+    return evolve(with_own_histories(kept), stats=evolve(kept.stats, cached=True))
 
 
 def _is_final(outcome: Outcome) -> bool:
@@ -83,6 +115,11 @@ class _Foreign(Exception):
 
 class _Parts(Content):
     """Converts outcomes to and from JSON, referring to the check's objects by number."""
+
+    def key(self, options: str) -> list[str]:
+        """Return the key of the check with these options."""
+        # The digest of our own code keeps a wrong verdict from outliving the fix of its bug.
+        return [code_digest(), options, self.text]
 
     def encode(self, part: Any) -> Any:
         """Convert an outcome, or a value inside one, to JSON data. Raises _Foreign."""

@@ -22,6 +22,7 @@ from modelcheck.frontends.api.arguments import (
     as_limits,
     as_path,
     require_choice,
+    require_integer,
     require_range,
     require_string,
     thread_count,
@@ -75,6 +76,7 @@ def check(
     threads: int | None = None,
     keep_going: bool = False,
     hunt: bool = True,
+    seed: int = 0,
     start: str | None = None,
     grow: float | None = None,
     vacuity: Vacuity | None = None,
@@ -98,6 +100,7 @@ def check(
     threads      by default one per processor. The checks run one after another, in this process
     keep_going   search all states, even after the check has failed or is decided
     hunt         whether random runs are made beside a long search
+    seed         selects the runs of the checks that ask for random runs
     start        as `--from`: the scenario ("scenario-1") or record at whose end one check begins
     grow         the seconds to spend on larger instances of each check that holds
     vacuity      how to report vacuous properties and unused actions. By default, a property that no
@@ -131,6 +134,7 @@ def check(
         require_string("start", start)
         if base or checkpoint or cluster or grow is not None:
             raise ValueError("`start` cannot be combined with base, checkpoint, cluster or grow")
+    require_integer("seed", seed, 0, 2**64 - 1)
     require_range("grow", grow, 0)
     require_choice("vacuity", vacuity, (*get_args(Vacuity), None))
     # The command's spelling, "off", would count as true.
@@ -151,7 +155,12 @@ def check(
         symmetry=symmetry,
     )
     options = CheckOptions(
-        search=search, settings=Settings.of(settings), vacuity=vacuity, grow=grow, base=base
+        search=search,
+        settings=Settings.of(settings),
+        vacuity=vacuity,
+        grow=grow,
+        base=base,
+        seed=seed,
     )
     runner = Runner(options, _RelayingReporter(Relay(reporter)))
     if isinstance(file, Check):

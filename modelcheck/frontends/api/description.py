@@ -10,7 +10,7 @@ from modelcheck.checking.options import CheckOptions
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.caveats import Gap
 from modelcheck.core.results.check_result import CheckResult
-from modelcheck.core.results.expectations import fails_as_expected
+from modelcheck.core.results.expectations import fails_as_expected, is_sampled
 from modelcheck.core.results.outcome import VIOLATED, Outcome
 from modelcheck.core.results.proof import ProofResult, ProofResults
 from modelcheck.core.results.result import Result, Status
@@ -35,7 +35,7 @@ from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.report import check_report, simulation_report
 from modelcheck.report.checks.search_notes import search_notes
 from modelcheck.report.reports import Report, ReportOptions, ShownRuns
-from modelcheck.report.status import XFAIL
+from modelcheck.report.status import SAMPLED, XFAIL
 from modelcheck.support.diagnostics import Diagnostic, Severity, SpecError
 from modelcheck.support.recursion import deep_recursion
 from modelcheck.support.text import WIDTH, plural, wrap
@@ -88,7 +88,8 @@ def headline(result: Result) -> str:
 
 def _with_status(outcome: Outcome) -> str:
     """Name a check in the headline of its file. Only one that has not passed needs its verdict."""
-    return f"{outcome.status.name} {outcome.check.name if outcome else headline(outcome)}"
+    word = SAMPLED if is_sampled(outcome) else outcome.status.name
+    return f"{word} {outcome.check.name if outcome else headline(outcome)}"
 
 
 def _without_vacuity(outcome: CheckResult) -> CheckResult:

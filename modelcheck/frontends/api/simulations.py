@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from attrs import evolve
 
 from modelcheck.checking.simulation import require_initial_state, run_simulation
+from modelcheck.core.model.model import MOST_RUNS, MOST_STEPS
 from modelcheck.core.model.settings import SettingsLike
 from modelcheck.core.results.runs.wanted import Wanted
 from modelcheck.core.results.sample import SimulationResult
@@ -71,9 +72,9 @@ def simulate(
     if name is not None:
         require_string("name", name)
     require_mapping("weights", weights)
-    require_optional_integer("runs", runs, 1, 2**48)
+    require_optional_integer("runs", runs, 1, MOST_RUNS)
     require_integer("seed", seed, 0, 2**64 - 1)
-    require_integer("steps", steps, 1, 1_000_000)
+    require_integer("steps", steps, 1, MOST_STEPS)
     require_range("seconds", seconds, 0)
     options = SimulationOptions(
         runs=runs,

@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 
 from attrs import asdict, evolve
 
-from modelcheck.core.model.model import Action, Check
+from modelcheck.core.model.model import Action, Check, sampling_of
 from modelcheck.core.model.removed_rules import RemovedRule
 from modelcheck.core.model.statements import Effect
 from modelcheck.core.model.terms import Function
@@ -58,7 +58,7 @@ def status_word(status: Status, check: Check, result: PropertyResult | None) -> 
     if status is not Status.PASS:
         return "failed" if status is Status.FAIL else "undecided"
     if result is None:
-        return "passed"
+        return "sampled" if sampling_of(check.expectations) else "passed"
     if result.verdict not in VIOLATED:
         return "witness"
     is_expected = result.name in expected_failures(check.expectations)

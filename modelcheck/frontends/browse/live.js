@@ -127,7 +127,7 @@ function results() {
   const having = (status) => live.checks.filter((check) => check.status === status);
   const named = ({ name, status, summary, is_new }) =>
     h(`button.chip.${TONES[status]}`, { title: summary, onclick: () => openCheck(name) }, h("b", name), ` ${NAMED[status][is_new ? 1 : 0]}`);
-  const counted = [["passed", "passed"], ["expected failure", "failed as expected"], ["waiting", "still to run"], ["not run", "not run"]]
+  const counted = [["passed", "passed"], ["sampled", "sampled"], ["expected failure", "failed as expected"], ["waiting", "still to run"], ["not run", "not run"]]
     .filter(([status]) => having(status).length)
     .map(([status, words]) => `${having(status).length} ${words}`);
   return [

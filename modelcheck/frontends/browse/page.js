@@ -43,7 +43,7 @@ function openDialog(id, title, content) {
 
 const TONES = {
   failed: "bad", error: "bad", violation: "bad", outdated: "fault", undecided: "fault", warning: "fault",
-  passed: "good", "expected failure": "accent",
+  passed: "good", sampled: "accent", "expected failure": "accent",
 };
 const badge = (status) => h(`span.badge.${TONES[status] ?? "soft"}`, status);
 

@@ -112,6 +112,7 @@ class Ledger:
             statuses,
             monotonic() - self._started,
             expected_failures=sum(report.is_expected_failure for report in reports),
+            sampled=sum(report.is_sampled for report in reports),
             errors=self._error_count(),
             not_run=not_run,
             incomplete=stopped and not not_run and Status.UNDECIDED not in statuses,

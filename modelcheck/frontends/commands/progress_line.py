@@ -34,6 +34,8 @@ def progress_line(label: str, so_far: Snapshot, width: int) -> str:
 
 
 def _fields(so_far: Snapshot) -> list[str]:
+    if so_far.runs is not None:
+        return [f"{' of '.join(map(_count, so_far.runs))} runs"]
     fields = [f"{_count(so_far.distinct)} states", f"depth {so_far.depth:,}"]
     if so_far.checking is not None:
         done = so_far.expanded / max(1, so_far.frontier)

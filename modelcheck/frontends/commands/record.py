@@ -10,7 +10,7 @@ from attrs import evolve
 
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.model.model import Check, ExpectHolds
-from modelcheck.core.results.expectations import fails_as_expected, is_listed, wanted
+from modelcheck.core.results.expectations import fails_as_expected, is_listed, is_sampled, wanted
 from modelcheck.core.results.leading_run import leading_first, preferred_run
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult
 from modelcheck.core.results.recorded import Recorded
@@ -97,7 +97,7 @@ class Recording:
             line = summary.line(outcome, columns, line_width())
             is_xfail = fails_as_expected(outcome)
             report = Report(file.path, name, outcome.status, line, is_expected_failure=is_xfail)
-            self.out.emit(Counted(report))
+            self.out.emit(Counted(evolve(report, is_sampled=is_sampled(outcome))))
             self.out.say("\n".join([line, *remarks(outcome)]))
             if not outcome.as_expected or outcome.limits:  # a limit may have cost it a trace
                 others.append(name)

@@ -198,7 +198,8 @@ def _listed(module: names.SymbolTable, inside: str, head: str) -> list[Item] | N
         items = [Item(name, "action") for name, action in module.actions.items() if action.fault]
         items += _keywords(words("none only"))
     elif first == "expect":
-        items = [*properties, *_keywords(words("holds fails blocks livelocks deadlock distinct"))]
+        verdicts = words("holds fails blocks livelocks deadlock distinct no failure runs")
+        items = [*properties, *_keywords(verdicts)]
     else:
         items = settable + _keywords(
             words("" if first else "expect faults without init constraint scenario")

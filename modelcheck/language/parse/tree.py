@@ -1471,8 +1471,18 @@ class Restriction(Node):
 
 
 @frozen
+class Sampling(Node):
+    """The random runs that an expectation is about: `in 50000 runs of 200 steps`."""
+
+    runs: int
+    steps: int | None
+
+
+@frozen
 class ExpectHolds(Node):
-    """The expectation `holds` in the `expect` line of a check."""
+    """The expectation `holds` in the `expect` line of a check, or `no failure` in some runs."""
+
+    sampling: Sampling | None = None
 
 
 @frozen
@@ -1482,6 +1492,7 @@ class ExpectProperty(Node):
     path: tuple[Identifier, ...]
     verdict: Literal["holds", "fails", "blocks", "livelocks"]
     steps: int | None = None
+    sampling: Sampling | None = None
 
     @property
     def name(self) -> str:
@@ -1494,6 +1505,7 @@ class ExpectError(Node):
     """A check's expectation of a deadlock or a runtime error, such as `range` or `undefined`."""
 
     kind: Literal["deadlock", "range", "capacity", "undefined", "two-writes"]
+    sampling: Sampling | None = None
 
 
 @frozen

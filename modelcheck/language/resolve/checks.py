@@ -27,6 +27,7 @@ from modelcheck.language.resolve.declarations.rules import (
     validate_rule_name,
     validate_rules,
 )
+from modelcheck.language.resolve.sampling import runs_of, validate_sampling
 from modelcheck.language.resolve.settings import settings_of
 from modelcheck.language.resolve.symbols.duplicates import is_new
 from modelcheck.language.resolve.symbols.names import ParameterEntity, SortEntity, SymbolTable
@@ -82,6 +83,7 @@ class CheckTable:
             for expectation in check.expectations:
                 if isinstance(expectation, tree.ExpectProperty):
                     self._validate_expected_property(expectation)
+            validate_sampling(check, self.properties, self.collector)
         if not self.collector.errors:
             for check in self.checks.values():
                 self.validate_left_out(check, self.settings(check), self.collector)
@@ -359,11 +361,11 @@ def _verdict(expected: tree.ExpectProperty) -> Span:
 def _expectation(expectation: tree.Expectation) -> core.Expectation:
     match expectation:
         case tree.ExpectHolds():
-            return core.ExpectHolds()
-        case tree.ExpectProperty():
-            return core.ExpectProperty(expectation.name, expectation.verdict, expectation.steps)
+            return core.ExpectHolds(runs_of(expectation))
+        case tree.ExpectProperty(verdict=verdict, steps=steps):
+            return core.ExpectProperty(expectation.name, verdict, steps, runs_of(expectation))
         case tree.ExpectError(kind):
-            return core.ExpectError(kind)
+            return core.ExpectError(kind, runs_of(expectation))
         case tree.ExpectCount(kind, count):
             return core.ExpectCount(kind, count)
         case _:

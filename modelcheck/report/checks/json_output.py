@@ -26,6 +26,7 @@ from modelcheck.core.results.expectations import matters
 from modelcheck.core.results.fairness import FairnessNeeded
 from modelcheck.core.results.itf import encode
 from modelcheck.core.results.outcome import (
+    VIOLATED,
     AtLimit,
     Origin,
     Outcome,
@@ -35,11 +36,12 @@ from modelcheck.core.results.outcome import (
 )
 from modelcheck.core.results.result import Status
 from modelcheck.core.results.runs.timeline import Timeline
+from modelcheck.core.results.sample import SimulationResult
 from modelcheck.core.results.selection import unexpected_violations
 from modelcheck.core.results.start import Began
 from modelcheck.core.results.trace import LoopFairness
 from modelcheck.core.results.without_limits import WithoutLimits
-from modelcheck.report.checks import modules, summary
+from modelcheck.report.checks import modules, simulation, summary
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.neighbours import neighbour_records
 from modelcheck.report.checks.recorded import loop_record, trap_record
@@ -56,7 +58,7 @@ def check(outcome: Outcome, fairness: Iterable[FairnessNeeded] | None = None) ->
     outcome = CheckResult.of(outcome)
     model = outcome.check.model
     stats = outcome.stats
-    return {
+    entry = {
         "name": outcome.check.name,
         "status": outcome.status.value,
         "verdict": outcome.verdict,
@@ -103,6 +105,17 @@ def check(outcome: Outcome, fairness: Iterable[FairnessNeeded] | None = None) ->
         "smaller_instances": outcome.smaller_instances and _smaller(outcome.smaller_instances),
         "kept_messages": outcome.kept_messages and _kept(outcome.kept_messages, stats),
     }
+    return entry if outcome.simulation is None else simulation.with_runs(entry, outcome.simulation)
+
+
+def simulated(result: SimulationResult) -> dict[str, Any]:
+    """Convert the result of `simulate` to JSON data."""
+    outcome = result.outcome
+    verdict = "sampled"
+    if any(found.verdict in VIOLATED for found in outcome.results):
+        verdict = outcome.verdict  # undecided if each violation relies on a `limit`
+    entry = check(outcome) | {"verdict": verdict, "summary": simulation.result_text(result)}
+    return simulation.with_runs(entry, result)
 
 
 def _began(began: Began) -> dict[str, Any]:

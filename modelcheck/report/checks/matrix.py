@@ -16,7 +16,7 @@ from math import inf, prod
 from typing import Any
 
 from modelcheck.core.model.settings import Settings
-from modelcheck.core.results.expectations import fails_as_expected
+from modelcheck.core.results.expectations import fails_as_expected, is_sampled
 from modelcheck.core.results.matrix import Axis, Cell, Matrix
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.core.results.result import Status
@@ -75,6 +75,7 @@ def check_line(outcome: Outcome, columns: Columns, width: int | None) -> str:
         columns,
         width,
         is_expected_failure=fails_as_expected(outcome),
+        is_sampled=is_sampled(outcome),
     )
 
 

@@ -35,7 +35,7 @@ def statements(outcome: Outcome, module: str) -> list[str]:
     texts = [text for r in results if r.verdict in VIOLATED for text in _symptom(outcome, r)]
     is_open = any(r.verdict is Verdict.UNDECIDED and not outcome.as_expected for r in results)
     if not texts:
-        return ["undecided"]
+        return ["no failure in these runs" if outcome.verdict == "sampled" else "undecided"]
     if is_open:
         texts.append("its other properties are undecided")
     return [*texts, *filter(None, [assumption_text(outcome, module)])]

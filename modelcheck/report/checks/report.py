@@ -7,7 +7,7 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.core.results.expectations import fails_as_expected
+from modelcheck.core.results.expectations import fails_as_expected, is_sampled
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult
 from modelcheck.core.results.result import Result, Status
 from modelcheck.core.results.sample import SimulationResult
@@ -20,9 +20,9 @@ from modelcheck.report.checks.other_runs import (
     command_of,
     other_causes,
 )
-from modelcheck.report.checks.unfinished import estimate_lines, spread_lines
+from modelcheck.report.checks.unfinished import estimate_lines, sampling_lines, spread_lines
 from modelcheck.report.reports import Problem, Report, ReportOptions, assemble
-from modelcheck.report.status import INDENT, UNALIGNED, Columns
+from modelcheck.report.status import INDENT, SAMPLED, UNALIGNED, XFAIL, Columns
 from modelcheck.support.diagnostics import Diagnostic
 from modelcheck.support.text import wrap
 
@@ -46,12 +46,14 @@ def check_report(
     """
     unexpected = unexpected_violations(outcome)
     # The notes begin below the check's name, which is further right in a file that has an XFAIL.
-    margin = " " if columns.status or fails_as_expected(outcome) else ""
+    word = SAMPLED if is_sampled(outcome) else XFAIL if fails_as_expected(outcome) else ""
+    margin = " " * (max(columns.status, len(word)) - len(Status.PASS.name))
     lines = [
         *modules.lines(outcome, options.line_width and options.line_width - len(margin)),
         *summary.remarks(outcome, [warning.id for warning in warnings], is_brief=is_brief),
         *estimate_lines(outcome),
         *spread_lines(outcome, in_full=stats),
+        *sampling_lines(outcome),
         *(summary.measured(outcome) if stats else ()),
     ]
     # `trace` would not find what a random run found. One command may repeat several runs.
@@ -61,6 +63,8 @@ def check_report(
     # If the check has passed, whatever else is violated does not count.
     verdict = summary.result_text(outcome, with_others=not outcome)
     verdict = "; ".join([verdict, *modules.phrases(outcome)])
+    if is_sampled(outcome):  # CI files have no status of their own for it
+        verdict = f"sampled: {verdict}"
     line = summary.line(outcome, columns, options.line_width)
     report = _assemble(
         outcome,
@@ -82,6 +86,12 @@ def _entry(outcome: Outcome) -> dict[str, Any]:
     from modelcheck.report.checks import json_output  # slow to load
 
     return json_output.check(outcome)
+
+
+def _simulation_entry(result: SimulationResult) -> dict[str, Any]:
+    from modelcheck.report.checks import json_output  # slow to load
+
+    return json_output.simulated(result)
 
 
 def _problems(path: str, outcome: Outcome, command: Reproduce) -> Iterable[Problem]:
@@ -115,7 +125,7 @@ def simulation_report(
         verdict=verdict,
         line="\n".join([line, *simulation.action_lines(result), *summary.remarks(outcome)]),
         details=lambda: traces(outcome, _violations(outcome), command, options.width),
-        entry=lambda: simulation.record(result),
+        entry=lambda: _simulation_entry(result),
     )
 
 
@@ -178,7 +188,8 @@ def _assemble(
         stated={*outcome.caveats.assumptions}
         - {*outcome.unchecked_budgets, *outcome.caveats.declared},
     )
-    return evolve(report, is_expected_failure=bool(result) and fails_as_expected(outcome))
+    is_expected_failure = bool(result) and fails_as_expected(outcome)
+    return evolve(report, is_expected_failure=is_expected_failure, is_sampled=is_sampled(outcome))
 
 
 def _violations(outcome: Outcome) -> list[PropertyResult]:

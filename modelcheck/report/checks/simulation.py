@@ -140,34 +140,24 @@ def origin(result: PropertyResult) -> list[str]:
     return [f"{where}; a shorter trace may exist"] if found_in.steps else [where]
 
 
-def record(sampled: SimulationResult) -> dict[str, Any]:
-    """Return the result of a simulation as JSON data; see docs/reference/json.md."""
-    from modelcheck.report.checks import json_output  # slow to load
-
-    outcome = sampled.outcome
-    entry = json_output.check(outcome)
-    verdict = "sampled"
-    if any(result.verdict in VIOLATED for result in outcome.results):
-        verdict = outcome.verdict  # undecided if each violation relies on a `limit`
-    # A simulation does not count distinct states.
-    entry |= {"verdict": verdict, "distinct": None, "depth": None}
-    entry["summary"] = result_text(sampled)
-    entry.pop("stats", None)
-    entry["sample"] = {
-        "seed": sampled.seed,
-        "wanted": sampled.wanted,
-        "most_steps": sampled.most_steps,
-        "runs": sampled.runs,
-        "steps": sampled.steps,
-        "longest": sampled.longest,
-        "lost": sampled.lost,
-        "restarts": sampled.restarts,
-        "outgrown": sampled.outgrown,
-        "weights": dict(sampled.weights),
-    }
-    for prop in entry["properties"]:
-        prop.setdefault("found_in", None)
+def with_runs(entry: dict[str, Any], sampled: SimulationResult) -> dict[str, Any]:
+    """Return the JSON data of a check with the counts of its runs; see docs/reference/json.md."""
     taken = dict(sampled.taken)
-    for action in entry["actions"]:
-        action["taken"] = taken[action["name"]]
-    return entry
+    return {key: value for key, value in entry.items() if key != "stats"} | {
+        "distinct": None,  # a simulation does not count distinct states
+        "depth": None,
+        "actions": [action | {"taken": taken[action["name"]]} for action in entry["actions"]],
+        "properties": [prop | {"found_in": prop.get("found_in")} for prop in entry["properties"]],
+        "sample": {
+            "seed": sampled.seed,
+            "wanted": sampled.wanted,
+            "most_steps": sampled.most_steps,
+            "runs": sampled.runs,
+            "steps": sampled.steps,
+            "longest": sampled.longest,
+            "lost": sampled.lost,
+            "restarts": sampled.restarts,
+            "outgrown": sampled.outgrown,
+            "weights": dict(sampled.weights),
+        },
+    }

@@ -11,7 +11,18 @@ from pathlib import PurePath
 from attrs import evolve
 
 from modelcheck.core.analysis.possible_errors import errors_of
-from modelcheck.core.model.model import ERROR_KINDS, Check, ExpectScenario, Model, Refinement
+from modelcheck.core.model.model import (
+    ERROR_KINDS,
+    Check,
+    Expectation,
+    ExpectError,
+    ExpectHolds,
+    ExpectProperty,
+    ExpectScenario,
+    Model,
+    Refinement,
+    Sampling,
+)
 from modelcheck.core.model.statements import Change
 from modelcheck.core.results.check_result import (
     CheckResult,
@@ -25,7 +36,7 @@ from modelcheck.core.results.outcome import Outcome, Verdict, whole_graph_proper
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.core.results.selection import relevant_results, unexpected_violations
 from modelcheck.report.checks import summary
-from modelcheck.report.checks.words import few, finding
+from modelcheck.report.checks.words import expectation, few, finding
 from modelcheck.report.status import INDENT
 from modelcheck.support.limits import StopReason
 from modelcheck.support.text import listed, plural, visible
@@ -34,6 +45,9 @@ _MAY_NEED_LARGER_SIZE = "  note: this may be a bug, or the design may need the l
 _EXPLAIN = "`modelcheck explain does-not-finish`"
 
 _MOST_VARIABLES = 3
+
+_PROPOSED_RUNS = 50_000
+_BEYOND_RUNS = ("reachable", "always possible", "refines")
 
 _LEAST_STATES = 10_000
 """The estimate was not scored on smaller searches."""
@@ -86,6 +100,41 @@ def spread_lines(outcome: Outcome, *, in_full: bool) -> list[str]:
     return [INDENT + visible(line) for line in lines]
 
 
+def sampling_lines(outcome: Outcome) -> list[str]:
+    """Return what a large, unfinished search has decided, and the line that asks for runs."""
+    stops = outcome.stop_reasons
+    is_large = outcome.stats.distinct >= _LEAST_STATES and StopReason.DEPTH not in stops
+    if outcome.as_expected is not None or not (stops and is_large) or outcome.began is not None:
+        return []
+    lines = []
+    kept = CheckResult.of(outcome).kept_messages
+    if kept is None or not (kept.holding or kept.excludes_errors):  # or else its lines say this
+        results = (r for r in relevant_results(outcome) if r.verdict is not Verdict.UNDECIDED)
+        decided = ", ".join(few([finding(result) for result in results])) or "nothing"
+        lines.append(f"decided: {decided}; not decided: {', '.join(few(_undecided(outcome)))}")
+    if (line := _sampled_expectation(outcome)) is not None:
+        lines += [
+            "help: to test this size with random runs, replace the check's `expect` line by",
+            f"  expect {expectation(line)}",
+        ]
+    return [INDENT + visible(line) for line in lines]
+
+
+def _sampled_expectation(outcome: Outcome) -> Expectation | None:
+    """Return what random runs could show in place of the search; None if nothing."""
+    sampling = Sampling(_PROPOSED_RUNS)
+    failures = [outcome[name] for name in expected_failures(outcome.check.expectations)]
+    if not failures:
+        return ExpectHolds(sampling)
+    for result in failures:
+        if result.verdict is not Verdict.UNDECIDED or result.kind in _BEYOND_RUNS:
+            continue
+        if result.kind == "deadlock" or result.kind in ERROR_KINDS:
+            return ExpectError(result.kind, sampling)
+        return ExpectProperty(result.name, "fails", sampling=sampling)
+    return None
+
+
 def early_failure_line(check: Check, smaller: Proposal) -> str:
     """Announce the failure of a smaller instance while the search of the check goes on."""
     failure = _proposed(smaller, "fails", _violations(smaller))[0]
@@ -130,7 +179,8 @@ def unfinished_lines(first: CheckResult) -> list[str]:
     lines = [] if kept is None else _kept_messages_lines(first, kept)
     if first.smaller_instances is not None:
         lines += _smaller_instances_lines(first, first.smaller_instances)
-    if kept is not None or (first.smaller_instances is not None and not first.complete):
+    is_unfinished = not first.complete and first.simulation is None
+    if kept is not None or (first.smaller_instances is not None and is_unfinished):
         lines.append(f"help: {_next_step(first, kept)}")
     return [INDENT + visible(line) for line in lines]
 
@@ -197,12 +247,13 @@ def _may_have_errors(model: Model) -> list[str]:
     return [prop.name for prop in props if isinstance(prop, Refinement) or errors_of(prop)]
 
 
-def _undecided(first: Outcome, kept: KeptMessages) -> list[str]:
-    excluded = ("deadlock", *ERROR_KINDS) if kept.excludes_errors else ()
+def _undecided(first: Outcome, kept: KeptMessages | None = None) -> list[str]:
+    excluded = ("deadlock", *ERROR_KINDS) if kept and kept.excludes_errors else ()
+    holding = kept.holding if kept else ()
     names = (
         "runtime errors" if result.kind in ERROR_KINDS else result.name
         for result in relevant_results(first)
-        if result.verdict is Verdict.UNDECIDED and result.name not in (*kept.holding, *excluded)
+        if result.verdict is Verdict.UNDECIDED and result.name not in (*holding, *excluded)
     )
     return list(dict.fromkeys(names))
 

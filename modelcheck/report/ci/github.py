@@ -112,18 +112,20 @@ def markdown(reports: Sequence[Report], most_bytes: int = COMMENT_BYTES) -> str:
 
 def _totals(reports: Sequence[Report]) -> str:
     """Count sorted reports as the terminal does: `1 failed, 2 passed, 1 failed as expected`."""
-    counts = Counter(
-        "failed as expected" if _is_expected_failure(report) else report.ci_label
-        for report in sorted(reports, key=_is_expected_failure)
-    )
+    order = {"sampled": 1, "failed as expected": 2}
+    counts = Counter(sorted(map(_count_word, reports), key=lambda word: order.get(word, 0)))
     return ", ".join(
         plural(count, label) if label in ("error", "warning") else f"{count:,} {label}"
         for label, count in counts.items()
     )
 
 
-def _is_expected_failure(report: Report) -> bool:
-    return report.is_expected_failure and report.ci_label == "passed"
+def _count_word(report: Report) -> str:
+    if report.ci_label != "passed":
+        return report.ci_label
+    if report.is_sampled:
+        return "sampled"
+    return "failed as expected" if report.is_expected_failure else "passed"
 
 
 def _worst_first(reports: Sequence[Report]) -> list[Report]:

@@ -51,8 +51,12 @@ check open like good
 
 check known like bad
   expect Small fails
+
+check tried like good
+  expect no failure in 20 runs
 """
 WORDS = {"PASS": "passed", "FAIL": "failed", "UNDECIDED": "undecided", "XFAIL": "expected failure"}
+WORDS["SAMPLED"] = "sampled"
 WEAKEN = "w.token >= store.token ", "w.token >= 0 "
 
 

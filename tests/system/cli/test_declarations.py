@@ -54,7 +54,7 @@ def received(*own_options: str) -> tuple[dict[str, Any], dict[str, int]]:
 
 
 def test_a_field_of_the_same_name_does_not_capture_an_option() -> None:
-    """Otherwise a new field `seed`, meant for `check`, would take `--seed` from `simulate`."""
+    """Otherwise the field `seed`, meant for `check`, would take `--seed` from `simulate`."""
     fields = {name for kind in (Limits, SearchOptions, CheckOptions) for name in fields_dict(kind)}
     names = (fields | GROUP_FIELDS) - {"junit", "sarif", "markdown"}  # these must be paths
     defaults, _ = received()
@@ -80,7 +80,8 @@ def test_each_command_gets_its_own_seed(
     monkeypatch.setattr(f"modelcheck.frontends.commands.{implementation}", called)
     ran = run(*words.split(), cwd=tmp_path)
     assert ran.code == 0, ran
-    assert [each.seed for each in called.call_args.args if hasattr(each, "seed")] == [7]
+    own = (each for each in called.call_args.args if not isinstance(each, CheckOptions))
+    assert [each.seed for each in own if hasattr(each, "seed")] == [7]
 
 
 @pytest.mark.parametrize("name", sorted(program.commands))

@@ -50,6 +50,7 @@ typedef struct {
   u64 claim_count;
   u8 *status; /* for each claim */
   u8 *truths;
+  u8 *seen;       /* for each predicate, a bit for each truth value that it has had in the series */
   u64 first, now; /* the times of the run's first state and of its current state */
   u64 calm;       /* the time of the state after the last finite fault */
 
@@ -119,6 +120,8 @@ static void enter_state(Loops *l, const u64 *state) {
     RunClaim *claim = l->claims[i];
     u8 goal = l->truths[claim->goal];
     u8 premise = l->truths[claim->premise];
+    l->seen[claim->goal] |= 1 << goal;
+    l->seen[claim->premise] |= 1 << premise;
     if (goal == IS_UNDEFINED || premise == IS_UNDEFINED) l->status[i] = CLAIM_UNDEFINED;
     if (l->status[i] == CLAIM_UNDEFINED) continue;
     bool was_pending = l->status[i] == CLAIM_PENDING;

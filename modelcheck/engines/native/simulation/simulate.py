@@ -19,7 +19,7 @@ from typing import TypeAlias
 from attrs import evolve
 
 from modelcheck.core.model.capacities import Inferred
-from modelcheck.core.model.model import ERROR_KINDS, Check, ExpectProperty, Reachable
+from modelcheck.core.model.model import ERROR_KINDS, MOST_RUNS, Check, ExpectProperty, Reachable
 from modelcheck.core.results.expectations import all_decided, expected_failures, should_hold
 from modelcheck.engines.native.cancellation import Cancellation
 from modelcheck.engines.native.histories import histories_of
@@ -48,7 +48,7 @@ RUNS = 10_000
 SEED = 0
 STEPS = 1000
 
-ENDLESS = 1 << 48
+ENDLESS = MOST_RUNS
 """A number of runs that no simulation reaches."""
 
 LEAST_SECONDS = 0.5

@@ -26,6 +26,7 @@ from modelcheck.core.results.expectations import check_expectations, is_listed, 
 from modelcheck.core.results.notes import note
 from modelcheck.core.results.outcome import (
     KINDS,
+    Coverage,
     Origin,
     Outcome,
     PropertyKind,
@@ -35,6 +36,8 @@ from modelcheck.core.results.outcome import (
 )
 from modelcheck.core.results.reasons import NotInRuns, Stopped, UndecidedReason
 from modelcheck.core.results.sample import SimulationResult
+from modelcheck.engines.native.graph.claims import BoundObligation
+from modelcheck.engines.native.kernel.abi import C
 from modelcheck.engines.native.simulation.lasso import LassoShortener, RunGraph, lasso_of
 from modelcheck.engines.native.simulation.replay import NO_EVENT
 from modelcheck.engines.native.simulation.run_trace import path_of, trace_of, with_trace
@@ -104,7 +107,9 @@ class Verdicts:
         enabled = tuple(zip(actions, self._tally.enabled, strict=True))
         # Initial states and steps. A restart begins in a state of an earlier run instead.
         generated = max(0, self._tally.runs - self._tally.restarts) + sum(self._tally.enabled)
-        stats = Stats(0, generated, 0, enabled, self._simulation.seconds)
+        stats = Stats(
+            0, generated, 0, enabled, self._simulation.seconds, None, self._tally.at_limits
+        )
         as_expected, unmet = check_expectations(self._check, results, stats, complete=False)
         outcome = Outcome(
             self._check,
@@ -168,6 +173,8 @@ class Verdicts:
             )
             return PropertyResult(prop.name, kind, Verdict.UNDECIDED, reason=reason)
         met = self._met.get(number)
+        if met is None and isinstance(prop, Liveness):
+            return self._unviolated_liveness(prop, self._simulation.walks.claims[number])
         if met is None:
             hits = self._tally.hits
             coverage = self._simulation.events.coverage_of(number, lambda event: bool(hits[event]))
@@ -181,6 +188,28 @@ class Verdicts:
             except OutOfTime:
                 return self._unconfirmed(prop.name, kind)
         return self._of_events(prop.name, kind, [number])
+
+    def _unviolated_liveness(
+        self, prop: Liveness, claims: Sequence[BoundObligation]
+    ) -> PropertyResult:
+        """Return the result with its coverage. A run ignores a claim once it is undefined."""
+
+        def was(predicate: int | None, truth: int) -> bool:
+            return predicate is not None and bool(self._tally.truths[predicate] >> truth & 1)
+
+        result = self._not_found(prop.name, "liveness")
+        if any(was(p, C.IS_UNDEFINED) for claim in claims for p in (claim.goal, claim.premise)):
+            return evolve(result, reason=UndecidedReason.NO_VALUE)
+        lines = ([c for c in claims if c.line == line] for line in range(len(prop.obligations)))
+        coverage = (
+            Coverage(
+                chosen=bool(own),
+                triggered=any(c.premise is None or was(c.premise, C.IS_TRUE) for c in own),
+                needed=any(c.obligation.unstable or was(c.goal, C.IS_FALSE) for c in own),
+            )
+            for own in lines
+        )
+        return evolve(result, coverage=tuple(coverage))
 
     def _not_found(self, name: str, kind: PropertyKind) -> PropertyResult:
         reason = NotInRuns(self._tally.runs, is_goal=kind == "reachable")

@@ -20,7 +20,7 @@ from typing import NamedTuple
 from modelcheck.core.model.capacities import Inferred
 from modelcheck.engines.native.graph.claims import BoundObligation
 from modelcheck.engines.native.kernel.abi import C, KernelStatus, Struct, struct
-from modelcheck.engines.native.memory import Words, as_bytes, state_words
+from modelcheck.engines.native.memory import Words, allocate, as_bytes, state_words
 from modelcheck.engines.native.simulation.walks import Walks
 from modelcheck.engines.native.threads import stoppable
 from modelcheck.support.lazy_attrs import frozen
@@ -82,8 +82,10 @@ class Tally:
     outgrown  the number of runs that ended because a value exceeded the largest inferred bound
     exceeded  those bounds
     enabled   for each action, the number of its enabled instances
+    at_limits  as in `Stats`, but a state counts each time that a run comes to it
     taken     for each action, the number of its steps
     hits      a byte for each event, not 0 if it was seen
+    truths    a byte for each liveness predicate, with a bit for each truth value that it has had
     """
 
     runs: int
@@ -94,8 +96,10 @@ class Tally:
     outgrown: int
     exceeded: frozenset[Inferred]
     enabled: tuple[int, ...]
+    at_limits: tuple[int, ...]
     taken: tuple[int, ...]
     hits: bytes
+    truths: bytes
 
     @property
     def work(self) -> int:
@@ -112,8 +116,10 @@ class Tally:
             outgrown=self.outgrown + other.outgrown,
             exceeded=self.exceeded | other.exceeded,
             enabled=tuple(a + b for a, b in zip(self.enabled, other.enabled, strict=True)),
+            at_limits=tuple(a + b for a, b in zip(self.at_limits, other.at_limits, strict=True)),
             taken=tuple(a + b for a, b in zip(self.taken, other.taken, strict=True)),
             hits=bytes(a | b for a, b in zip(self.hits, other.hits, strict=True)),
+            truths=bytes(a | b for a, b in zip(self.truths, other.truths, strict=True)),
         )
 
 
@@ -129,8 +135,10 @@ def empty_tally(walks: Walks) -> Tally:
         outgrown=0,
         exceeded=frozenset(),
         enabled=zeros,
+        at_limits=(0,) * walks.program.model.limit_counts,
         taken=zeros,
         hits=bytes(walks.shape.hits),
+        truths=bytes(len(walks.predicates)),
     )
 
 
@@ -176,6 +184,7 @@ class Walker:
         ]
         c.status_words = -(-len(self._claims) // _WORD_BYTES)
         c.allocate("status", c.status_words)
+        self._truths = allocate(len(walks.predicates) // _WORD_BYTES + 1)
         self._loops = self._new_loops() if self._claims else None
         self._pool = self._new_pool()
         self._starts = array("q")
@@ -195,6 +204,7 @@ class Walker:
         loops.allocate("claims", len(self._claims))[:] = [claim.address for claim in self._claims]
         loops.status = self.c.status
         loops.allocate("truths", len(self.walks.predicates) // _WORD_BYTES + 1)
+        loops.point("seen", self._truths)
         loops.allocate("fingerprints", self.most_steps + 1)
         loops.allocate("earlier", self.most_steps + 1)
         loops.bucket_mask = (2 << self.most_steps.bit_length()) - 1
@@ -241,7 +251,7 @@ class Walker:
         self._exceeded = frozenset()
         self._pool.size = 0
         self.hits[:] = bytes(len(self.hits))
-        for counts in (self._counts, self._taken, self._features):
+        for counts in (self._counts, self._taken, self._features, self._truths):
             ctypes.memset(counts, 0, ctypes.sizeof(counts))
 
     def walk(self) -> KernelStatus:
@@ -305,8 +315,10 @@ class Walker:
             outgrown=self._outgrown,
             exceeded=self._exceeded,
             enabled=tuple(self._counts[: self.c.action_count]),
+            at_limits=tuple(self._counts[self.c.action_count : self.shape.actions]),
             taken=tuple(self._taken[:]),
             hits=bytes(self.hits),
+            truths=bytes(self._truths)[: len(self.walks.predicates)],
         )
 
     # --- events ---

@@ -64,6 +64,11 @@ if TYPE_CHECKING:
     help="Whether a long search spends a tenth of its time on random runs, which may find a "
     "violation that the search does not reach.",
 )  # fmt: skip
+@click.option(
+    "--seed", type=click.IntRange(min=0, max=(1 << 64) - 1), metavar="S", default=0,
+    show_default=True,
+    help="Random seed of the checks that ask for random runs. The same seed gives the same runs.",
+)  # fmt: skip
 @start_from
 @click.option("--watch", is_flag=True, help="Run the checks again whenever a file is saved.")
 @option_in(
@@ -88,6 +93,7 @@ def run(
     cache: Path | None,
     base: str | None,
     hunt: Literal["on", "off"],
+    seed: int,
     start: str | None,
     watch: bool,
     tla: Path | None,
@@ -108,7 +114,7 @@ def run(
     from modelcheck.engines.native.options import Hunting
 
     search = evolve(options.search, cache=cache, hunt=Hunting() if hunt == "on" else None)
-    options = evolve(options, search=search, vacuity=vacuity, grow=grow, base=base)
+    options = evolve(options, search=search, vacuity=vacuity, grow=grow, base=base, seed=seed)
     if (emit or watch) and out.wants_ci:
         raise click.UsageError("`--emit` and `--watch` cannot be combined with reports")
     if emit and tla is not None:

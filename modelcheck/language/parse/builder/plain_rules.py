@@ -202,6 +202,8 @@ NODE_RULES: Final[dict[str, PlainRule | type[t.Node]]] = {
     "unbounded": PlainRule(t.Budget, bound=None),
     "restriction": t.Restriction,
     "expect_property": t.ExpectProperty,
+    "expect_in_runs": PlainRule(t.ExpectProperty, "path", "verdict", "sampling", steps=None),
+    "sampling": t.Sampling,
     "expect_error": t.ExpectError,
     "expect_holds": t.ExpectHolds,
     "any_argument": PlainRule(t.AnyArgument, "_"),

@@ -38,6 +38,7 @@ RULES: Final[tuple[Rule, ...]] = (
     processes.incomplete_either,
     processes.misplaced_line,
     blocks.indented_declaration,
+    starts.random_runs,
     blocks.trailing,
     terms.temporal,
     blocks.body_on_header_line,

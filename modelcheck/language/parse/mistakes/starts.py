@@ -71,6 +71,18 @@ _OTHER_VERDICTS: Final = {
 }
 
 
+def random_runs(s: Situation) -> Diagnostic | None:
+    """Diagnose `holds in 100 runs`, and a number of runs that is written as reports write it."""
+    if s.declaration != "check" or s.head != "expect":
+        return None
+    if s.before == "holds" and s.found == "in":
+        headline = "random runs cannot show that something holds"
+        return s.report("invalid-sampling", headline, help="write `no failure in 50000 runs`")
+    if s.found == "," and "runs" in s.accepted:
+        return s.report("invalid-sampling", "a number has no commas", help="write `in 50000 runs`")
+    return None
+
+
 def expectations(s: Situation) -> Diagnostic | None:
     """Diagnose an unknown or missing verdict, or a missing property, in an `expect` line."""
     if s.declaration != "check" or s.head != "expect" or not s.accepted >= _OTHER_VERDICTS.keys():

@@ -296,7 +296,8 @@ def missing_words(s: Situation) -> Diagnostic | None:
             f"missing operator between `{s.before}` and `{s.found}`",
             help="add an operator between them, or start a new line",
         )
-    accepted = {steps(s.before)} if s.accepted == STEPS else s.accepted
+    # After `P fails in 3`, the likelier of the two units is proposed.
+    accepted = {steps(s.before)} if s.accepted - {"runs"} == STEPS else s.accepted
     if accepted == {"elif", "else"}:  # a conditional expression needs `else` in any case
         accepted = {"else"}
     words = [a for a in accepted if a.isidentifier()]

@@ -185,6 +185,8 @@ MISTAKES: Final[tuple[tuple[str, str], ...]] = (
     ("missing-word", "always «Rest»\n  true\n"),
     ("missing-word", "check a\n  expect P fails in 3«»\n"),
     ("missing-word", "check a\n  expect P fails in 1 «times»\n"),
+    ("invalid-sampling", "check a\n  expect holds «in» 100 runs\n"),
+    ("invalid-sampling", "check a\n  expect P fails in 50«,»000 runs\n"),
     ("syntax", "use T(A = 1) «:» B\n"),
     ("tuple-type", "state\n  g\n    seen: set of «(Event, int)» = {}\n"),
 )

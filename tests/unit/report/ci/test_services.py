@@ -17,6 +17,7 @@ import pytest
 import yaml
 
 from tests.system.cli.test_cli import COUNTER, TOO_FAR
+from tests.system.cli.test_sampled import LOCK
 from tests.system.deciding.repository import BLAME, branched, commit, git
 from tests.system.documents.test_readme import ROOT, blocks
 
@@ -209,6 +210,15 @@ def test_the_action_names_the_edit_in_a_shallow_clone_of_the_merge(here, monkeyp
     monkeypatch.setenv("GITHUB_BASE_REF", "main")
     done = action(files="m.model", options="-j 1 --engine reference", report="")
     assert done.returncode == 1 and BLAME in done.stdout, done.stderr
+
+
+@pytest.mark.slow
+def test_the_action_passes_a_sampled_check_and_takes_a_seed():
+    Path("lock.model").write_text(LOCK, "utf-8")
+    done = action(files="lock.model", options="--seed 7")
+    assert done.returncode == 0, done.stdout + done.stderr
+    summary = Path("../temp/summary.md").read_text("utf-8")
+    assert "1 sampled, 1 failed as expected" in summary and "seed 7" in summary
 
 
 @pytest.mark.slow

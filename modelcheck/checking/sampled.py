@@ -1,0 +1,73 @@
+"""The verdict of a check that asks for random runs: `expect no failure in 50000 runs`.
+
+Such a check is not searched, so nothing in it holds but its scenarios and `reachable` goals. It
+passes as `sampled` only if all of these are true:
+
+1. All its runs were made, and none has violated a property or met a deadlock or a runtime error.
+2. Some run has reached each `reachable` goal, and each scenario can be followed.
+3. Some run has taken a step, and has triggered each property.
+
+`check_expectations` tests the first two, with `Stats.runs`, which is set only here. The third is a
+gap of the result. A check that expects a violation in its runs passes once one has shown it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from attrs import evolve
+
+from modelcheck.checking.options import CheckOptions
+from modelcheck.checking.simulation import require_initial_state, run_simulation
+from modelcheck.checking.triggers import never_triggered
+from modelcheck.core.model.model import Check, Sampling
+from modelcheck.core.results.caveats import Gap
+from modelcheck.core.results.check_result import CheckResult
+from modelcheck.core.results.control import Control
+from modelcheck.core.results.expectations import with_results
+from modelcheck.core.results.progress import NOTHING
+from modelcheck.core.results.sample import SimulationResult
+from modelcheck.engines.native.simulation.simulate import STEPS, SimulationOptions
+
+
+def sampled_result(
+    check: Check, sampling: Sampling, options: CheckOptions, control: Control
+) -> CheckResult:
+    """Make the runs of a check, and return its verdict. Raises SpecError."""
+    runs = SimulationOptions(
+        runs=sampling.runs,
+        seed=options.seed,
+        steps=sampling.steps or STEPS,
+        seconds=options.limits.seconds,
+        threads=options.search.threads,
+        keep_going=options.search.keep_going,
+    )
+
+    def report(done: int, _steps: int) -> None:
+        control.report(lambda: evolve(NOTHING, runs=(done, sampling.runs)))
+
+    cache = options.search.cache
+    simulated = run_simulation(check, runs, report, deadline=control.deadline, cache=cache)
+    require_initial_state(simulated)
+    outcome = simulated.outcome
+    if simulated.runs == sampling.runs and not outcome.limits:
+        counted = evolve(outcome, stats=evolve(outcome.stats, runs=simulated.runs))
+        outcome = with_results(counted, counted.results)
+    result = evolve(CheckResult.of(outcome), simulation=simulated)
+    if result.verdict != "sampled" or options.vacuity == "off":
+        return result
+    return evolve(result, untriggered=tuple(_weaknesses(simulated)))
+
+
+def _weaknesses(simulated: SimulationResult) -> Iterator[Gap]:
+    """Yield the reasons why runs without a failure say too little.
+
+    Unlike after a search, it does not help that another check of the file triggers a property.
+    """
+    check = simulated.outcome.check
+    if not simulated.steps:
+        help = f"`modelcheck why-not FILE {check.name} ACTION` says why an action is disabled"
+        yield Gap(None, "the actions, since no run has taken a step", help, check.span)
+    for name, at in never_triggered(simulated.outcome):
+        help = f"ask for more runs or more faults, or add `without {name}` to the check"
+        yield Gap(None, f"`{name}`, which no run has triggered", help, at)

@@ -1,0 +1,101 @@
+"""Formats the verdict of a check that asks for random runs, and says what its runs have missed.
+
+SAMPLED  deployed  no failure in 50,000 runs of at most 1,000 steps        Broker = 3
+XFAIL    unfenced  NoLoss fails after 20 steps; 88 of 50,000 runs          without fenced
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from modelcheck.core.results.check_result import CheckResult
+from modelcheck.core.results.expectations import expected_failures, matters
+from modelcheck.core.results.outcome import VIOLATED, Outcome, Verdict
+from modelcheck.core.results.reasons import NotInRuns, UndecidedReason
+from modelcheck.core.results.sample import SimulationResult
+from modelcheck.core.results.selection import relevant_results
+from modelcheck.report.checks.words import few, finding, unmet
+from modelcheck.report.reasons import stopped_by
+from modelcheck.support.text import plural
+
+
+def simulation_of(outcome: Outcome) -> SimulationResult | None:
+    """Return the runs of a check that asks for them; None for any other outcome."""
+    return outcome.simulation if isinstance(outcome, CheckResult) else None
+
+
+def sampled_text(outcome: Outcome, simulated: SimulationResult, *, is_brief: bool) -> str:
+    """Describe the verdict, with the number of runs, and the seed unless it is the default."""
+    wanted = plural(simulated.wanted or 0, "run")
+    seed = f", seed {simulated.seed}" if simulated.seed else ""
+    if outcome.verdict == "sampled":
+        return f"no failure in {wanted} of at most {plural(simulated.most_steps, 'step')}{seed}"
+    results = relevant_results(outcome)
+    if mismatches := unmet(outcome, is_brief=is_brief):
+        parts = mismatches
+    else:
+        parts = few([finding(result) for result in results if result.verdict in VIOLATED])
+        if outcome.as_expected and not is_brief:
+            parts = [f"{', '.join(parts)}, as expected"]
+        parts += few(list(_left_open(outcome))) or ([] if parts else ["no failure"])
+    if outcome.limits:
+        parts.append(stopped_by(outcome.limits))
+    extent = wanted if simulated.runs == simulated.wanted else f"{simulated.runs:,} of {wanted}"
+    return "; ".join([*parts, extent + seed])
+
+
+def _left_open(outcome: Outcome) -> Iterator[str]:
+    """Yield a phrase for each thing that the runs had to show, and have not."""
+    expected = expected_failures(outcome.check.expectations)
+    for result in relevant_results(outcome):
+        if result.verdict is not Verdict.UNDECIDED:
+            continue
+        if result.name in expected:
+            yield f"{result.name} did not {'occur' if result.kind == result.name else 'fail'}"
+        elif result.kind == "reachable" and outcome.stats.runs:
+            yield f"{result.name} was not reached"
+        elif result.kind == "scenario" or result.reason is UndecidedReason.NO_VALUE:
+            yield finding(result)
+
+
+def sampled_notes(outcome: Outcome) -> Iterator[str]:
+    """Yield what clean runs have not tested, or what to do about runs that decide nothing."""
+    simulated = simulation_of(outcome)
+    if simulated is None:
+        return
+    if outcome.as_expected is None and not outcome.limits:
+        yield from _remedies(outcome)
+    if outcome.limits or (outcome.verdict != "sampled" and outcome.as_expected is not None):
+        return
+    taken = dict(simulated.taken)
+    idle = [action for action in outcome.check.model.actions if not taken[action.name]]
+    results = [] if expected_failures(outcome.check.expectations) else outcome.results
+    lists = {
+        "actions that no run has taken": [action.name for action in idle if not action.fault],
+        "faults that no run has taken": [a.name for a in idle if a.fault and a.at_most != 0],
+        "not tested, since random runs cannot": [
+            result.name for result in results if result.reason is UndecidedReason.BEYOND_SIMULATION
+        ],
+        "tested only in runs that end or return to a state": [
+            result.name
+            for result in results
+            if result.kind == "liveness" and isinstance(result.reason, NotInRuns)
+        ],
+    }
+    yield from (f"{heading}: {', '.join(names)}" for heading, names in lists.items() if names)
+
+
+def _remedies(outcome: Outcome) -> Iterator[str]:
+    expected = expected_failures(outcome.check.expectations)
+    for result in outcome.results:
+        name = result.name
+        is_missing = isinstance(result.reason, NotInRuns)
+        if name in expected and is_missing:
+            yield f"to find {name}, ask for more runs, or use fewer members and faults"
+        elif result.reason is UndecidedReason.NO_VALUE and matters(outcome.check, name):
+            yield f"a search of a small instance shows where {name} is undefined"
+        elif result.at_limit is not None and matters(outcome.check, name):
+            remedy = "check it with a search" if expected else f"add `without {name}` to the check"
+            yield f"random runs cannot decide {name} where a `limit` stops them; {remedy}"
+        elif result.kind == "reachable" and is_missing and outcome.stats.runs and not expected:
+            yield f"to reach {name}, ask for more runs; or add `without {name}` to the check"
