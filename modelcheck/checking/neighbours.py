@@ -26,6 +26,7 @@ from modelcheck.core.model.model import (
     Model,
     Reachable,
     is_lemma,
+    sampling_of,
 )
 from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.model.settings import Settings
