@@ -135,7 +135,8 @@ class _Assignments:
 
     def _visit(self, node: ast.AST, scope: _Scope) -> None:
         match node:
-            case ast.Name(name, ast.Load()):
+            # In `__main__`, whose globals have no prefix, `self` would name the whole adapter.
+            case ast.Name(name, ast.Load()) if name != "self":
                 used = self.used_by_test if scope.is_test else self.used_by_workers
                 used.add(_join(self._module, name))
             case ast.Constant(str(text)):

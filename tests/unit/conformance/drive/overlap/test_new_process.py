@@ -278,6 +278,23 @@ class Sends(WithKey):
     modelcheck.drive(shop("message", text).Sends, schedule=KILL)
 
 
+@pytest.mark.slow
+def test_a_hash_that_the_adapter_of_a_script_has_taken_is_a_gap(tmp_path: Path) -> None:
+    script = tmp_path / "shop.py"
+    text = """
+import modelcheck
+class Shop:
+  redelivered = ("deliver",)
+  def __init__(self): self.charges, self.key = set(), hash("A7")
+  def deliver(self, w): self.charges.add(self.key); modelcheck.pause()
+  def observe(self): return len(self.charges)
+modelcheck.drive(Shop)
+"""
+    script.write_text(text, "utf-8")
+    ran = subprocess.run([sys.executable, script], capture_output=True, text=True, check=False)
+    assert ran.returncode == 1 and 'waive=["self.key.memory"]' in ran.stderr
+
+
 @pytest.mark.parametrize("is_observed", [False, True])
 def test_the_hash_of_a_mock_causes_no_failure(is_observed: bool) -> None:
     @dataclass
