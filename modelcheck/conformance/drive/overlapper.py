@@ -17,6 +17,7 @@ from typing import ClassVar, Final, TypeAlias
 
 from modelcheck.conformance.drive.adapters.adapter import Adapter, AdapterFailure
 from modelcheck.conformance.drive.call_evidence import CallEvidence
+from modelcheck.conformance.drive.pausing.monitor import CallMonitor, Hold
 from modelcheck.conformance.drive.pausing.pauses import (
     Breakpoint,
     Contact,
@@ -25,7 +26,6 @@ from modelcheck.conformance.drive.pausing.pauses import (
 )
 from modelcheck.conformance.drive.pausing.stage import Stage
 from modelcheck.conformance.drive.pausing.waits import Waits
-from modelcheck.conformance.drive.pausing.watch import Hold, Watch
 from modelcheck.conformance.drive.running_call import OBSERVE, CallResult, RunningCall
 from modelcheck.conformance.drive.schedule import Input, Phase
 from modelcheck.conformance.tracking.patterns import Entries, Fact
@@ -39,7 +39,7 @@ _POLL_SECONDS = 0.001
 class Overlapper:
     """Decides which call runs when, and returns the record of each.
 
-    stage               None to watch no call, so that none can be stopped
+    stage               None to monitor no call, so that none can be stopped
     errors_are_replies  true if an exception of a call is a reply like any other, and no failure
     evidence            is given the record of each call that ends
     steps               the calls so far
@@ -102,8 +102,8 @@ class Overlapper:
     # --- one call ---
 
     def _new_call(self, input_: Input, stops: Sequence[Breakpoint] = ()) -> RunningCall:
-        watch = Watch(stops, self._adapter.wake, is_delivery=self._MAKES_DELIVERIES)
-        return RunningCall(input_, watch)
+        monitor = CallMonitor(stops, self._adapter.wake, is_delivery=self._MAKES_DELIVERIES)
+        return RunningCall(input_, monitor)
 
     def _start(self, call: RunningCall) -> None:
         self.steps += call.input is not OBSERVE
@@ -120,11 +120,13 @@ class Overlapper:
             self.stage.set_running(None, None)
         else:
             is_blamed = is_alone and not call.input.is_fault and call.input is not OBSERVE
-            self.stage.set_running(call.watch, call.input.action if is_blamed else None)
+            self.stage.set_running(call.monitor, call.input.action if is_blamed else None)
 
     def _finish(self, call: RunningCall, *, may_abort: bool) -> None:
         """Wait for a call to end, and add its record to the evidence."""
-        if call.watch.is_killed and not self._waits.ends("", "killed", call.watch, call.job.wait):
+        if call.monitor.is_killed and not self._waits.ends(
+            "", "killed", call.monitor, call.job.wait
+        ):
             call.job.stop(waits=False)  # it may retry for ever
         call.wait_for_end(may_abort=may_abort, errors_are_replies=self._errors_are_replies)
         if call.was_interrupted:
@@ -138,7 +140,7 @@ class Overlapper:
     def _finish_all(self, call: RunningCall) -> None:
         """Let a call end, and then those that it has blocked."""
         self._set_running(call, is_alone=len(self._in_progress) == 1)
-        call.watch.disarm()
+        call.monitor.disarm()
         try:
             for other_call in list(self._in_progress):
                 self._finish(other_call, may_abort=call.was_paused)
@@ -169,8 +171,8 @@ class Overlapper:
             time.sleep(_POLL_SECONDS)
             return False
 
-        call.watch.restart_silence()
-        self._waits.ends("", None, call.watch, has_settled)
+        call.monitor.restart_silence()
+        self._waits.ends("", None, call.monitor, has_settled)
 
     @contextmanager
     def _catching_failure(self, call: RunningCall) -> Iterator[None]:
@@ -189,12 +191,12 @@ class Overlapper:
         calls = self._in_progress
         self._in_progress = []
         for call in calls:
-            call.watch.disarm()
+            call.monitor.disarm()
         for call in calls:
             with suppress(AdapterFailure):
                 call.job.wait(None if is_patient else _POLL_SECONDS)
             call.job.stop(waits=True)
-            call.watch.close()
+            call.monitor.close()
         self._set_running(None)
 
     # --- stops ---
@@ -210,7 +212,7 @@ class Overlapper:
         call.add_stop(hold)
         if (interruption := hold.stop.interruption) is not None:
             call.job.interrupt(interruption)
-            call.watch.resume()
+            call.monitor.resume()
             return interruption is not Interruption.KILL
         point = hold.stop.point
         assert point is not None
@@ -233,7 +235,7 @@ class Overlapper:
             call.ignore_later_contacts()
             return False
         self._set_running(call, is_alone=True)
-        call.watch.resume()
+        call.monitor.resume()
         return True
 
     def _make_during_pause(
@@ -243,7 +245,7 @@ class Overlapper:
         paused.add_other(call)
         self._start(call)
         situation = paused.input.action, point
-        if self._waits.ends(call.input.action, situation, call.watch, call.job.wait):
+        if self._waits.ends(call.input.action, situation, call.monitor, call.job.wait):
             self._finish(call, may_abort=True)
             return True
         call.note_blocked(may_lack_connection=self.evidence.may_lack_connection(call.input, point))
@@ -256,9 +258,9 @@ class Overlapper:
         """
         if read is None or len(self._in_progress) > 1:
             return ()
-        call = RunningCall(OBSERVE, Watch())
+        call = RunningCall(OBSERVE, CallMonitor())
         self._start(call)
-        if not self._waits.ends("observe", situation, call.watch, call.job.wait):
+        if not self._waits.ends("observe", situation, call.monitor, call.job.wait):
             held.note_blocked_observation()
             return ()
         self._finish(call, may_abort=False)

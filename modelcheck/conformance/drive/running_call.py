@@ -9,8 +9,8 @@ from typing import Final, NamedTuple
 from attrs import evolve
 
 from modelcheck.conformance.drive.adapters.adapter import Adapter, AdapterFailure, Job
+from modelcheck.conformance.drive.pausing.monitor import CallMonitor, Hold
 from modelcheck.conformance.drive.pausing.pauses import AT_PROXY, Contact, ContactPoint
-from modelcheck.conformance.drive.pausing.watch import Hold, Watch
 from modelcheck.conformance.drive.schedule import (
     CallRecord,
     Ending,
@@ -40,14 +40,14 @@ class CallResult(NamedTuple):
 
 
 class RunningCall:
-    """A call, with the job that runs it and the watch that sees its contacts."""
+    """A call, with the job that runs it and the monitor that sees its contacts."""
 
     job: Job
     """Exists from `start` until `drop_job`."""
 
-    def __init__(self, input_: Input, watch: Watch) -> None:
+    def __init__(self, input_: Input, monitor: CallMonitor) -> None:
         self.input: Final = input_
-        self.watch: Final = watch
+        self.monitor: Final = monitor
         # `record` adds the contacts and the stops, which go on changing while other calls run.
         self._record = CallRecord(input_)
         self._stops: list[tuple[StopRecord, list[RunningCall]]] = []
@@ -66,7 +66,7 @@ class RunningCall:
 
     def record(self) -> CallRecord:
         """Return what the call, and those at its stops, have done so far."""
-        points = tuple(self.watch.points) if self._own_points is None else self._own_points
+        points = tuple(self.monitor.points) if self._own_points is None else self._own_points
         stops = (
             evolve(stop, others=tuple(c.record() for c in calls)) for stop, calls in self._stops
         )
@@ -81,12 +81,12 @@ class RunningCall:
         if self.input is OBSERVE:
             self.job = adapter.begin_observation()
         else:
-            self.job = adapter.begin(self.input, self.watch if is_watched else None)
+            self.job = adapter.begin(self.input, self.monitor if is_watched else None)
 
     def wait_for_stop(self) -> Hold | None:
         """Return the next stop that the call reaches, or None if it ends first."""
-        self.job.wait(None, lambda: self.watch.hold)
-        return self.watch.hold
+        self.job.wait(None, lambda: self.monitor.hold)
+        return self.monitor.hold
 
     # --- as the stopped call ---
 
@@ -108,7 +108,7 @@ class RunningCall:
 
     def ignore_later_contacts(self) -> None:
         """Record no more contacts, since a blocked call will run at the same time."""
-        self._own_points = tuple(self.watch.points)
+        self._own_points = tuple(self.monitor.points)
 
     # --- as a call during a pause ---
 
@@ -118,8 +118,8 @@ class RunningCall:
 
     def note_blocked(self, *, may_lack_connection: bool) -> None:
         """Record that the call has fallen silent, and what it seems to wait for."""
-        sent = [point for point in self.watch.points if point.contact is Contact.SEND]
-        waits_for_reply = len(sent) > self.watch.replies
+        sent = [point for point in self.monitor.points if point.contact is Contact.SEND]
+        waits_for_reply = len(sent) > self.monitor.replies
         # It has sent the same kind of request before, as when it tries a lock again and again.
         is_polling = bool(sent) and sent[-1].occurrence > 1
         lacked_connection = may_lack_connection and not (
@@ -156,20 +156,20 @@ class RunningCall:
                     help = "if it reports a conflict and has no effect, list it in `may_abort`"
                     failure.replace_help(*failure.diagnostic.help, help)
                 raise
-        ending = Ending.INTERRUPTED if self.watch.is_killed else ending
+        ending = Ending.INTERRUPTED if self.monitor.is_killed else ending
         self._record = evolve(self._record, ending=ending, reply=reply)
 
     def close(self) -> None:
         """Stop watching a call that has ended, and record what a pause may not hold in it."""
         activity = self.job.activity
         has_left_work = not self.was_interrupted and activity is not None and activity.has_left_work
-        self.watch.close()
+        self.monitor.close()
         uncontrolled = UncontrolledWork(
             has_threads=activity is not None and bool(activity.threads or activity.jobs),
             has_left_work=has_left_work,
-            is_parallel=self.watch.is_parallel,
-            unheld_commits=tuple(self.watch.unheld_commits),
-            has_encrypted_commits=self.watch.has_encrypted_commits,
+            is_parallel=self.monitor.is_parallel,
+            unheld_commits=tuple(self.monitor.unheld_commits),
+            has_encrypted_commits=self.monitor.has_encrypted_commits,
         )
         self._record = evolve(self._record, uncontrolled=uncontrolled)
 

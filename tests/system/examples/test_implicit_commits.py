@@ -14,10 +14,10 @@ import modelcheck
 from examples.seat_booking import seats
 from examples.support.servers import Postgres
 from modelcheck import Status
+from modelcheck.conformance.drive.pausing.monitor import CallMonitor
 from modelcheck.conformance.drive.pausing.pauses import Breakpoint, Contact
 from modelcheck.conformance.drive.pausing.postgres import encoded
 from modelcheck.conformance.drive.pausing.proxy import Proxy
-from modelcheck.conformance.drive.pausing.watch import Watch
 from modelcheck.conformance.drive.races import serial
 
 from .availability import require
@@ -256,12 +256,12 @@ def test_a_pause_changes_neither_the_replies_nor_the_effect(postgres, name):
 
     def on_hold():
         seen_in_pause.extend(committed(postgres))
-        watch.resume()
+        monitor.resume()
 
-    watch = Watch([AtCommit()], on_hold)
-    with closing(Proxy(("127.0.0.1", postgres.port), lambda: watch)) as proxy:
+    monitor = CallMonitor([AtCommit()], on_hold)
+    with closing(Proxy(("127.0.0.1", postgres.port), lambda: monitor)) as proxy:
         proxied = conversation(postgres, proxy.port, REQUESTS[name])
     assert proxied == conversation(postgres, postgres.port, REQUESTS[name])
     if "server exits" not in name:  # the proxy may notice that before the pause, or after it
         assert seen_in_pause == ([(1,)] if name in HELD else [])
-    assert name in HELD or bool(watch.unheld_commits) == (name in NOT_HELD)
+    assert name in HELD or bool(monitor.unheld_commits) == (name in NOT_HELD)

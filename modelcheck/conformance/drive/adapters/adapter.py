@@ -7,10 +7,10 @@ one call of that method, such as `grant(c1)`, with its `action` and its `argumen
 The driver has one thread, and calls run elsewhere: `begin` returns a `Job` at once. A pause goes
 like this:
 
-    job = adapter.begin(release, watch)
-    job.wait(None, lambda: watch.hold)      # the watch calls `adapter.wake` once it holds the call
-    adapter.begin(acquire, other_watch).result()
-    watch.resume()
+    job = adapter.begin(release, monitor)
+    job.wait(None, lambda: monitor.hold)    # it calls `adapter.wake` once it holds the call
+    adapter.begin(acquire, other_monitor).result()
+    monitor.resume()
     job.result()
 """
 
@@ -25,9 +25,9 @@ from attrs import Factory, evolve
 
 from modelcheck.conformance.drive.adapters.events import EventSource
 from modelcheck.conformance.drive.pausing.activity import Activity
+from modelcheck.conformance.drive.pausing.monitor import CallMonitor
 from modelcheck.conformance.drive.pausing.pauses import CodeLine, Interruption
 from modelcheck.conformance.drive.pausing.stage import Stage
-from modelcheck.conformance.drive.pausing.watch import Watch
 from modelcheck.conformance.drive.schedule import Input
 from modelcheck.conformance.tracking.replies import returns_a_value
 from modelcheck.core.model.model import Action, Model
@@ -164,9 +164,9 @@ class Job(ABC):
         return ()
 
     def interrupt(self, interruption: Interruption) -> None:  # noqa: B027
-        """Do the part of an interruption that the call's `Watch` cannot do.
+        """Do the part of an interruption that the call's `CallMonitor` cannot do.
 
-        It is called while the call is held. The watch cuts connections; a job may cancel tasks.
+        It is called while the call is held. The monitor cuts connections; a job may cancel tasks.
         """
 
     def stop(self, *, waits: bool) -> None:  # noqa: B027
@@ -215,12 +215,12 @@ class Adapter(Protocol):
     def start(self, initial: Values) -> None:
         """Start a new system. `initial` has the variables that have several initial values."""
 
-    def begin(self, input_: Input, watch: Watch | None) -> Job:
+    def begin(self, input_: Input, monitor: CallMonitor | None) -> Job:
         """Start a call in which the system takes or rejects a step. The job's result is its reply.
 
         This must not wait for the call, and must work while an earlier job is paused.
 
-        watch  None if the test stops no calls. Otherwise it is already the stage's current watch
+        monitor  None if the test stops no calls. Otherwise it is already that of the stage
         """
 
     def begin_observation(self) -> Job:

@@ -9,8 +9,8 @@ A conversation, without the `id` that each line has:
     {"op": "close"}                                       {}
 
 Each run goes from `start` to `close`, and `finish` follows the last run. A child's calls can only
-be paused at the TCP proxies that it asks for in its reply to `hello`. These find the `Watch` of the
-running call on the `Stage`, so `begin` does not need it.
+be paused at the TCP proxies that it asks for in its reply to `hello`. These find the `CallMonitor`
+of the running call on the `Stage`, so `begin` does not need it.
 """
 
 from __future__ import annotations
@@ -35,9 +35,9 @@ from modelcheck.conformance.drive.adapters.child import Child
 from modelcheck.conformance.drive.adapters.child_requests import Requests, SentRequest, ending
 from modelcheck.conformance.drive.adapters.json_events import JsonEvents
 from modelcheck.conformance.drive.adapters.json_values import encoded
+from modelcheck.conformance.drive.pausing.monitor import CallMonitor
 from modelcheck.conformance.drive.pausing.proxy import Proxy
 from modelcheck.conformance.drive.pausing.stage import Stage
-from modelcheck.conformance.drive.pausing.watch import Watch
 from modelcheck.conformance.drive.schedule import Input
 from modelcheck.core.model.model import Model
 from modelcheck.support.diagnostics import Diagnostic, SpecError, hint
@@ -120,7 +120,7 @@ class JsonLinesAdapter:
         for name, address in proxies.items():
             try:
                 self._stage.proxies[name] = Proxy(
-                    self._address(address), lambda: self._stage.watch, is_required=True
+                    self._address(address), lambda: self._stage.monitor, is_required=True
                 )
             except OSError as error:
                 raise _invalid_proxy(name, f"cannot be started: {error}".lower()) from None
@@ -139,7 +139,7 @@ class JsonLinesAdapter:
             fields["proxies"] = {name: proxy.port for name, proxy in proxies.items()}
         self._ask("start", **fields)
 
-    def begin(self, input_: Input, watch: Watch | None) -> _ChildJob:
+    def begin(self, input_: Input, monitor: CallMonitor | None) -> _ChildJob:
         """Ask the child to take a step."""
         assert self._model is not None
         arguments = encoded(values_of_call(self._model, input_))

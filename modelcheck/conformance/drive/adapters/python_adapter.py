@@ -40,10 +40,10 @@ from modelcheck.conformance.drive.adapters.python_values import ObservedValue, o
 from modelcheck.conformance.drive.adapters.threads import Threads, Work
 from modelcheck.conformance.drive.pausing.activity import Activity, activity_patches
 from modelcheck.conformance.drive.pausing.files import file_patches
+from modelcheck.conformance.drive.pausing.monitor import CallMonitor
 from modelcheck.conformance.drive.pausing.patches import patched
 from modelcheck.conformance.drive.pausing.sqlite import sqlite_patches
 from modelcheck.conformance.drive.pausing.stage import Stage, closing_new_proxies, staged
-from modelcheck.conformance.drive.pausing.watch import Watch
 from modelcheck.conformance.drive.schedule import Input
 from modelcheck.conformance.records.json_lines import RepeatedKey, unique_keys
 from modelcheck.conformance.tracking.patterns import SetItems
@@ -151,7 +151,7 @@ class PythonAdapter:
             values = {name: plain(*typed_value) for name, typed_value in initial.items()}
             self._call("start_in", lambda system: system.start_in(values))
 
-    def begin(self, input_: Input, watch: Watch | None) -> PythonJob:
+    def begin(self, input_: Input, monitor: CallMonitor | None) -> PythonJob:
         """Start the method of an input, with positional arguments."""
         name = self._method_names[input_.action]
         # Without a model, the only argument is the name of the caller, if there is one.
@@ -161,13 +161,13 @@ class PythonAdapter:
                 plain(*typed_value) for typed_value in values_of_call(self._model, input_).values()
             ]
         call = partial(getattr(self._system, name), *values)
-        activity = None if watch is None else Activity(watch)
+        activity = None if monitor is None else Activity(monitor)
         work = Work(call, partial(self._reply, name), activity)
         # This selects the thread. Watched calls may be paused, so each caller has its own, and ""
         # is for calls without a caller. None is the thread of `__init__` and `observe`.
-        caller = None if watch is None else input_.caller or ""
+        caller = None if monitor is None else input_.caller or ""
         # A plain method that waits in the loop would keep all other calls from running.
-        if inspect.iscoroutinefunction(call) or (self._is_async and watch is None):
+        if inspect.iscoroutinefunction(call) or (self._is_async and monitor is None):
             self._threads.start_in_loop(work)
         else:
             self._threads.start(work, caller)

@@ -117,7 +117,7 @@ class PythonJob(Job):
         error = self.work.error
         activity = self.work.activity
         # A kill stands for the death of a process, so the caller's thread-local data must go.
-        if activity is not None and activity.watch.is_killed:
+        if activity is not None and activity.monitor.is_killed:
             self.threads.retire(self.caller)
         if error is None:
             return self.work.value
@@ -142,7 +142,7 @@ class PythonJob(Job):
         """Cancel the call's task on a kill or a cancellation. A kill also loses file buffers."""
         is_kill = interruption is Interruption.KILL
         if is_kill and (activity := self.work.activity) is not None:
-            activity.watch.at_death.callback(forget_buffers, activity.watch)
+            activity.monitor.at_death.callback(forget_buffers, activity.monitor)
         if is_kill or interruption is Interruption.CANCELLATION:
             self.work.cancel(with_children=is_kill)
 

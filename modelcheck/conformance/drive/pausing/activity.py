@@ -13,6 +13,7 @@ from contextvars import ContextVar
 from types import FrameType
 from typing import Any
 
+from modelcheck.conformance.drive.pausing.monitor import CallMonitor
 from modelcheck.conformance.drive.pausing.patches import MethodPatch
 from modelcheck.conformance.drive.pausing.pauses import Contact, Killed
 from modelcheck.conformance.drive.pausing.stacks import (
@@ -20,7 +21,6 @@ from modelcheck.conformance.drive.pausing.stacks import (
     interesting_lines,
     thread_frames,
 )
-from modelcheck.conformance.drive.pausing.watch import Watch
 
 CURRENT: ContextVar[Activity | None] = ContextVar("the call that drive watches", default=None)
 
@@ -40,8 +40,8 @@ class Activity:
     has_left_work  true if a thread, a task or a job was still running when the call returned
     """
 
-    def __init__(self, watch: Watch) -> None:
-        self.watch = watch
+    def __init__(self, monitor: CallMonitor) -> None:
+        self.monitor = monitor
         self.loop: asyncio.AbstractEventLoop | None = None
         self.tasks: list[asyncio.Task[Any]] = []
         self.threads: list[threading.Thread] = []
@@ -100,7 +100,7 @@ class Activity:
         """
         error = yield from self._wait_at_gate(None)
         while True:
-            if self.watch.is_killed:
+            if self.monitor.is_killed:
                 error = Killed()
             try:
                 future = coroutine.send(None) if error is None else coroutine.throw(error)
@@ -108,16 +108,16 @@ class Activity:
                 return stop.value
             finally:
                 error = None  # its traceback holds the locals of the coroutine
-            if not self.watch.is_killed:
-                replies = self.watch.replies
+            if not self.monitor.is_killed:
+                replies = self.monitor.replies
                 error = yield from _suspended(future)
                 del future  # it holds the result
                 # Exactly one reply has come through the proxy during this `await`, and no other
                 # task of the call has counted it. That reply was a contact already.
-                is_answered = replies + 1 == self.watch.replies != self._replies_seen
-                self._replies_seen = self.watch.replies
+                is_answered = replies + 1 == self.monitor.replies != self._replies_seen
+                self._replies_seen = self.monitor.replies
                 shape = " ".join(str(frame.f_lineno) for frame in awaiting_frames(coroutine))
-                gate = self.watch.arrive(
+                gate = self.monitor.arrive(
                     Contact.ANSWERED if is_answered else Contact.AWAIT, shape, self._describe
                 )
                 error = (yield from self._wait_at_gate(gate)) or error
@@ -134,11 +134,11 @@ class Activity:
     ) -> Generator[Any, None, BaseException | None]:
         """Wait while the call is held. Return any cancellation meanwhile, to be raised later.
 
-        `gate` is None if this task has reached no stop. It still waits if `watch.hold` shows that
+        `gate` is None if this task has reached no stop. It still waits if `monitor.hold` shows that
         the call is held elsewhere, as in another of its tasks.
         """
         error = None
-        while gate := gate or ((hold := self.watch.hold) and hold.gate):
+        while gate := gate or ((hold := self.monitor.hold) and hold.gate):
             try:
                 yield from asyncio.wrap_future(gate).__await__()
             except asyncio.CancelledError as cancelled:
@@ -150,7 +150,7 @@ class Activity:
             del error  # its traceback holds this frame, and will hold those of the coroutine
 
     def _describe(self) -> str:
-        request = self.watch.last_request
+        request = self.monitor.last_request
         return "at the end of an `await`" + (f", after {request.show()}" if request else "")
 
 

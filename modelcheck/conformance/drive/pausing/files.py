@@ -15,11 +15,11 @@ from contextlib import suppress
 from typing import IO, Any
 from weakref import WeakKeyDictionary
 
+from modelcheck.conformance.drive.pausing.monitor import CallMonitor
 from modelcheck.conformance.drive.pausing.patches import FunctionPatch, MethodPatch
 from modelcheck.conformance.drive.pausing.pauses import Contact, Killed
 from modelcheck.conformance.drive.pausing.stacks import interesting_lines, thread_frames
-from modelcheck.conformance.drive.pausing.stage import contact, current_watch, is_in_system
-from modelcheck.conformance.drive.pausing.watch import Watch
+from modelcheck.conformance.drive.pausing.stage import contact, current_monitor, is_in_system
 from modelcheck.conformance.drive.pausing.wire import hidden, quoted
 
 _CHANGES = (
@@ -45,8 +45,8 @@ if sys.platform != "win32":
 _OPEN = open
 _FILE_IO = io.FileIO
 
-_open_files: WeakKeyDictionary[IO[Any], Watch | None] = WeakKeyDictionary()
-"""The files that are open, each with the watch of the call that has opened it."""
+_open_files: WeakKeyDictionary[IO[Any], CallMonitor | None] = WeakKeyDictionary()
+"""The files that are open, each with the monitor of the call that has opened it."""
 
 
 def file_patches() -> Iterator[FunctionPatch | MethodPatch]:
@@ -59,12 +59,12 @@ def file_patches() -> Iterator[FunctionPatch | MethodPatch]:
     yield MethodPatch(subprocess.Popen, "__init__", _starting(subprocess.Popen.__init__))
 
 
-def forget_buffers(watch: Watch) -> None:
+def forget_buffers(monitor: CallMonitor) -> None:
     """Lose what the process of a killed call had not yet written, and close the call's files."""
     for file, opener in list(_open_files.items()):
         with suppress(OSError, ValueError):  # it is closed
             file.flush()  # `_File` drops the data
-            if opener is watch:
+            if opener is monitor:
                 file.close()
 
 
@@ -123,7 +123,7 @@ class _File(io.FileIO, metaclass=_FileType):
         return super().seek(offset, whence)
 
     def write(self, data: Any, /) -> int:
-        if (watch := current_watch()) is not None and watch.is_killed:
+        if (monitor := current_monitor()) is not None and monitor.is_killed:
             return memoryview(data).nbytes
         _report_contact(Contact.WRITE, "write", self.name)
         return super().write(data)
@@ -155,7 +155,7 @@ def _open(
     if "b" not in mode:
         stream = io.TextIOWrapper(stream, encoding, errors, newline, line_buffering=buffering == 1)
         stream.mode = mode
-    _open_files[stream] = current_watch()
+    _open_files[stream] = current_monitor()
     return stream
 
 

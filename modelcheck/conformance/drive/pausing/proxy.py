@@ -1,11 +1,11 @@
 """A TCP proxy on a free port of 127.0.0.1, which links each connection to the real server.
 
 The code under test connects to the proxy, so that `drive` can pause a call before a request or a
-reply is passed on. The proxy reports both to the `Watch` of the running call, whose methods block
-for as long as the call is paused, and may cut the connection to simulate its loss.
+reply is passed on. The proxy reports both to the `CallMonitor` of the running call, whose methods
+block for as long as the call is paused, and may cut the connection to simulate its loss.
 
-    client sends `DEL lock`   watch.on_request(...)   the server gets the request
-    server answers            watch.on_reply(...)     the client gets the reply
+    client sends `DEL lock`   monitor.on_request(...)   the server gets the request
+    server answers            monitor.on_reply(...)     the client gets the reply
 
 Between the two, PostgreSQL may commit a statement. `commits.py` makes a pause possible there.
 """
@@ -20,7 +20,7 @@ from collections.abc import Callable
 from contextlib import ExitStack, suppress
 
 from modelcheck.conformance.drive.pausing.framing import Framing, Piece
-from modelcheck.conformance.drive.pausing.watch import Watch
+from modelcheck.conformance.drive.pausing.monitor import CallMonitor
 from modelcheck.conformance.drive.pausing.wire import ServerRequest
 
 THREAD_NAME = "drive proxy"
@@ -35,16 +35,16 @@ class _Link:
     A request begins with the first bytes of the client after a reply, and a reply with the first
     bytes of the server after a request. How many pieces follow depends on timing, and is ignored.
 
-    watch  returns the watch of the call that is running, if there is one
+    monitor  returns the monitor of the call that is running, if there is one
     """
 
-    def __init__(self, client: socket.socket, watch: Callable[[], Watch | None]) -> None:
+    def __init__(self, client: socket.socket, monitor: Callable[[], CallMonitor | None]) -> None:
         self._client = client
         self._sockets = [client]
         self._framing = Framing()
-        self._watch = watch
-        # The request that has no reply yet, with its watch and that watch's count of replies then.
-        self._unanswered: tuple[Watch, ServerRequest, int] | None = None
+        self._monitor = monitor
+        # The request that has no reply yet, with its monitor and the count of replies there then.
+        self._unanswered: tuple[CallMonitor, ServerRequest, int] | None = None
         self._is_passing = False
         self._is_cut = False
         self._is_stopped = False
@@ -108,34 +108,34 @@ class _Link:
             if not self._is_cut:
                 server.sendall(data)
 
-        if (watch := self._watch()) is None:
+        if (monitor := self._monitor()) is None:
             send(piece.data)
             return
         if piece.request is not None:
-            self._announce(watch, piece.request)
-        watch.has_encrypted_commits |= self._framing.is_encrypted_postgres
+            self._announce(monitor, piece.request)
+        monitor.has_encrypted_commits |= self._framing.is_encrypted_postgres
         commit = piece.commit
         session = self._framing.session
         if commit is None or session is None or self._is_cut:
             send(piece.data)
         elif not commit.can_be_held:
-            watch.unheld_commits.append(commit.request)
+            monitor.unheld_commits.append(commit.request)
             send(piece.data)
-        elif watch.passes_commit(commit.request):
+        elif monitor.passes_commit(commit.request):
             send(piece.data)
         else:
-            session.split(piece.data, commit, send, lambda: watch.on_commit(self, commit.request))
+            session.split(piece.data, commit, send, lambda: monitor.on_commit(self, commit.request))
 
-    def _announce(self, watch: Watch, request: ServerRequest) -> None:
+    def _announce(self, monitor: CallMonitor, request: ServerRequest) -> None:
         """Report a request, unless it continues one of the same call that has no reply yet.
 
         This blocks while the call is paused, and the link may have been cut when it returns.
         """
         unanswered = self._unanswered  # the thread of the replies may clear it
-        if unanswered is None or unanswered[0] is not watch:
+        if unanswered is None or unanswered[0] is not monitor:
             self._unanswered = None
-            watch.on_request(self, request)
-            self._unanswered = watch, request, watch.replies
+            monitor.on_request(self, request)
+            self._unanswered = monitor, request, monitor.replies
 
     def _pass_replies(self, server: socket.socket) -> None:
         try:
@@ -147,8 +147,8 @@ class _Link:
                 unanswered = self._unanswered
                 self._unanswered = None
                 if unanswered is not None and not self._is_cut:
-                    watch, request, replies_before = unanswered
-                    watch.on_reply(self, request, replies_before)
+                    monitor, request, replies_before = unanswered
+                    monitor.on_reply(self, request, replies_before)
                 if not self._is_cut:
                     self._client.sendall(data)
         except OSError:
@@ -186,7 +186,7 @@ _CONNECT_SECONDS = 10.0
 class Proxy:
     """A running proxy for one server. The constructor raises OSError.
 
-    watch          returns the watch of the call that is running, if there is one
+    monitor          returns the monitor of the call that is running, if there is one
     is_required    true if a test in which nothing connects to it has a gap
     has_connected  true once the server has accepted a connection
     error          a clause that says why an attempt to connect has failed, if one has
@@ -197,7 +197,7 @@ class Proxy:
     def __init__(
         self,
         server: tuple[str, int],
-        watch: Callable[[], Watch | None],
+        monitor: Callable[[], CallMonitor | None],
         *,
         is_required: bool = False,
     ) -> None:
@@ -207,7 +207,7 @@ class Proxy:
         self.inodes: set[int] = set()
         self.addresses: set[tuple[str, int]] = set()
         self._server = server
-        self._watch = watch
+        self._monitor = monitor
         self._listener = socket.create_server(("127.0.0.1", 0))
         self.port: int = self._listener.getsockname()[1]
         self._lock = threading.Lock()
@@ -224,7 +224,7 @@ class Proxy:
             return not _is_readable(self._listener) and all(link.is_idle for link in links)
 
     def close(self) -> None:
-        """End all connections and threads. No watch may be holding a call."""
+        """End all connections and threads. No monitor may be holding a call."""
         with self._lock:
             self._is_closed = True
             links = dict(self._links)
@@ -243,7 +243,7 @@ class Proxy:
                     return
                 client, _ = self._listener.accept()
                 self._links = {k: thread for k, thread in self._links.items() if thread.is_alive()}
-                link = _Link(client, self._watch)
+                link = _Link(client, self._monitor)
                 self._links[link] = threading.Thread(
                     target=self._serve, args=(link, client), name=THREAD_NAME, daemon=True
                 )

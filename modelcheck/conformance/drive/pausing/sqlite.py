@@ -11,15 +11,15 @@ from sqlite3 import connect
 from typing import Any
 from weakref import ref
 
+from modelcheck.conformance.drive.pausing.monitor import CallMonitor
 from modelcheck.conformance.drive.pausing.patches import FunctionPatch
 from modelcheck.conformance.drive.pausing.pauses import Contact, Killed
 from modelcheck.conformance.drive.pausing.stage import (
     contact,
-    current_watch,
+    current_monitor,
     is_in_loop,
     is_in_system,
 )
-from modelcheck.conformance.drive.pausing.watch import Watch
 from modelcheck.conformance.drive.pausing.wire import statement
 
 _POSITIONAL = ("timeout", "detect_types", "isolation_level", "check_same_thread", "factory")
@@ -75,7 +75,7 @@ class Cursor(sqlite3.Cursor):
         """Execute a statement for each row. That is one contact, unless each row is committed."""
         connection = self.connection
         commits_rows = connection.isolation_level is None and not connection.in_transaction
-        if not commits_rows or current_watch() is None:
+        if not commits_rows or current_monitor() is None:
             with self._as_contact(sql):
                 return super().executemany(sql, rows)
         changed = 0
@@ -94,7 +94,7 @@ class Cursor(sqlite3.Cursor):
 
     def executescript(self, sql: str, /) -> Any:
         """Execute several statements. In a watched call, each one is a contact."""
-        if current_watch() is None or not isinstance(sql, str):
+        if current_monitor() is None or not isinstance(sql, str):
             return super().executescript(sql)
         for number, statement_sql in enumerate(_statements(sql)):
             with self._as_contact(statement_sql):
@@ -146,10 +146,10 @@ class PausingConnection(sqlite3.Connection):
         return super().__exit__(kind, error, traceback)
 
 
-def open_transactions(watch: Watch) -> list[sqlite3.Connection]:
+def open_transactions(monitor: CallMonitor) -> list[sqlite3.Connection]:
     """Return the connections of a call that are in a transaction."""
     found = []
-    for connection in watch.databases:
+    for connection in monitor.databases:
         with suppress(sqlite3.Error):  # it is closed
             if connection.in_transaction:
                 found.append(connection)
@@ -159,13 +159,13 @@ def open_transactions(watch: Watch) -> list[sqlite3.Connection]:
 @contextmanager
 def _as_contact(connection: sqlite3.Connection, sql: object) -> Iterator[None]:
     """Report the contacts of the statement that the `with` block runs."""
-    watch = _report_contact(connection, sql, "before")
-    if watch is None or not watch.is_delivery:
+    monitor = _report_contact(connection, sql, "before")
+    if monitor is None or not monitor.is_delivery:
         yield
         return
     was_in_transaction = connection.in_transaction
     changes = connection.total_changes
-    with nullcontext() if is_in_loop() else watch.in_statement():
+    with nullcontext() if is_in_loop() else monitor.in_statement():
         yield
     # What follows a commit may be an effect that is no contact, such as the call of a mock.
     has_written = was_in_transaction or connection.total_changes != changes
@@ -173,21 +173,21 @@ def _as_contact(connection: sqlite3.Connection, sql: object) -> Iterator[None]:
         _report_contact(connection, sql, "after")
 
 
-def _report_contact(connection: sqlite3.Connection, sql: object, when: str) -> Watch | None:
-    if current_watch() is None or not isinstance(connection, PausingConnection):
+def _report_contact(connection: sqlite3.Connection, sql: object, when: str) -> CallMonitor | None:
+    if current_monitor() is None or not isinstance(connection, PausingConnection):
         return None
     request = statement(str(sql))
     try:
-        watch = contact(Contact.SQLITE, request.shape, lambda: f"{when} {request.show()}")
+        monitor = contact(Contact.SQLITE, request.shape, lambda: f"{when} {request.show()}")
     except Killed:
         # A `finally` block could commit without a statement, by setting `isolation_level`.
         _roll_back(ref(connection))
         raise
-    if watch is not None:
-        watch.databases.add(connection)
+    if monitor is not None:
+        monitor.databases.add(connection)
         # The reference is weak, so that a connection is still closed when the code drops it.
-        watch.at_death.callback(_roll_back, ref(connection))
-    return watch
+        monitor.at_death.callback(_roll_back, ref(connection))
+    return monitor
 
 
 def _roll_back(reference: ref[sqlite3.Connection]) -> None:

@@ -15,9 +15,9 @@ from contextvars import Context
 
 from modelcheck.conformance.drive.pausing.activity import CURRENT
 from modelcheck.conformance.drive.pausing.bypasses import Bypasses
+from modelcheck.conformance.drive.pausing.monitor import CallMonitor
 from modelcheck.conformance.drive.pausing.pauses import Contact, Killed
 from modelcheck.conformance.drive.pausing.proxy import Proxy
-from modelcheck.conformance.drive.pausing.watch import Watch
 
 _HIGHEST_PORT = 65_535
 
@@ -25,23 +25,23 @@ _HIGHEST_PORT = 65_535
 class Stage:
     """The place where the calls of one test are watched. Create it in the driver's thread.
 
-    watch        that of the call which is running; None between calls
+    monitor        that of the call which is running; None between calls
     proxies      by the name that a gap gives them
     bypasses     None if the calls run in another process
     loop_thread  the thread in which `async` calls run
     """
 
     def __init__(self, proxies: dict[str, Proxy], bypasses: Bypasses | None = None) -> None:
-        self.watch: Watch | None = None
+        self.monitor: CallMonitor | None = None
         self.proxies = proxies
         self.bypasses = bypasses
         self.loop_thread: int | None = None
         self._driver = threading.get_ident()
         self._process = os.getpid()
 
-    def set_running(self, watch: Watch | None, action: str | None) -> None:
-        """Report contacts to a watch from now on, and count bypasses as those of an action."""
-        self.watch = watch
+    def set_running(self, monitor: CallMonitor | None, action: str | None) -> None:
+        """Report contacts to a monitor from now on, and count bypasses as those of an action."""
+        self.monitor = monitor
         if self.bypasses is not None:
             self.bypasses.attribute_to(action)
 
@@ -99,34 +99,34 @@ def is_in_loop() -> bool:
     return (stage := _stage) is not None and threading.get_ident() == stage.loop_thread
 
 
-def current_watch() -> Watch | None:
-    """Return the watch of the call that is running, if there is one."""
-    return None if (stage := _stage) is None else stage.watch
+def current_monitor() -> CallMonitor | None:
+    """Return the monitor of the call that is running, if there is one."""
+    return None if (stage := _stage) is None else stage.monitor
 
 
-def contact(kind: Contact, shape: str, describe: Callable[[], str]) -> Watch | None:
-    """Block the thread while its call is paused here, and return its watch. Raises Killed.
+def contact(kind: Contact, shape: str, describe: Callable[[], str]) -> CallMonitor | None:
+    """Block the thread while its call is paused here, and return its monitor. Raises Killed.
 
     shape     identifies the contact from run to run, such as a statement without its values
     describe  returns a phrase for a report; it is called only if the call is stopped here
     """
     stage = _stage
-    if stage is None or (watch := stage.watch) is None or not stage.is_in_system:
+    if stage is None or (monitor := stage.monitor) is None or not stage.is_in_system:
         return None
     # A fake provider may run in a thread of the test. It must not die together with its client.
-    if watch.is_delivery and watch.waits_for_reply and CURRENT.get() is None:
+    if monitor.is_delivery and monitor.waits_for_reply and CURRENT.get() is None:
         return None
     # A read has no effect. Logging a traceback reads files, and must not abort a pool's cleanup.
-    if watch.is_delivery and watch.is_killed and kind is Contact.READ:
+    if monitor.is_delivery and monitor.is_killed and kind is Contact.READ:
         return None
     if is_in_loop():
         shape = f"{kind.name} {shape}"
         kind = Contact.BLOCKING
-    if (gate := watch.arrive(kind, shape, describe)) is not None:
+    if (gate := monitor.arrive(kind, shape, describe)) is not None:
         gate.result()
-    if watch.is_killed:
+    if monitor.is_killed:
         raise Killed
-    return watch
+    return monitor
 
 
 def pause(label: str = "") -> None:
@@ -154,9 +154,9 @@ def acknowledge() -> None:
     activity = CURRENT.get()
     # Two calls run at once when one has blocked the other, so the context is the better witness.
     # But a long-lived thread or task has none, or that of the call which started it.
-    watch = activity.watch if activity and not activity.watch.is_closed else current_watch()
-    if watch is not None and watch.is_delivery:
-        gate = watch.arrive(Contact.ACKNOWLEDGEMENT, "", lambda: "after its acknowledgement")
+    monitor = activity.monitor if activity and not activity.monitor.is_closed else current_monitor()
+    if monitor is not None and monitor.is_delivery:
+        gate = monitor.arrive(Contact.ACKNOWLEDGEMENT, "", lambda: "after its acknowledgement")
         if gate is not None:
             # A kill takes effect at the next contact. Raising `Killed` here would end the event
             # loop of a test client that later calls need.
@@ -177,5 +177,5 @@ def through(port: int, host: str = "127.0.0.1") -> int:
     with _proxies_lock:
         if (name := f"{host}:{port}") not in _proxies:
             # In the context of a running call, the proxy's thread would count as that call's.
-            _proxies[name] = Context().run(Proxy, (host, port), current_watch)
+            _proxies[name] = Context().run(Proxy, (host, port), current_monitor)
         return _proxies[name].port

@@ -16,7 +16,7 @@ from collections.abc import Callable, Hashable
 from contextlib import suppress
 from pathlib import Path
 
-from modelcheck.conformance.drive.pausing.watch import Watch
+from modelcheck.conformance.drive.pausing.monitor import CallMonitor
 
 _LONG_SECONDS = 0.25
 _LONG_FACTOR = 20
@@ -40,7 +40,7 @@ class Waits:
         insort(self._durations[action], seconds)
 
     def ends(
-        self, action: str, situation: Hashable, watch: Watch, wait: Callable[[float], bool]
+        self, action: str, situation: Hashable, monitor: CallMonitor, wait: Callable[[float], bool]
     ) -> bool:
         """Wait for a call to end, and return false if it has fallen silent instead.
 
@@ -57,9 +57,9 @@ class Waits:
         silence = min(silence, self._timeout / 2)
         last = time.monotonic() + silence + _MOST_EXTENSION_SECONDS
         while not (has_ended := wait(min(silence, _SHORT_SECONDS))) and time.monotonic() < last:
-            news = watch.last_news
+            news = monitor.last_news
             is_silent = time.monotonic() >= news + silence
-            if is_silent and not _is_working(os.getpid()) and watch.last_news == news:
+            if is_silent and not _is_working(os.getpid()) and monitor.last_news == news:
                 has_ended = wait(0)
                 break
         self._was_blocked[action, situation] = not has_ended

@@ -12,11 +12,11 @@ from typing import Final
 from modelcheck.conformance.drive.adapters.python_adapter import PythonAdapter
 from modelcheck.conformance.drive.adapters.python_job import PythonJob
 from modelcheck.conformance.drive.overlapper import Overlapper
+from modelcheck.conformance.drive.pausing.monitor import Hold
 from modelcheck.conformance.drive.pausing.pauses import Breakpoint, Contact, Interruption
 from modelcheck.conformance.drive.pausing.sqlite import open_transactions
 from modelcheck.conformance.drive.pausing.stacks import thread_frames
 from modelcheck.conformance.drive.pausing.stage import Stage
-from modelcheck.conformance.drive.pausing.watch import Hold
 from modelcheck.conformance.drive.redelivery.memory.worker_memory import WorkerMemory
 from modelcheck.conformance.drive.running_call import CallResult, RunningCall
 from modelcheck.conformance.drive.schedule import CallRecord, Input, Phase
@@ -110,7 +110,7 @@ class DeliveryWorkers(Overlapper):
         with self._catching_failure(call), self._held(call) as hold:
             if hold is not None:
                 call.add_stop(hold)
-                for connection in open_transactions(call.watch):
+                for connection in open_transactions(call.monitor):
                     connection.rollback()  # `observe` may use the same connection
                 self._observe(call, keep, hold.stop.point)
                 self._set_running(call)
@@ -120,7 +120,7 @@ class DeliveryWorkers(Overlapper):
     def _start(self, call: RunningCall) -> None:
         if self._memory.is_studying:
             self._memory.observe("", None)
-            call.watch.on_contact = partial(self._note_contact, call)
+            call.monitor.on_contact = partial(self._note_contact, call)
         super()._start(call)
 
     def _finish(self, call: RunningCall, *, may_abort: bool) -> None:
@@ -136,7 +136,7 @@ class DeliveryWorkers(Overlapper):
 
     def _is_waiting(self, call: RunningCall) -> bool:
         """Wait until a call ends or falls silent, and return true in the second case."""
-        return not self._waits.ends(call.input.action, "recovery", call.watch, call.job.wait)
+        return not self._waits.ends(call.input.action, "recovery", call.monitor, call.job.wait)
 
     def _unblockers(
         self, waiting: RunningCall, background: Sequence[Input]
@@ -167,14 +167,14 @@ class DeliveryWorkers(Overlapper):
         """Make other calls until one is blocked. Return true if one has shared a transaction."""
         assert hold.stop.point is not None
         call.add_stop(hold)
-        transactions = open_transactions(call.watch)
-        watches = []
+        transactions = open_transactions(call.monitor)
+        monitors = []
         for other in map(self._new_call, others):
-            watches.append(other.watch)
+            monitors.append(other.monitor)
             if not self._make_during_pause(other, call, hold.stop.point):
                 break
         return any(
-            connection in watch.databases for connection in transactions for watch in watches
+            connection in monitor.databases for connection in transactions for monitor in monitors
         )
 
     def _kill_paused(self, call: RunningCall) -> None:
@@ -184,15 +184,15 @@ class DeliveryWorkers(Overlapper):
         has ended. That is only certain if it waits for a database, whose answer can be held back.
         """
         blocked = self._in_progress[1:]
-        if not all(blocked_call.watch.can_outlive(call.watch) for blocked_call in blocked):
+        if not all(blocked_call.monitor.can_outlive(call.monitor) for blocked_call in blocked):
             return
         with ExitStack() as frozen:
             for blocked_call in blocked:
-                frozen.enter_context(blocked_call.watch.outliving(call.watch))
-            call.add_stop(call.watch.turn_pause_into_kill())
+                frozen.enter_context(blocked_call.monitor.outliving(call.monitor))
+            call.add_stop(call.monitor.turn_pause_into_kill())
             self._set_running(call)
             call.job.interrupt(Interruption.KILL)
-            call.watch.resume()
+            call.monitor.resume()
             self._finish(call, may_abort=False)
             self._set_running(blocked[0] if blocked else None)
 

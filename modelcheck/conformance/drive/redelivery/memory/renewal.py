@@ -10,7 +10,7 @@ from collections.abc import Collection, Hashable, Iterable, Iterator
 from types import CodeType, FrameType, FunctionType
 
 from modelcheck.conformance.drive.pausing.activity import CURRENT
-from modelcheck.conformance.drive.pausing.stage import current_watch
+from modelcheck.conformance.drive.pausing.stage import current_monitor
 from modelcheck.conformance.drive.redelivery.memory.origins import is_users_class
 from modelcheck.conformance.drive.redelivery.memory.other_values import SCALARS
 from modelcheck.conformance.drive.redelivery.memory.start_values import StartValues, ValueSource
@@ -26,8 +26,8 @@ from modelcheck.conformance.drive.redelivery.memory.walk import variable_of_code
 
 def is_in_worker() -> bool:
     """Return true during a call, except in a mock server that the call is waiting for."""
-    watch = current_watch()
-    return watch is not None and (CURRENT.get() is not None or not watch.waits_for_reply)
+    monitor = current_monitor()
+    return monitor is not None and (CURRENT.get() is not None or not monitor.waits_for_reply)
 
 
 def variable_of_answer(function: str, caller: FrameType, adapter: type | None) -> Variable:

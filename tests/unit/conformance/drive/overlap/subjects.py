@@ -145,7 +145,7 @@ def with_impatient_waits(monkeypatch) -> None:
     """Take every call that does not answer at once to be blocked, as on an overloaded machine."""
     patiently = Waits.ends
 
-    def ends(waits, action, situation, watch, wait):
-        return wait(0) if action else patiently(waits, action, situation, watch, wait)
+    def ends(waits, action, situation, monitor, wait):
+        return wait(0) if action else patiently(waits, action, situation, monitor, wait)
 
     monkeypatch.setattr(Waits, "ends", ends)

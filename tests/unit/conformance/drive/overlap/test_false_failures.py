@@ -11,8 +11,8 @@ import pytest
 
 import modelcheck
 from modelcheck.conformance.drive.overlapper import _differ
+from modelcheck.conformance.drive.pausing.monitor import CallMonitor
 from modelcheck.conformance.drive.pausing.pauses import Contact
-from modelcheck.conformance.drive.pausing.watch import Watch
 from modelcheck.conformance.tracking.patterns import UNKNOWN, Entries
 
 from .subjects import COUNTER, Counter
@@ -201,11 +201,11 @@ def test_observations_differ_only_in_what_both_know(one: object, other: object, 
 
 
 def test_a_new_contact_is_progress_but_polling_is_not() -> None:
-    watch = Watch()
+    monitor = CallMonitor()
 
     def is_progress(request: str) -> bool:
-        watch.last_news = -inf
-        watch.arrive(Contact.SEND, request, lambda: request)
-        return watch.last_news > -inf
+        monitor.last_news = -inf
+        monitor.arrive(Contact.SEND, request, lambda: request)
+        return monitor.last_news > -inf
 
     assert [is_progress(each) for each in ("LOCK", "LOCK", "GET")] == [True, False, True]

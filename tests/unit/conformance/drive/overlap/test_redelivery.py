@@ -18,7 +18,7 @@ import pytest
 import modelcheck
 from modelcheck.conformance.drive.adapters.python_values import observed_value
 from modelcheck.conformance.drive.pausing import waits
-from modelcheck.conformance.drive.pausing.stage import current_watch
+from modelcheck.conformance.drive.pausing.stage import current_monitor
 from modelcheck.conformance.drive.redelivery.effects import differing_parts, name_of
 from modelcheck.conformance.drive.result import DriveResult
 from modelcheck.core.results.result import Status
@@ -237,7 +237,7 @@ def test_the_thread_of_a_killed_async_call_does_not_release_its_claim(monkeypatc
                 super()._charge(key)
             except BaseException:
                 time.sleep(0.05)  # the cancelled task ends first
-                unwound.append(current_watch().is_killed)
+                unwound.append(current_monitor().is_killed)
                 raise
 
         async def handle(self, w: str) -> None:

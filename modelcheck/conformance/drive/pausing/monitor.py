@@ -52,7 +52,7 @@ class Hold(NamedTuple):
     connection: ProxiedConnection | None
 
 
-class Watch:
+class CallMonitor:
     """Is told of all contacts while one call runs, from whichever thread makes them.
 
     Traffic does not say which call it belongs to. But the other calls are paused or blocked
@@ -196,13 +196,13 @@ class Watch:
             self._is_in_statement = False
             self._may_go_on.wait()
 
-    def can_outlive(self, paused: Watch) -> bool:
+    def can_outlive(self, paused: CallMonitor) -> bool:
         """Return true if this call waits for a database, so that `outliving` can hold it."""
         has_own_connection = self.databases.isdisjoint(paused.databases)
         return has_own_connection and (self.waits_for_reply or self._is_in_statement)
 
     @contextmanager
-    def outliving(self, paused: Watch) -> Iterator[None]:
+    def outliving(self, paused: CallMonitor) -> Iterator[None]:
         """Hold back the database's answer to this call, while a paused call is being killed."""
         paused._used -= self._used  # a pool has passed these connections on
         self._may_go_on.clear()
