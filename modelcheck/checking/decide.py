@@ -173,7 +173,7 @@ def _searching(
     monitor: SearchMonitor, label: str, seconds: float | None, deadline: Deadline
 ) -> Iterator[Control]:
     """Open a search. It watches its time itself; this stops what is evaluated around it."""
-    limit = deadline.within(seconds)
+    limit = Deadline() if seconds is None else deadline.within(seconds)  # advice pauses it too
     with (
         stopping_when(lambda: monitor.should_stop() or limit.has_expired, TRACE_GRACE_SECONDS),
         monitor.searching(label, seconds, deadline) as control,

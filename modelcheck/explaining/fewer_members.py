@@ -34,8 +34,8 @@ from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import INTERRUPTION
 
-WORK_BEFORE_TRIAL = 400_000_000
-"""In word steps (`word_steps.py`), about four processor seconds."""
+WORK_BEFORE_TRIAL = 200_000_000
+"""In word steps (`word_steps.py`), about two processor seconds."""
 
 WORK_OF_TRIAL = 600_000_000
 """About six processor seconds. An instance of a search that ever finishes takes far less."""

@@ -114,10 +114,10 @@ class Control:
         self.observer(self.latest)
 
     def stop(self, reason: Stop | UndecidedReason) -> None:
-        """End this search with its parts and children, unless it has a reason to end already.
+        """End the search, unless it has a reason to end already.
 
-        reason  a `Stop` cuts the search short, and the outcome lists it among its limits. An
-                `UndecidedReason` says that the check needs no more states, and is no limit
+        reason  a `Stop` also ends its parts and children, and the outcome lists it as a limit. An
+                `UndecidedReason` says that the check needs no more states, and ends only this part
         """
         if self.reason is not None:
             return

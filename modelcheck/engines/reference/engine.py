@@ -10,7 +10,6 @@ from modelcheck.core.results.control import STATES_OF_A_FAILED_CHECK, Control, S
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.progress import (
     NOTHING,
-    Snapshot,
 )
 from modelcheck.engines.reference.search import Exploration, explore
 from modelcheck.engines.reference.semantics import Semantics
@@ -52,25 +51,8 @@ def check(
             run = explore(interpreter(check.model), limits, is_over, control)
     except OutOfTime:  # while constants and initial values were evaluated
         return broken_off(check, NOTHING, deadline.reason)
-    stats = run.stats
-    so_far = Snapshot(
-        stats.distinct,
-        stats.generated,
-        stats.depth,
-        frontier=0,
-        expanded=0,
-        bytes=0,
-        seconds=stats.seconds,
-    )
-    # An exception may end the work on the traces. The violations are then taken from this report.
-    afterwards = control.child(rule.with_findings)
-
-    def must_end() -> bool:
-        afterwards.report(lambda: so_far)
-        return deadline.is_over()
-
     reason = control.decided or rule.refined(why_incomplete(run.complete, run.limits))
-    with stopping_when(must_end, TRACE_GRACE_SECONDS):
+    with stopping_when(deadline.is_over, TRACE_GRACE_SECONDS):
         results, cut = find_in_time(Case(run, reason), deadline)
     return conclude(
         check,
