@@ -9,7 +9,7 @@ import argparse
 import time
 
 import modelcheck
-from modelcheck.explaining.consultation import USAGE
+from modelcheck.explaining.adviser_loop import USAGE
 
 
 def main() -> None:

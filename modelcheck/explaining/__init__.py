@@ -1,7 +1,7 @@
 """Explains a verdict that `checking` has given. It can take a pass away, but never give one.
 
 Start at `advisers.py` for a check, and `file_advisers.py` for a file. They list the *advisers*,
-which `consultation.py` runs. `explanations.py` has those that serve any search.
+which `adviser_loop.py` runs. `explanations.py` has those that serve any search.
 
 diagnose/  finds out why a predicate is false, an action is disabled, or which step decides a trace
 runs/      computes, once for each run that is shown, the data from which every report is made

@@ -24,7 +24,13 @@ from modelcheck.core.results.progress import Snapshot
 from modelcheck.core.results.runs.wanted import Wanted
 from modelcheck.core.results.selection import unexpected_violations
 from modelcheck.explaining import fewer_members, other_sizes
-from modelcheck.explaining.consultation import AdviceMonitor, Adviser, Occasion, Work, consult
+from modelcheck.explaining.adviser_loop import (
+    AdviceContext,
+    AdviceMonitor,
+    Adviser,
+    Timing,
+    run_advisers,
+)
 from modelcheck.explaining.explanations import OF_SHOWN_RUNS, for_readers
 from modelcheck.explaining.faults.causes import CauseSearch
 from modelcheck.explaining.runs.outcomes import explain_runs, keeping_explanations
@@ -82,9 +88,11 @@ class Explainer:
             wanted &= ~(Topic.LEADING_RUN | Topic.SYMPTOMS)  # these would search the instance
         path = check.file.path if isinstance(check, LoadedCheck) else ""
         seconds = self.options.limits.seconds
-        occasion = Occasion(check.name, path, self.deadline, seconds, self.monitor)
+        context = AdviceContext(check.name, path, self.deadline, seconds, self.monitor)
         advisers = (adviser for topic, adviser in OF_A_CHECK if topic in wanted)
-        return consult(advisers, Case(CheckResult.of(decided), self), _joined, occasion).result
+        return run_advisers(
+            advisers, CheckCase(CheckResult.of(decided), self), _joined, context
+        ).result
 
     def causes(self, outcome: Outcome) -> CauseSearch:
         """Return the search for causes. Several advisers continue it, each from the one before."""
@@ -96,8 +104,8 @@ class Explainer:
         return self._causes
 
 
-class Case(NamedTuple):
-    """What an adviser of a check gets: the verdict with the advice so far, and who asks."""
+class CheckCase(NamedTuple):
+    """What an adviser of a check gets: the result with the advice so far, and the explainer."""
 
     result: CheckResult
     explainer: Explainer
@@ -127,7 +135,7 @@ class FewerMembersTrial:
             self._make(deadline, partial(self.on_failure, self.check))
 
     def added_to(self, result: CheckResult) -> CheckResult:
-        """Add the smaller instance to an undecided result. Beside a verdict, it is no news."""
+        """Add the smaller instance to an undecided result. A decided one does not need it."""
         if not self._is_made and fewer_members.was_missed(self.explainer.options, result):
             self._make(Deadline(), ignore)
         if self._failed is None or result.as_expected is not None:
@@ -145,33 +153,33 @@ class FewerMembersTrial:
         self._is_made = True
         check = self.check
         limited = deadline.within(self.explainer.options.limits.seconds)
-        occasion = Occasion(check.name, check.file.path, limited, None, self.explainer.monitor)
-        consult(OF_A_LONG_SEARCH, self, keep, occasion)
+        context = AdviceContext(check.name, check.file.path, limited, None, self.explainer.monitor)
+        run_advisers(OF_A_LONG_SEARCH, self, keep, context)
 
 
 def _fewer_members(trial: FewerMembersTrial, deadline: Deadline) -> Proposal | None:
     return fewer_members.failure_with_fewer_members(trial.check, trial.explainer.options, deadline)
 
 
-OF_A_LONG_SEARCH = (Adviser("fewer members", _fewer_members, None, Work.REPORTING),)
+OF_A_LONG_SEARCH = (Adviser("fewer members", _fewer_members, None, Timing.REPORTING),)
 """The advisers that do not wait for the verdict."""
 
 
-def _joined(case: Case, advice: Advice) -> Case:
-    return Case(with_advice(case.result, advice), case.explainer)
+def _joined(case: CheckCase, advice: Advice) -> CheckCase:
+    return CheckCase(with_advice(case.result, advice), case.explainer)
 
 
-def _for_a_case(adviser: Adviser[Outcome, Advice]) -> Adviser[Case, Advice]:
+def _for_a_case(adviser: Adviser[Outcome, Advice]) -> Adviser[CheckCase, Advice]:
     """Adapt an adviser that reads only the outcome."""
     return Adviser(
         adviser.name,
         lambda case, deadline: adviser.advise(case.result, deadline),
         lambda case: adviser.applies is None or adviser.applies(case.result),
-        adviser.work,
+        adviser.timing,
     )
 
 
-def _neighbour_runs(case: Case, deadline: Deadline) -> Advice | None:
+def _neighbour_runs(case: CheckCase, deadline: Deadline) -> Advice | None:
     """Explain the run of each neighbour that withholds the pass, since the report shows it."""
     runs = {
         position: for_readers(neighbour.outcome, deadline)
@@ -181,17 +189,17 @@ def _neighbour_runs(case: Case, deadline: Deadline) -> Advice | None:
     return Advice(neighbour_runs=runs) if runs else None
 
 
-def _runs_without_faults(case: Case, deadline: Deadline) -> Advice | None:
+def _runs_without_faults(case: CheckCase, deadline: Deadline) -> Advice | None:
     found = case.causes.without_faults(deadline)
     return None if found is None else Advice(causes=found)
 
 
-def _causes_of_symptoms(case: Case, deadline: Deadline) -> Advice | None:
+def _causes_of_symptoms(case: CheckCase, deadline: Deadline) -> Advice | None:
     found = case.causes.of_symptoms(deadline)
     return Advice(symptom_causes=found) if found else None
 
 
-def _report(case: Case, _: Deadline) -> Advice | None:
+def _report(case: CheckCase, _: Deadline) -> Advice | None:
     """Compute all that a report shows of the wanted runs, also of the other searches."""
     shown = explain_runs(case.result, case.explainer.shown)
     if shown is case.result:
@@ -211,22 +219,22 @@ def _report(case: Case, _: Deadline) -> Advice | None:
     )
 
 
-def _causes(case: Case, deadline: Deadline) -> Advice:
+def _causes(case: CheckCase, deadline: Deadline) -> Advice:
     searched = evolve(case.result, causes=case.causes.with_all_sets(deadline))
     return Advice(causes=keeping_explanations(case.result, searched).causes)
 
 
-def _has_sets_to_try(case: Case) -> bool:
+def _has_sets_to_try(case: CheckCase) -> bool:
     return case.causes.has_sets_to_try
 
 
-def _has_other_sizes(case: Case) -> bool:
+def _has_other_sizes(case: CheckCase) -> bool:
     return bool(case.result.smaller_instances or case.result.larger_instances)
 
 
-def _needs_smaller_instances(case: Case) -> bool:
+def _needs_smaller_instances(case: CheckCase) -> bool:
     explainer = case.explainer
-    # Smaller instances can take a minute, and one proposal is enough to show the way.
+    # Smaller instances can take a minute, so only the first unfinished check of a run gets them.
     if not is_too_large(case.result) or case.result.smaller_instances is not None:
         return False
     if case.result.simulation is not None:
@@ -235,7 +243,7 @@ def _needs_smaller_instances(case: Case) -> bool:
     return not (explainer.monitor.should_stop() or explainer.tried_smaller.is_set())
 
 
-def _smaller_instances(case: Case, _: Deadline) -> Advice | None:
+def _smaller_instances(case: CheckCase, _: Deadline) -> Advice | None:
     explainer = case.explainer
     found = other_sizes.smaller(case.result, explainer.options, explainer.monitor)
     if found is None:
@@ -244,31 +252,31 @@ def _smaller_instances(case: Case, _: Deadline) -> Advice | None:
     return Advice(smaller_instances=found)
 
 
-def _has_failed_in_its_runs(case: Case) -> bool:
+def _has_failed_in_its_runs(case: CheckCase) -> bool:
     result = case.result
     is_failed = result.simulation is not None and result.as_expected is False
     return is_failed and bool(unexpected_violations(result))
 
 
-def _runs_with_fewer_members(case: Case, deadline: Deadline) -> Advice | None:
+def _runs_with_fewer_members(case: CheckCase, deadline: Deadline) -> Advice | None:
     from modelcheck.explaining.smaller_sample import shorter_with_fewer_members  # loads LLVM
 
     found = shorter_with_fewer_members(case.result, case.explainer.options, deadline)
     return None if found is None else Advice(smaller_instances=found)
 
 
-def _needs_larger_instances(case: Case) -> bool:
+def _needs_larger_instances(case: CheckCase) -> bool:
     return case.explainer.options.grow is not None and case.result.verdict == "holds"
 
 
-def _larger_instances(case: Case, _: Deadline) -> Advice:
+def _larger_instances(case: CheckCase, _: Deadline) -> Advice:
     options = case.explainer.options
     assert options.grow is not None
     found = other_sizes.larger(case.result, options, options.grow, case.explainer.monitor)
     return Advice(larger_instances=found)
 
 
-OF_A_CHECK: tuple[tuple[Topic, Adviser[Case, Advice]], ...] = (
+OF_A_CHECK: tuple[tuple[Topic, Adviser[CheckCase, Advice]], ...] = (
     *((Topic.RUNS, _for_a_case(adviser)) for adviser in OF_SHOWN_RUNS),
     (
         Topic.RUNS,
@@ -280,7 +288,7 @@ OF_A_CHECK: tuple[tuple[Topic, Adviser[Case, Advice]], ...] = (
             "runs without faults",
             _runs_without_faults,
             lambda case: case.causes.has_runs_with_faults,
-            Work.SEARCHING,
+            Timing.SEARCHING,
         ),
     ),
     (
@@ -289,18 +297,23 @@ OF_A_CHECK: tuple[tuple[Topic, Adviser[Case, Advice]], ...] = (
             "causes of the symptoms",
             _causes_of_symptoms,
             lambda case: case.causes.has_symptoms,
-            Work.SEARCHING,
+            Timing.SEARCHING,
         ),
     ),
-    (Topic.REPORT, Adviser("report", _report, None, Work.REPORTING)),
-    (Topic.FURTHER_SEARCHES, Adviser("causes", _causes, _has_sets_to_try, Work.SEARCHING)),
+    (Topic.REPORT, Adviser("report", _report, None, Timing.REPORTING)),
+    (Topic.FURTHER_SEARCHES, Adviser("causes", _causes, _has_sets_to_try, Timing.SEARCHING)),
     (
         Topic.FURTHER_SEARCHES,
-        Adviser("report on the causes", _report, _has_sets_to_try, Work.REPORTING),
+        Adviser("report on the causes", _report, _has_sets_to_try, Timing.REPORTING),
     ),
     (
         Topic.FURTHER_SEARCHES,
-        Adviser("smaller instances", _smaller_instances, _needs_smaller_instances, Work.SELF_TIMED),
+        Adviser(
+            "smaller instances",
+            _smaller_instances,
+            _needs_smaller_instances,
+            Timing.LIMIT_PER_SEARCH,
+        ),
     ),
     (
         Topic.FURTHER_SEARCHES,
@@ -308,7 +321,7 @@ OF_A_CHECK: tuple[tuple[Topic, Adviser[Case, Advice]], ...] = (
             "runs with fewer members",
             _runs_with_fewer_members,
             _has_failed_in_its_runs,
-            Work.SEARCHING,
+            Timing.SEARCHING,
         ),
     ),
     (
@@ -317,14 +330,14 @@ OF_A_CHECK: tuple[tuple[Topic, Adviser[Case, Advice]], ...] = (
             "larger instances",
             _larger_instances,
             _needs_larger_instances,
-            Work.SELF_TIMED,
+            Timing.LIMIT_PER_SEARCH,
             can_object=True,
         ),
     ),
     # Each of those searches has had a time limit of its own.
     (
         Topic.FURTHER_SEARCHES,
-        Adviser("report on other sizes", _report, _has_other_sizes, Work.AFRESH),
+        Adviser("report on other sizes", _report, _has_other_sizes, Timing.OWN_LIMIT),
     ),
 )
 """The advisers of a check in the order in which they run, each with its topic."""

@@ -9,7 +9,7 @@ from modelcheck.core.model.model import Check
 from modelcheck.core.results.advice import Advice, with_advice
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.engines.search.limit_marks import stopped_actions
-from modelcheck.explaining.consultation import Adviser, Occasion, consult
+from modelcheck.explaining.adviser_loop import AdviceContext, Adviser, run_advisers
 from modelcheck.explaining.diagnose.after_error import after_error_notes
 from modelcheck.explaining.diagnose.fair_loop import fairness_of_loops
 from modelcheck.explaining.diagnose.idle_faults import idle_fault_notes
@@ -112,6 +112,6 @@ def search_and_explain(variants: Variants, check: Check) -> Outcome:
 def _advised[AnyOutcome: Outcome](
     outcome: AnyOutcome, advisers: tuple[Adviser[Outcome, Advice], ...], deadline: Deadline | None
 ) -> AnyOutcome:
-    occasion = Occasion(outcome.check.name, "", deadline or Deadline())
-    subject: Outcome = outcome  # `with_advice` keeps the class, which `consult` cannot express
-    return cast("AnyOutcome", consult(advisers, subject, with_advice, occasion))
+    context = AdviceContext(outcome.check.name, "", deadline or Deadline())
+    subject: Outcome = outcome  # `with_advice` keeps the class, which the types cannot express
+    return cast("AnyOutcome", run_advisers(advisers, subject, with_advice, context))

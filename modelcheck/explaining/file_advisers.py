@@ -13,7 +13,13 @@ from attrs import Factory, evolve
 
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.results.outcome import Outcome
-from modelcheck.explaining.consultation import AdviceMonitor, Adviser, Occasion, Work, consult
+from modelcheck.explaining.adviser_loop import (
+    AdviceContext,
+    AdviceMonitor,
+    Adviser,
+    Timing,
+    run_advisers,
+)
 from modelcheck.explaining.file_vacuity import vacuity_of
 from modelcheck.language.loading.file import File
 from modelcheck.support.deadline import Deadline
@@ -55,8 +61,10 @@ class FileCase:
 
 def explain_file(case: FileCase) -> FileAdvice:
     """Return what the advisers of a file have found."""
-    occasion = Occasion("", case.file.path, Deadline(), case.options.limits.seconds, case.monitor)
-    return consult(OF_A_FILE, case, _joined, occasion).advice
+    context = AdviceContext(
+        "", case.file.path, Deadline(), case.options.limits.seconds, case.monitor
+    )
+    return run_advisers(OF_A_FILE, case, _joined, context).advice
 
 
 def _joined(case: FileCase, advice: FileAdvice) -> FileCase:
@@ -84,7 +92,9 @@ def _old_claims(case: FileCase, deadline: Deadline) -> FileAdvice:
 
 
 OF_A_FILE: tuple[Adviser[FileCase, FileAdvice], ...] = (
-    Adviser("warnings", _vacuity, lambda case: case.wants_vacuity, Work.AFRESH, can_object=True),
-    Adviser("claims of the base", _old_claims, _has_base, Work.AFRESH),
+    Adviser(
+        "warnings", _vacuity, lambda case: case.wants_vacuity, Timing.OWN_LIMIT, can_object=True
+    ),
+    Adviser("claims of the base", _old_claims, _has_base, Timing.OWN_LIMIT),
 )
 """The advisers of a file, in the order in which they run."""

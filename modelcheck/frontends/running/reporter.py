@@ -5,7 +5,7 @@ from __future__ import annotations
 from modelcheck.core.results.check_result import CheckResult, Proposal
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.runs.wanted import Wanted
-from modelcheck.explaining.consultation import AdviceMonitor
+from modelcheck.explaining.adviser_loop import AdviceMonitor
 from modelcheck.frontends.running.result import FileResult
 from modelcheck.language.loading.file import File, LoadedCheck
 from modelcheck.support.diagnostics import Diagnostic

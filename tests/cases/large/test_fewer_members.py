@@ -130,7 +130,7 @@ def test_a_slow_and_a_fast_machine_give_the_same_report(
     slow = check(TWO_CRASHES, "--format", format_, *limit)
     monkeypatch.setattr(control, "_BETWEEN_REPORTS_SECONDS", inf)
     fast = check(TWO_CRASHES, "--format", format_, *limit)
-    timing = re.compile(r'\d+\.\d+(e-\d+)?|(per_second|searches)": \d+')  # all in `stats`
+    timing = re.compile(r'[\d.]+e-\d+|\d+\.\d+|(per_second|searches)": \d+')  # all in `stats`
     assert slow.code == fast.code == code and timing.sub("", slow.out) == timing.sub("", fast.out)
     assert (MAY_NEED in slow.out or '"fails": {' in slow.out) is bool(limit)
     assert MAY_NEED in slow.err and "smaller instance" not in fast.err

@@ -15,7 +15,7 @@ from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.advice import Advice
 from modelcheck.core.results.check_result import CheckResult, LargerInstances, SmallerInstances
 from modelcheck.core.results.outcome import AtLimit, Verdict
-from modelcheck.explaining import advisers, consultation, file_advisers
+from modelcheck.explaining import adviser_loop, advisers, file_advisers
 from modelcheck.explaining.file_advisers import FileAdvice
 from modelcheck.support.stopping import OutOfTime
 from tests.command import run
@@ -69,7 +69,7 @@ def raising(error):
 
 def passing_result(case) -> CheckResult:
     """The check's own result, with every verdict turned into `holds`."""
-    result = case.result if isinstance(case, advisers.Case) else case.outcomes[0]
+    result = case.result if isinstance(case, advisers.CheckCase) else case.outcomes[0]
     holding = tuple(evolve(each, verdict=Verdict.HOLDS, trace=None) for each in result.results)
     passing = evolve(
         result, results=holding, complete=True, as_expected=True, unmet_expectations=()
@@ -80,7 +80,7 @@ def passing_result(case) -> CheckResult:
 
 def best_advice(case) -> Advice | FileAdvice:
     """All that advice can say in favour of a check."""
-    if not isinstance(case, advisers.Case):
+    if not isinstance(case, advisers.CheckCase):
         return FileAdvice(vacuity=())
     return Advice(
         stopped_actions={"OneLeader": AtLimit(("a limit",))},
@@ -122,7 +122,7 @@ def test_earlier_advice_does_not_silence_the_objection_of_grow(check_with):
 
 
 def test_an_error_in_choosing_the_advisers_is_reported_beside_the_verdict(tmp_path, monkeypatch):
-    monkeypatch.setattr(advisers.Case, "causes", property(raising(ValueError("planted"))))
+    monkeypatch.setattr(advisers.CheckCase, "causes", property(raising(ValueError("planted"))))
     (tmp_path / "election.model").write_text(BROKEN, "utf-8")
     ran = run("check", "election.model", "-j1", cwd=tmp_path)
     assert ran.code == 70 and "runs without faults" in ran.err
@@ -131,7 +131,7 @@ def test_an_error_in_choosing_the_advisers_is_reported_beside_the_verdict(tmp_pa
 
 def test_only_explanations_are_taken_from_the_code_that_explains_runs(tmp_path, monkeypatch):
     monkeypatch.setattr(
-        advisers, "explain_runs", lambda result, _: passing_result(advisers.Case(result, None))
+        advisers, "explain_runs", lambda result, _: passing_result(advisers.CheckCase(result, None))
     )
     (tmp_path / "election.model").write_text(BROKEN, "utf-8")
     assert modelcheck.check(tmp_path / "election.model", "three_nodes").status.name == "FAIL"
@@ -152,8 +152,8 @@ def test_only_an_adviser_that_can_object_must_end_in_time(name, error, code, che
 
 
 def test_the_calls_and_results_of_each_adviser_are_counted(tmp_path, monkeypatch):
-    usage = defaultdict(consultation.Usage)
-    monkeypatch.setattr(consultation, "USAGE", usage)
+    usage = defaultdict(adviser_loop.Usage)
+    monkeypatch.setattr(adviser_loop, "USAGE", usage)
     (tmp_path / "election.model").write_text(BROKEN, "utf-8")
     assert not modelcheck.check(tmp_path / "election.model")
     causes = usage["runs without faults"]

@@ -56,7 +56,7 @@ def test_the_notes_are_added_even_after_the_deadline(
 
     monkeypatch.setattr("modelcheck.explaining.explanations.fairness_of_loops", endless)
     monkeypatch.setattr("modelcheck.support.stopping._BETWEEN_CHECKS_SECONDS", 0)
-    monkeypatch.setattr("modelcheck.explaining.consultation.NOTE_GRACE_SECONDS", 0)
+    monkeypatch.setattr("modelcheck.explaining.adviser_loop.NOTE_GRACE_SECONDS", 0)
     outcome = explained(decided, Deadline(0))
     assert outcome.results == decided.results
     assert [warning.id for warning in outcome.warnings] == ["at-limit"]

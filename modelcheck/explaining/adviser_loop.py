@@ -1,4 +1,4 @@
-"""The one loop that runs advisers, and its guard. `advisers.py` lists them."""
+"""Runs advisers, each under a time limit and an error handler. `advisers.py` lists them."""
 
 from __future__ import annotations
 
@@ -44,18 +44,18 @@ def _raising_timeout(stage: str) -> Iterator[None]:
         raise TimeoutError(f"the time limit stopped the {stage}") from None
 
 
-class Work(Enum):
-    """What an adviser does, which determines its time."""
+class Timing(Enum):
+    """Which time limit an adviser gets."""
 
     READING = auto()
     """It evaluates a few states, in the time that the check has left."""
     REPORTING = auto()
-    """It does the same for the report itself, and so may overrun the time for longer."""
+    """Like READING, but the report needs the result, so the grace period is longer."""
     SEARCHING = auto()
     """It searches variants of the check, in the time that is left. The user sees its progress."""
-    AFRESH = auto()
+    OWN_LIMIT = auto()
     """The time limit starts again for it."""
-    SELF_TIMED = auto()
+    LIMIT_PER_SEARCH = auto()
     """Each of its searches has a time limit of its own. Only an interruption ends it earlier."""
 
 
@@ -72,13 +72,13 @@ class Adviser[Read, Value]:
     name: str
     advise: Callable[[Read, Deadline], Value | None]
     applies: Callable[[Read], object] | None = None
-    work: Work = Work.READING
+    timing: Timing = Timing.READING
     can_object: bool = False
 
 
 @frozen
-class Occasion:
-    """The circumstances of a consultation.
+class AdviceContext:
+    """The check that is being explained, its time limit, and who handles errors.
 
     name, path  of the check and of its file, for messages; "" for what does not apply
     deadline    that of the check's search
@@ -108,11 +108,11 @@ USAGE = defaultdict[str, Usage](Usage)
 """By the name of the adviser, for this process. The benchmarks read it."""
 
 
-def consult[Subject, Value](
+def run_advisers[Subject, Value](
     advisers: Iterable[Adviser[Subject, Value]],
     subject: Subject,
     join: Callable[[Subject, Value], Subject],
-    occasion: Occasion,
+    context: AdviceContext,
 ) -> Subject:
     """Run advisers in order, and return the subject with their values. Each sees the earlier ones.
 
@@ -124,10 +124,10 @@ def consult[Subject, Value](
         # The guards are entered one by one, since an outer one may swallow an error in entering an
         # inner. That of errors is first, so that it prints after the progress line has gone.
         with ExitStack() as guards:
-            _guard_errors(guards, adviser, occasion)
+            _guard_errors(guards, adviser, context)
             if adviser.applies is not None and not adviser.applies(subject):
                 continue
-            deadline = _guard_time(guards, adviser, occasion)
+            deadline = _guard_time(guards, adviser, context)
             usage = guards.enter_context(_counted(adviser.name))
             if (value := adviser.advise(subject, deadline)) is not None:
                 subject = join(subject, value)
@@ -136,29 +136,29 @@ def consult[Subject, Value](
 
 
 def _guard_errors[Subject, Value](
-    guards: ExitStack, adviser: Adviser[Subject, Value], occasion: Occasion
+    guards: ExitStack, adviser: Adviser[Subject, Value], context: AdviceContext
 ) -> None:
     """Hand the errors of an adviser to the monitor."""
-    stage = " of ".join(filter(None, (adviser.name, occasion.name, occasion.path)))
+    stage = " of ".join(filter(None, (adviser.name, context.name, context.path)))
     if adviser.can_object:
-        guards.enter_context(occasion.monitor.guard(stage))
+        guards.enter_context(context.monitor.guard(stage))
     else:
-        guards.enter_context(occasion.monitor.guard_optional(stage))
+        guards.enter_context(context.monitor.guard_optional(stage))
         guards.enter_context(suppress(OutOfTime))  # it must not change the exit code
 
 
 def _guard_time[Subject, Value](
-    guards: ExitStack, adviser: Adviser[Subject, Value], occasion: Occasion
+    guards: ExitStack, adviser: Adviser[Subject, Value], context: AdviceContext
 ) -> Deadline:
     """Stop an adviser at its deadline or an interruption, and return that deadline."""
-    monitor = occasion.monitor
-    own_time = {Work.AFRESH: Deadline(occasion.seconds), Work.SELF_TIMED: Deadline()}
-    time_limit = own_time.get(adviser.work, occasion.deadline)
+    monitor = context.monitor
+    own_time = {Timing.OWN_LIMIT: Deadline(context.seconds), Timing.LIMIT_PER_SEARCH: Deadline()}
+    time_limit = own_time.get(adviser.timing, context.deadline)
     deadline = time_limit.interrupted_by(monitor.should_stop)
-    grace = NOTE_GRACE_SECONDS if adviser.work is Work.READING else TRACE_GRACE_SECONDS
+    grace = NOTE_GRACE_SECONDS if adviser.timing is Timing.READING else TRACE_GRACE_SECONDS
     guards.enter_context(stopping_when(deadline.is_over, grace))
-    if adviser.work is Work.SEARCHING:
-        return guards.enter_context(monitor.finding_causes(occasion.name, time_limit))
+    if adviser.timing is Timing.SEARCHING:
+        return guards.enter_context(monitor.finding_causes(context.name, time_limit))
     return deadline
 
 
