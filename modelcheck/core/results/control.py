@@ -7,10 +7,11 @@ The engine ends it by itself:
 1. It is *complete*: every reachable state has been expanded.
 2. It has found all that it was asked for (`StoppingRule.is_enough`).
 3. The check has failed, and the search is no longer small (`StoppingRule.has_failed`).
-4. It has reached a limit on states, depth or memory (`Limits`). With a disk or a cluster it goes on
-   there when memory is full, until the disk is full, fails or is damaged, or machines are lost.
+4. It has reached a limit on states, depth or memory (`Limits`), the last perhaps while compiling.
+   With a disk or a cluster it goes on there when memory is full, until the disk is full, fails or
+   is damaged, machines are lost, or only properties that need memory are left.
 5. Its result would be of no use, and `engines/search` starts a new one: a value has exceeded an
-   inferred bound, or symmetry reduction may have hidden a runtime error.
+   inferred bound, or the result may depend on the order of members under symmetry reduction.
 
 Its `Control` ends it, and `Control.reason` says why:
 

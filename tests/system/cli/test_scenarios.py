@@ -9,7 +9,7 @@ import pytest
 
 from modelcheck import describe
 from modelcheck.language.loading import loader
-from modelcheck.support.deadline import Deadline
+from modelcheck.support.limits import Limits
 from tests.command import Ran, run
 from tests.searching import plain_search
 
@@ -96,8 +96,7 @@ def test_a_scenario_that_a_time_limit_stops_is_undecided(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("modelcheck.support.stopping._BETWEEN_CHECKS_SECONDS", 0)
-    monkeypatch.setattr("modelcheck.checking.search.Deadline", lambda *_: Deadline(0))
     (tmp_path / "gate.model").write_text(GATE)
-    outcome = plain_search(loader.load(tmp_path / "gate.model")["closed"])
+    outcome = plain_search(loader.load(tmp_path / "gate.model")["closed"], Limits(seconds=0))
     assert outcome.as_expected is None
     assert "scenario-1 is undecided" in describe(outcome)

@@ -91,9 +91,10 @@ def explored(
     decided: Decided = lambda first_hit: False,
     stop_when: Callable[[Snapshot], object] | None = None,
 ) -> Explored:
-    search = BreadthFirstSearch(
-        program(model, tuning), limits or Limits(), decided, threads, stopped_when(stop_when)
-    )
+    limits = limits or Limits()
+    code = program(model, tuning)  # before the time begins to run
+    control = stopped_when(stop_when).part(seconds=limits.seconds)
+    search = BreadthFirstSearch(code, limits, decided, threads, control)
     with closing(search):
         return search.run(model.initial)
 
