@@ -12,6 +12,7 @@ The engine ends it by itself:
    is damaged, machines are lost, or only properties that need memory are left.
 5. Its result would be of no use, and `engines/search` starts a new one: a value has exceeded an
    inferred bound, or the result may depend on the order of members under symmetry reduction.
+   No new one follows if the bound would exceed the largest size, or what an audit allows a mutant.
 
 Its `Control` ends it, and `Control.reason` says why:
 
