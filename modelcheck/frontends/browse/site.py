@@ -20,6 +20,7 @@ from __future__ import annotations
 import contextlib
 import json
 from collections.abc import Callable, Mapping, Sequence
+from hashlib import sha256
 from itertools import chain, islice, product
 from pathlib import Path
 from urllib.parse import parse_qs, urlencode
@@ -165,7 +166,9 @@ class Website:
     def _stamp(self, name: str, record: str) -> str:
         if record or (self._gallery.roots and not name):
             return self._gallery.stamp(record)
-        return "".join(map(self._files.stamp, [name] if name else self._verdicts.followed))
+        stamps = "".join(map(self._files.stamp, [name] if name else self._verdicts.followed))
+        # `page` would abbreviate a longer word, which then never equals the answer of the route.
+        return sha256(stamps.encode()).hexdigest()
 
     def _results(self, name: str, version: Version) -> Document:
         return {

@@ -244,3 +244,15 @@ def test_record_says_how_to_record_an_unexpected_failure(tmp_path, expectation):
     assert line == f"expect {expectation}"
     model.write_text(f"{text}\n{head}\n  {line}\n", "utf-8")
     assert "recorded 1 counterexample" in run("record", model.name, "bad_bug", cwd=tmp_path).both
+
+
+@pytest.mark.nightly
+def test_a_folder_with_two_models_is_checked_and_not_loaded_again(tab, tmp_path):
+    for name in "one", "two":
+        (tmp_path / f"{name}.model").write_text(COUNTER.partition("check bad")[0], "utf-8")
+    with serving(tmp_path, ".") as address:
+        requests = []
+        tab.on("request", lambda request: requests.append(request.url))
+        tab.goto(address)
+        tab.wait_for_selector(".badge:text-is('passed') >> nth=1")
+        assert requests.count(address) == 1

@@ -18,6 +18,7 @@ from modelcheck.language.loading.settings import read_line, read_options
 from modelcheck.support.text import prose
 from tests import corpus
 from tests.searching import plain_search
+from tests.system.browse.stock import STOCK, data_of
 
 
 def test_the_list_of_files_loads_no_file(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -25,6 +26,14 @@ def test_the_list_of_files_loads_no_file(monkeypatch: pytest.MonkeyPatch) -> Non
     monkeypatch.delattr(loader, "load_source")
     page = Website(shipped.protocols(), plain_search).answer("", "")
     assert "fencing/fenced_leader" in page and "read_before_fence" in page
+
+
+def test_the_index_of_several_files_has_the_stamp_that_it_polls(tmp_path: Path) -> None:
+    paths = [tmp_path / "one.model", tmp_path / "two.model"]
+    for path in paths:
+        path.write_text(STOCK, "utf-8")
+    site = Website(paths, plain_search, named=paths)
+    assert data_of(site.answer("", ""))["live"]["stamp"] == site.answer("stamp", "")
 
 
 def test_a_missing_file_is_listed_with_its_error(tmp_path: Path) -> None:
