@@ -72,7 +72,8 @@ def cached_runs(
     check    has the inferred bounds with which the runs begin
     options  all that the runs depend on besides
     """
-    if (kept := _load(folder, check, options)) is not None:
+    kept: SimulationResult | None = _load(folder, check, options)
+    if kept is not None:
         return evolve(kept, outcome=_marked(kept.outcome))
     result = simulate()
     # The key has the model that was run. If its bounds had to be raised, that is not `check`,

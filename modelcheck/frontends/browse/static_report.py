@@ -66,7 +66,7 @@ def entry(
 
 def report_entry(report: Report) -> Document:
     """Build the entry for the report of a check, a proof or a diagnostic."""
-    status = "undecided" if report.ci_label == "not decided" else report.ci_label
+    status: str = "undecided" if report.ci_label == "not decided" else report.ci_label
     if status == "passed" and report.is_sampled:
         status = "sampled"
     return entry(

@@ -91,7 +91,10 @@ class TerminalReporter(RunReporter):
                 report = _with_trace_command(report, file, outcome, self.options)
             self._has_report = True
             self.out.add(report, is_final=False)
-            if outcome.was_interrupted and not (outcome.kept_messages or outcome.began):
+            is_plain_search = (
+                not (outcome.kept_messages or outcome.began) and outcome.simulation is None
+            )
+            if outcome.was_interrupted and is_plain_search:
                 from modelcheck.checking.kept_messages import may_be_decided  # slow to load
 
                 self.out.say(interruption_line(can_keep_messages=may_be_decided(outcome)))

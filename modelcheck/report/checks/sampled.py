@@ -16,7 +16,10 @@ from modelcheck.core.results.sample import SimulationResult
 from modelcheck.core.results.selection import relevant_results
 from modelcheck.report.checks.words import few, finding, unmet
 from modelcheck.report.reasons import stopped_by
-from modelcheck.support.text import plural
+from modelcheck.support.text import first_of, plural
+
+_MOST_NAMED = 12
+"""A note counts the rest, and the JSON report has all."""
 
 
 def simulation_of(outcome: Outcome) -> SimulationResult | None:
@@ -69,6 +72,7 @@ def sampled_notes(outcome: Outcome) -> Iterator[str]:
         return
     taken = dict(simulated.taken)
     idle = [action for action in outcome.check.model.actions if not taken[action.name]]
+    idle.sort(key=lambda action: action.is_of_module)  # settings switch many of those off
     results = [] if expected_failures(outcome.check.expectations) else outcome.results
     lists = {
         "actions that no run has taken": [action.name for action in idle if not action.fault],
@@ -82,7 +86,9 @@ def sampled_notes(outcome: Outcome) -> Iterator[str]:
             if result.kind == "liveness" and isinstance(result.reason, NotInRuns)
         ],
     }
-    yield from (f"{heading}: {', '.join(names)}" for heading, names in lists.items() if names)
+    yield from (
+        f"{heading}: {first_of(names, _MOST_NAMED)}" for heading, names in lists.items() if names
+    )
 
 
 def _remedies(outcome: Outcome) -> Iterator[str]:

@@ -28,6 +28,9 @@ _LAST_EDITING_WORK = 1 << 19
 _EDITING_WORK = 1 << 16
 """Budgets in units of `Replayer.work`: for the edits of the best run, and of each on the way."""
 
+_MOST_REPLAYING_WORK = 1 << 22
+"""After this, no further run is shortened. Deleting steps is quadratic if a bug needs many."""
+
 _FRESH_STARTS = 2
 _LEAST_STEPS = 50
 
@@ -46,6 +49,7 @@ class Shrinker[S: Shortener]:
     shortener_of: Callable[[Simulation, Occurrence], S | None]
     best: S
     _work: float = field(default=0.0, init=False)  # what is left for new runs
+    _replaying_limit: int = field(default=0, init=False)
     _attempts: int = field(default=0, init=False)
 
     def shrink(self) -> None:
@@ -53,13 +57,18 @@ class Shrinker[S: Shortener]:
         finding = self.simulation.work_until(self.simulation.met[self.event])
         least, most = _RUNNING_WORK
         self._work = max(least, min(_TIMES_FINDING * finding, most), _SHARE_OF_FINDING * finding)
+        self._replaying_limit = self.best.replayer.work + _MOST_REPLAYING_WORK
         self.best.shorten(_EDITING_WORK)
         self._leave_out_faults()
         # Another run may need a fault less often, or begin in a better initial state.
         for _ in range(_FRESH_STARTS):
             self._try_again(set(self.best.faults), self._work)
-        self.best.shorten(_LAST_EDITING_WORK)
+        if self._may_replay():
+            self.best.shorten(_LAST_EDITING_WORK)
         self.best.finish()
+
+    def _may_replay(self) -> bool:
+        return self.best.replayer.work < self._replaying_limit
 
     def _leave_out_faults(self) -> None:
         """Run again without each fault of the best run, and without those that it lacks."""
@@ -72,6 +81,8 @@ class Shrinker[S: Shortener]:
 
     def _try_again(self, faults: set[int], work: float) -> bool:
         """Seek the event in other runs with only these faults; return true if one is better."""
+        if not self._may_replay():
+            return False
         again = self.simulation.seeking(self.event, self._options_with(faults), int(work))
         self._work -= again.tally().work
         met = again.met.get(self.event)
