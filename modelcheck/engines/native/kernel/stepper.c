@@ -138,9 +138,9 @@ static void append(Stepper *s, const struct record *record, const u64 *after) {
 /* A label has one of these in place of an action to match no step, or a random one. */
 enum { NO_ACTION = 1000000000, ANY_ACTION = 1000000001 };
 
-/* Returns 0 for the step of the label, a higher number the more words and bits of the arguments differ, and
-   the highest for another action.  Deleting a step often changes an epoch or an offset in the
-   arguments of later ones, and little else. */
+/* Returns 0 for the step of the label, a higher number the more words and bits of the arguments
+   differ, and the highest for another action.  Deleting a step often changes an epoch or an offset
+   in the arguments of later ones, and little else. */
 static u64 distance(Filter *f, const struct record *record) {
   if (f->label[1] == ANY_ACTION) return 1 + random_below(&f->random, 1 << 20);
   if (f->label[1] != (u64)record->action) return -1;
