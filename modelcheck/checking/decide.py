@@ -12,7 +12,7 @@ from modelcheck.checking.long_search import KeptMessagesAttempt
 from modelcheck.checking.neighbours import has_neighbours, neighbours_of
 from modelcheck.checking.options import CheckOptions
 from modelcheck.checking.schedule import Advise, search_with_side_work
-from modelcheck.checking.stopped_faults import faults_at_a_limit, stopped_faults
+from modelcheck.checking.stopped_faults import faults_in_doubt, stopped_faults
 from modelcheck.checking.triggers import with_untriggered
 from modelcheck.checking.variants.variants import Variants
 from modelcheck.core.model.model import Check, sampling_of
@@ -99,7 +99,7 @@ def decide(
             result = CheckResult.of(outcome)
     else:
         result = _with_kept_messages(check, options, monitor, label, deadline, advise)
-    if options.tries_neighbours and (faults := faults_at_a_limit(result)):
+    if options.tries_neighbours and (faults := faults_in_doubt(result)):
         with _searching(monitor, f"{label} (faults)", seconds, deadline) as control:
             gaps = stopped_faults(result, faults, _variants(options, control))
             result = evolve(result, stopped_faults=tuple(gaps))

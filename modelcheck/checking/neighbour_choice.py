@@ -28,8 +28,10 @@ class Candidate(NamedTuple):
 def candidates(outcome: Outcome, check: LoadedCheck) -> list[Candidate]:
     """Return one candidate for each number that may have cut a run of the check short."""
     growth = check.growth()
-    members = growth.sources_of(check.members().values)
     limits = limit_parameters(check, outcome.reached_limits)
+    # A group may be keyed by a counter, which its limit then bounds. A 0 switches something off.
+    sizes = growth.sources_of(check.members().values)
+    members = [name for name in sizes if name not in limits and check.numbers[name]]
     # A parameter such as `F` may be a fault's budget and number a group too. The first use counts.
     found = [
         *_raising(check, OneMore.MEMBER, members),

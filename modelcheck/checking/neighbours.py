@@ -39,14 +39,16 @@ from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import LoadedCheck
 from modelcheck.support.acceptances import acceptance_of
 from modelcheck.support.diagnostics import SpecError
-from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.lazy_attrs import define
 from modelcheck.support.limits import Limits, StopReason
 
 MOST_STATES = 50_000
 """Of a check whose neighbours are searched. Each of them is searched at least as far."""
 
-WORK = 2_000_000
-"""A neighbour is searched beyond `MOST_STATES` until it has taken this: see `Limits.least_work`."""
+WORK = 12_000_000
+"""A neighbour goes on beyond `MOST_STATES` until it has taken this, in steps times variables."""
+_FEWEST_VARIABLES = 6
+"""A step of a smaller model takes no less time."""
 
 _MOST_STATES_OF_REFERENCE = 2_000
 """In place of both, if the user has asked for the reference engine, which is that much slower."""
@@ -73,8 +75,9 @@ def neighbours_of(outcome: Outcome, variants: Variants) -> tuple[Neighbour, ...]
     """
     options = variants.options
     most = _MOST_STATES_OF_REFERENCE if options.engine == "reference" else MOST_STATES
+    work = WORK // max(len(outcome.check.model.variables), _FEWEST_VARIABLES)
     variants = variants.with_options(
-        limits=Limits(states=most, least_work=WORK, memory=options.limits.memory),
+        limits=Limits(states=most, least_work=work, memory=options.limits.memory),
         keep_going=False,
         until=(ANY_VIOLATION,),
         unexpected_only=True,
@@ -96,7 +99,7 @@ def neighbours_of(outcome: Outcome, variants: Variants) -> tuple[Neighbour, ...]
     return tuple(neighbour for neighbour in found if neighbour is not None)
 
 
-@frozen
+@define(eq=False)
 class _NeighbourSearches:
     """Searches the neighbours of a check, which has these overridden settings and this outcome."""
 
@@ -104,6 +107,7 @@ class _NeighbourSearches:
     settings: Settings
     outcome: Outcome
     variants: Variants
+    has_proved_in_vain: bool = False
 
     def holding_together(self, faults: Sequence[Candidate]) -> Sequence[Candidate]:
         """Raise several budgets at once, to compile only once. Return those that are thus decided.
@@ -115,7 +119,7 @@ class _NeighbourSearches:
         if len(faults) < 2:
             return ()
         budgets = {name: n for one in faults for name, n in one.change.budgets.items()}
-        found = self._search_with_room(Settings(budgets=budgets), OneMore.OWN_BUDGET)
+        found = self._search_within_limits(Settings(budgets=budgets), OneMore.OWN_BUDGET)
         if found is None or found[0].verdict != "holds":  # a hang may be due to any of them
             return ()
         return faults if self.variants.with_hangs(found[0]).verdict == "holds" else ()
@@ -123,10 +127,13 @@ class _NeighbourSearches:
     def of_one(self, candidate: Candidate) -> Neighbour | None:
         """Search a neighbour; None if the file excludes it, or has it as a check of its own."""
         raised, change, _ = candidate
-        if self._is_a_check(change) or (found := self._search_with_room(change, raised)) is None:
+        if (
+            self._is_a_check(change)
+            or (found := self._search_within_limits(change, raised)) is None
+        ):
             return None
         outcome, limits = found
-        if not _real_violations(outcome):
+        if raised is not OneMore.BOUND and not _real_violations(outcome):
             outcome = self._beyond_limits(outcome, raised)
         violations = _real_violations(outcome)
         if not violations:
@@ -137,7 +144,8 @@ class _NeighbourSearches:
             shipped.called(self.check.file.path), self.check.name, violations[0].name
         )
         ((name, number),) = change.numbers.items()
-        sizes = (other.settings.numbers.get(name, 0) for other in self.check.file.checks)
+        file = self.check.file
+        sizes = (file[other.name].numbers.get(name, 0) for other in file.checks)
         return Neighbour(
             raised,
             change,
@@ -146,12 +154,12 @@ class _NeighbourSearches:
             violations[0],
             outcome,
             command,
-            is_sort=self.check.file.resolved.unset.get(name, False),
+            is_sort=file.resolved.unset.get(name, False),
             has_overrides=bool(self.settings),
-            is_size_in_use=any(size >= number for size in sizes),
+            is_size_in_use=not change.budgets and any(size >= number for size in sizes),
         )
 
-    def _search_with_room(
+    def _search_within_limits(
         self, change: Settings, raised: OneMore
     ) -> tuple[Outcome, Settings] | None:
         """Search an instance, and raise the limits that only it reaches. Also return these.
@@ -162,6 +170,8 @@ class _NeighbourSearches:
         outcome = self._search(change, raised)
         if outcome is None:
             return None
+        if raised is OneMore.BOUND:
+            return outcome, Settings()
         new = set(outcome.reached_limits) - set(self.outcome.reached_limits)
         names = [name for name in limit_parameters(self.check, new) if name not in change.values]
         if names and not outcome.stop_reasons and not _real_violations(outcome):
@@ -183,7 +193,12 @@ class _NeighbourSearches:
             expected = (*variant.expectations, *map(ExpectError, _OVERFLOWS))
             growth = 4 if raised is OneMore.MEMBER else 2  # it only selects the engine
             variant = evolve(variant, expectations=expected)
-            outcome = self.variants.search(variant, growth * self.outcome.stats.distinct)
+            variants = self.variants
+            if raised is OneMore.BOUND:  # it can only give a note, so it gets one short search
+                variants = variants.with_options(
+                    limits=evolve(variants.options.limits, least_work=0)
+                )
+            outcome = variants.search(variant, growth * self.outcome.stats.distinct)
         except SpecError:
             return None
         return with_limit_marks(_expecting_to_hold(outcome))
@@ -199,11 +214,17 @@ class _NeighbourSearches:
         return evolve(model, properties=tuple(kept))
 
     def _beyond_limits(self, outcome: Outcome, raised: OneMore) -> Outcome:
-        """Look for real hangs behind those at a limit, and for endless loops."""
-        # The check has looked for loops at every higher limit, and a note is not worth the time.
-        if raised in (OneMore.LIMIT, OneMore.BOUND):
-            return self.variants.with_options(loops_of=()).with_hangs(outcome)
-        return self.variants.with_hangs(outcome)
+        """Look for real hangs behind those at a limit, and where it can pay, for traps and loops.
+
+        The check has looked for those at every higher limit itself. And a proof that has failed for
+        one neighbour will hardly succeed for the next, so it is not repeated for a mere note.
+        """
+        is_worth_it = raised in (OneMore.MEMBER, OneMore.DEFAULT_BUDGET) or (
+            raised is OneMore.OWN_BUDGET and not self.has_proved_in_vain
+        )
+        examined = self.variants.with_hangs(outcome, proves=is_worth_it)
+        self.has_proved_in_vain |= is_worth_it and any(r.at_limit for r in examined.results)
+        return examined
 
     def _verdict(self, candidate: Candidate, outcome: Outcome) -> NeighbourVerdict:
         """Return the verdict of a neighbour without a violation."""

@@ -3,49 +3,65 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from functools import partial
+from functools import cache, partial
 
 from attrs import evolve
 
 from modelcheck.checking.variants.variants import Variants, narrowed_to
-from modelcheck.core.analysis.limits import stopped
+from modelcheck.core.analysis.limits import stopped, without_limits
 from modelcheck.core.model.model import Action, Initial, Model, Reachable
 from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.model.statements import Assign, Place
-from modelcheck.core.model.terms import Arithmetic, Compare, Read, literal
+from modelcheck.core.model.terms import Arithmetic, Compare, Read, Truth, literal
 from modelcheck.core.model.types import Range
 from modelcheck.core.model.variables import Owner, Variable
 from modelcheck.core.results.caveats import Gap
 from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.support.acceptances import acceptance_of
 
 _COUNTS = Owner(".faults", "single")  # no name in a file begins with a dot
 
+_MOST_STATES = 50_000
+"""Of the search without limits, which may have no end."""
 
-def faults_at_a_limit(outcome: Outcome) -> list[Action]:
-    """Return the faults of a passing check that have a budget, and a limit that it has reached."""
+
+def faults_in_doubt(outcome: Outcome) -> list[Action]:
+    """Return the faults of a passing check whose budgets a `limit` may have cut short."""
     is_exhaustive = outcome.complete and not outcome.stats.with_kept_messages
-    if not (is_exhaustive and outcome.as_expected and outcome.says_holds):
+    if not (
+        is_exhaustive and outcome.as_expected and outcome.says_holds and outcome.reached_limits
+    ):
         return []
-    reached = outcome.reached_limits
-    return [
-        action
-        for action in outcome.check.model.actions
-        if action.at_most and any(guard.limit in reached for guard in limits_of(action))
-    ]
+    if (span := outcome.check.span) is not None and acceptance_of("check-too-small", span):
+        return []
+    faults = (action for action in outcome.check.model.actions if action.at_most)
+    return [fault for fault in faults if outcome.used_budgets.get(fault.name) != 1]
 
 
 def stopped_faults(outcome: Outcome, faults: Sequence[Action], variants: Variants) -> Iterator[Gap]:
-    """Yield a gap for each of the faults that a limit stops, and that no run uses up.
+    """Yield a gap for each of the faults that no run uses up because of a limit.
 
-    Cost: one search, which ends as soon as each budget has been used up.
+    That is so if a limit stops the fault itself, or if a run without the limits uses it up.
+    Cost: one search, which ends as soon as each budget is used up; otherwise a short second one.
     """
     names = [fault.name for fault in faults]
     counting = narrowed_to(outcome.check, ()).with_model(partial(_with_counts, names=names))
     variants = variants.with_options(keep_going=False, until=tuple(map(_used_up, names)), traced=())
     found = variants.search(counting, outcome.stats.distinct)
+
+    def is_used_up(fault: Action, searched: Outcome | None) -> bool:
+        return searched is not None and searched[_used_up(fault.name)].verdict is Verdict.HOLDS
+
+    @cache
+    def beyond() -> Outcome | None:
+        brief = variants.within(_MOST_STATES)
+        return brief.attempt(lambda: brief.search(counting.with_model(without_limits)))
+
     for fault in faults:
-        is_used_up = found[_used_up(fault.name)].verdict is Verdict.HOLDS
-        if not is_used_up and found[_stopped(fault.name)].verdict is not Verdict.FAILS:
+        if is_used_up(fault, found):
+            continue
+        # A search that was stopped leaves this undecided, and must not give a pass.
+        if found[_stopped(fault.name)].verdict is not Verdict.FAILS or is_used_up(fault, beyond()):
             yield _gap(fault, outcome.reached_limits, is_certain=found.complete)
 
 
@@ -67,8 +83,7 @@ def _with_counts(model: Model, names: Sequence[str]) -> Model:
         so_far, budget = Read(count, type=count.type), literal(fault.at_most)
         more = Arithmetic("+", so_far, literal(1), type=Range(1, fault.at_most + 1))
         body = (*fault.guards, Assign(Place(count, type=count.type), more), *fault.updates)
-        is_stopped = stopped(fault, model.limits)
-        assert is_stopped is not None
+        is_stopped = stopped(fault, model.limits) or Truth(False)
         goals = (
             Reachable(_used_up(fault.name), (Compare(">=", (so_far,), (budget,)),)),
             Reachable(_stopped(fault.name), (is_stopped,)),
@@ -79,11 +94,12 @@ def _with_counts(model: Model, names: Sequence[str]) -> Model:
 
 
 def _gap(fault: Action, reached: Sequence[str], *, is_certain: bool) -> Gap:
-    guard = next(guard for guard in limits_of(fault) if guard.limit in reached)
+    own = [guard.limit for guard in limits_of(fault) if guard.limit in reached]
+    limits = " or ".join(f"`{text}`" for text in own or reached)
     verb = "stops" if is_certain else "may stop"
     return Gap(
         None,
-        f"`{fault.name} = {fault.at_most}`, because the limit `{guard.limit}` {verb} it earlier",
+        f"`{fault.name} = {fault.at_most}`, because the limit {limits} {verb} it earlier",
         "raise the limit, or lower the budget in the check's `faults` line",
-        guard.span,
+        fault.span,
     )

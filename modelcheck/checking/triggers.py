@@ -118,6 +118,8 @@ class TriggerSearch:
 
 def _record(file: File, outcome: Outcome, states: int) -> None:
     """Remember what a search of a check as it is written has triggered."""
+    if outcome.stats.with_kept_messages:  # a trigger may need a message that was in fact removed
+        return
     before = _known(file).get(outcome.check.name, _Triggered())
     is_repeatable = outcome.stop_reasons <= {StopReason.STATES}  # other limits may differ next time
     _known(file)[outcome.check.name] = _Triggered(
@@ -149,7 +151,8 @@ def with_untriggered(
     file = check.file
     # Only a search that `whole` would repeat may count, so that the selection changes no verdict.
     is_usual = not (options.search.keep_going or options.search.until or options.search.start)
-    if is_usual and check.settings == Settings() and not has_only_scenarios(check.expectations):
+    is_exhaustive = result.complete and not has_only_scenarios(check.expectations)
+    if is_usual and is_exhaustive and check.settings == Settings():
         _record(file, result, 0)
     # With overrides, the check as it is written is one more check that may trigger a property.
     own = [check.name] if check.model.settings != check_info(file, check.name).settings else []

@@ -107,14 +107,19 @@ class Variants:
         """Search a variant, and tell the hangs that rely on a `limit` from those that do not."""
         return self.with_hangs(with_limit_marks(self.search(check)))
 
-    def with_hangs(self, outcome: Outcome) -> Outcome:
-        """Look for the real hangs and the loops behind an outcome of `with_limit_marks`."""
+    def with_hangs(self, outcome: Outcome, *, proves: bool = True) -> Outcome:
+        """Look for the real hangs behind an outcome of `with_limit_marks`.
+
+        proves  also look for traps and loops beyond the limits, which may take seconds
+        """
         if not outcome.reached_limits:
             return outcome
         from modelcheck.checking.hang_proofs import with_hang_proofs
         from modelcheck.checking.real_hangs import with_real_hangs
 
         real = with_real_hangs(outcome, self.options, self._next_control())
+        if not proves:
+            return real
         return self._charged_for_loops(with_hang_proofs(real, self.options, self._next_deadline()))
 
     def with_loops(self, outcome: Outcome, names: Collection[str]) -> tuple[Outcome, int]:

@@ -301,7 +301,7 @@ class FixedLimits:
             yield Gap(
                 "limit",
                 f"{listing(self.goals)} beyond the limit {limits}{why}",
-                "write a parameter in place of the number, in the types too, and prove it `for any`"
+                "write a parameter in place of the bound, in the types too, and prove it `for any`"
                 " value; if the real system stops there, write `when` and declare an `assumption`",
             )
 

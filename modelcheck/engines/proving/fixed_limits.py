@@ -12,12 +12,12 @@ from contextlib import suppress
 from attrs import evolve
 
 from modelcheck.core.analysis.limits import without_limits
-from modelcheck.core.analysis.search_bounds import liftable_limits, limits_on_arguments
+from modelcheck.core.analysis.search_bounds import becomes_true, limits_on_arguments
 from modelcheck.core.model.model import Invariant
 from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.model.proof import Proof
-from modelcheck.core.model.terms import Compare, Number
-from modelcheck.core.model.visit import walk
+from modelcheck.core.model.terms import Compare, Number, Term
+from modelcheck.core.model.visit import conjuncts, walk
 from modelcheck.core.results.proof import FixedLimits
 from modelcheck.core.results.proof_assumptions import named_numbers
 from modelcheck.engines.proving.election import ElectionClaim, proved_queries
@@ -59,16 +59,16 @@ def without_fixed_limits(
 
 
 def _fixed_limits(proof: Proof) -> tuple[str, ...]:
-    liftable = liftable_limits(proof, {number.name for number in proof.numbers})
+    open_numbers = {number.name for number in proof.numbers}
     stated = proof.fixed_settings.values.items()
+
+    def is_fixed(condition: Term) -> bool:
+        # A condition without a number, such as `pool != {}`, gets weaker as a sort grows.
+        has_number = any(isinstance(node, Compare | Number) for node in walk(condition))
+        is_stated = any(number in stated for number in named_numbers(condition))
+        return has_number and not is_stated and not becomes_true(condition, open_numbers)
+
     actions = (action for action in proof.model.actions if action.at_most != 0)
-    fixed = {
-        guard.limit
-        for action in actions
-        for guard in limits_of(action)
-        if guard.limit not in liftable
-        # A limit without a number, such as `pool != {}`, grows with a sort.
-        and any(isinstance(node, Compare | Number) for node in walk(guard.condition))
-        and not any(number in stated for number in named_numbers(guard.condition))
-    }
+    guards = (guard for action in actions for guard in limits_of(action))
+    fixed = {guard.limit for guard in guards if any(map(is_fixed, conjuncts(guard.condition)))}
     return tuple(text for text in proof.model.limits if text in fixed)

@@ -8,7 +8,7 @@ from typing import Any
 
 from modelcheck.core.model.model import ERROR_KINDS
 from modelcheck.core.results.check_result import CheckResult
-from modelcheck.core.results.neighbour import Neighbour, NeighbourVerdict
+from modelcheck.core.results.neighbour import Neighbour, NeighbourVerdict, OneMore
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.report.checks.words import clause
 
@@ -46,10 +46,11 @@ def neighbour_notes(outcome: Outcome) -> Iterator[str]:
     for neighbour in neighbours:
         if neighbour.violation is not None and not neighbour.withholds_pass:
             yield f"{_finding(neighbour)}; see `{neighbour.command}`"
+    listed = [n for n in neighbours if not (n.withholds_pass or n.raised is OneMore.BOUND)]
     untried = [
         f"{', '.join(map(_with, alike))} ({why})"
         for verdict, why in _WHY_UNTRIED.items()
-        if (alike := [n for n in neighbours if n.verdict is verdict and not n.withholds_pass])
+        if (alike := [neighbour for neighbour in listed if neighbour.verdict is verdict])
     ]
     if untried:
         yield f"not tried in full: {'; '.join(untried)}"

@@ -338,6 +338,44 @@ def test_a_budget_that_a_limit_cuts_short_is_a_gap(budget, is_used_up, engine):
     assert f"not tried in full: crash = {budget + 1}" in str(result)
 
 
+RECOVERY = """\
+protocol Recovery
+state
+  server
+    up: bool = true
+    epoch: int = 0
+    copies: 0..3 = 3
+fault crash at most 3
+  when server.up and server.copies > 0
+  server.up := false
+  server.copies -= 1
+action recover
+  when not server.up
+  limit server.epoch < 1
+  server.epoch += 1
+  server.up := true
+stops when true
+invariant Durable
+  server.copies > 0
+check three_crashes
+  expect holds
+"""
+
+
+def test_the_limit_of_another_action_can_cut_a_budget_short():
+    result = checked(load(RECOVERY))
+    assert not result and "`crash = 3`, because the limit `server.epoch < 1`" in str(result)
+    assert checked(load(RECOVERY.replace("copies > 0\n  server.up", "copies > 1\n  server.up")))
+    assert checked(load(RECOVERY.replace("_crashes", "_crashes  # audit(check-too-small): meant")))
+
+
+def test_no_axiom_is_offered_that_the_default_of_a_parameter_would_violate():
+    text = path_of("limit_one").read_text("utf-8").replace("int = 1", "int = 2")
+    text = text.replace("Node = 2", "Node = 2, MAX = 1") + "check one\n  Node = 1\n  expect holds\n"
+    report = str(checked(load(text)))
+    assert "check two_max_2 like two" in report and "axiom" not in report
+
+
 def test_a_budget_is_no_gap_if_the_limit_stops_only_other_steps():
     file = edited(
         "second_crash_is",

@@ -156,6 +156,11 @@ def test_an_early_trigger_needs_only_a_short_search(searches) -> None:
     assert searches == [("busy", 50_000)]
 
 
+@pytest.mark.parametrize("names", [(), ("correct",)])
+def test_a_check_that_has_ended_early_is_searched_for_the_trigger(names) -> None:
+    assert command(path_of("scenario_ends").read_text("utf-8"), *names).code == 0
+
+
 def test_a_check_that_has_finished_is_not_searched_again(searches) -> None:
     before = "check first\n  Replica = 4\n  expect holds\ncheck small"
     assert command(SOUND.replace("check small", before)).code == 0 and not searches

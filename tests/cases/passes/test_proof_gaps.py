@@ -87,3 +87,5 @@ def test_a_limit_that_the_proof_sets_is_no_gap():
     )
     result = proved(text + UNIQUE)
     assert result and "with MAX = 3" in str(result)
+    both = text.replace("last < MAX", "last < 3 and server.last <= MAX")
+    assert proved(both + UNIQUE).status is Status.UNDECIDED
