@@ -1,4 +1,4 @@
-"""Lets `hash`, `os.getpid` and `socket.gethostname` answer as they would in another process.
+"""Lets `hash`, `os.getpid` and the functions for the host name answer as they would in another process.
 
 Only the user's code gets the other answers. Libraries use them to notice a fork, or to find their
 own files, and their memory outlasts a kill.
@@ -7,6 +7,7 @@ own files, and their memory outlasts a kill.
 from __future__ import annotations
 
 import os
+import platform
 import socket
 import sys
 from collections.abc import Callable, Iterator
@@ -21,6 +22,13 @@ from modelcheck.conformance.drive.redelivery.memory.origins import is_users_modu
 from modelcheck.conformance.drive.redelivery.memory.other_values import other_value
 
 _REAL_HASH: Final = hash  # the name `hash` leads to the replacement, also in this module
+
+_HOST_FUNCTIONS: Final = (
+    socket.gethostname,
+    platform.node,
+    *([os.uname] if os.name != "nt" else []),
+)
+HOST_FUNCTION_NAMES: Final = frozenset(function.__name__ for function in _HOST_FUNCTIONS)
 
 _HASHED: ContextVar[list[object] | None] = ContextVar("what a __hash__ has hashed", default=None)
 
@@ -37,7 +45,7 @@ class Identity:
 
     def patches(self) -> Iterator[FunctionPatch]:
         """Yield the replacements."""
-        for function in (_REAL_HASH, os.getpid, socket.gethostname):
+        for function in (_REAL_HASH, os.getpid, *_HOST_FUNCTIONS):
             yield FunctionPatch(function, _Replacement(function, self))
 
 
@@ -64,7 +72,11 @@ class _Replacement:
         # The dicts and sets of the mocks must still find their keys.
         if arguments and (_is_in_hash_method(caller) or not _hash_varies(*arguments)):
             return answer
-        return other_value(answer) if differs(self.__name__, caller) else answer
+        if not differs(self.__name__, caller):
+            return answer
+        if isinstance(answer, os.uname_result):
+            return os.uname_result((answer.sysname, other_value(answer.nodename), *answer[2:]))
+        return other_value(answer)
 
 
 def _is_in_hash_method(frame: FrameType | None) -> bool:

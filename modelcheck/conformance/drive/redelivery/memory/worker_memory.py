@@ -19,7 +19,7 @@ from modelcheck.conformance.drive.pausing.patches import FunctionPatch, patched
 from modelcheck.conformance.drive.pausing.pauses import CodeLine, Contact
 from modelcheck.conformance.drive.pausing.stacks import thread_frames
 from modelcheck.conformance.drive.pausing.stage import pause
-from modelcheck.conformance.drive.redelivery.memory.identity import Identity
+from modelcheck.conformance.drive.redelivery.memory.identity import HOST_FUNCTION_NAMES, Identity
 from modelcheck.conformance.drive.redelivery.memory.mocks import Mocks, Moment, Stretch
 from modelcheck.conformance.drive.redelivery.memory.origins import is_users_class
 from modelcheck.conformance.drive.redelivery.memory.other_values import other_value
@@ -315,7 +315,8 @@ class WorkerMemory:
             )
             may_be_mock = any(map(self._mocks.may_be_mock, _running_code()))
             # Whether the next worker has another host is a matter of the deployment.
-            if may_be_mock or self._mocks.may_be_outside(variable) or function == "gethostname":
+            is_host = function in HOST_FUNCTION_NAMES
+            if may_be_mock or self._mocks.may_be_outside(variable) or is_host:
                 loss.doubtful.append(name)
         return True
 

@@ -28,7 +28,8 @@ from .test_lost_memory import KILL, charging
 from .test_redelivery import WithKey, failures, gaps, result_of
 
 IMPORTS = """\
-import dataclasses, datetime, enum, hashlib, os, pathlib, random, secrets, socket, time, uuid
+import dataclasses, datetime, enum, hashlib, os, pathlib, platform, random, secrets, socket
+import time, uuid
 """
 
 FAILING = {
@@ -215,7 +216,10 @@ def test_a_duplicate_has_another_hash_too(shop: Importer) -> None:
     assert failures(charging_with(shop("hash")), schedule=["handle(w1)", "handle(w2)"])
 
 
-@pytest.mark.parametrize("host", ["socket.gethostname()", "os.environ['POD_NAME']"])
+@pytest.mark.parametrize(
+    "host",
+    ["socket.gethostname()", "platform.node()", "os.uname().nodename", "os.environ['POD_NAME']"],
+)
 def test_a_key_from_the_host_is_a_gap(
     shop: Importer, monkeypatch: pytest.MonkeyPatch, host: str
 ) -> None:
