@@ -1,4 +1,4 @@
-"""Lets `hash`, `os.getpid` and the functions for the host name answer as they would in another process.
+"""Lets `hash`, the process id and the host name answer as they would in another process.
 
 Only the user's code gets the other answers. Libraries use them to notice a fork, or to find their
 own files, and their memory outlasts a kill.

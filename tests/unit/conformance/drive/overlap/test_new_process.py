@@ -201,7 +201,7 @@ def test_the_gap_names_the_assignment_and_a_waiver_accepts_it(shop: Importer) ->
     module = shop("time")
     before = module.AT
     text = " ".join(str(result_of(charging_with(module))).split())
-    assert "`shop_time.AT` (shop_time.py:2), which comes from `time.time`" in text
+    assert "`shop_time.AT` (shop_time.py:3), which comes from `time.time`" in text
     assert modelcheck.drive(charging_with(module), waive=["shop_time.AT.memory"])
     assert module.AT is before
 
