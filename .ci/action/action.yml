@@ -12,7 +12,7 @@ inputs:
     description: "Options of `command`, or by default of the checks, split at white space: `--seconds 600 --junit report.xml`."
     default: ""
   report:
-    description: The name of the artifact with the HTML report of the checks. Empty for no report.
+    description: The name of the artifact with the HTML report of the checks and proofs. Empty for no report.
     default: modelcheck-report
 
 runs:
@@ -50,6 +50,7 @@ runs:
         branch="+refs/heads/$GITHUB_BASE_REF:refs/remotes/origin/$GITHUB_BASE_REF"
         GIT_TERMINAL_PROMPT=0 git fetch "${words[@]}" origin "$(git rev-parse HEAD)" "$branch" || true
 
+    # Each command adds to the report, so that a later use of the action in the job hides no failure.
     - name: Run the checks
       if: ${{ inputs.command != 'prove' }}
       shell: bash
@@ -72,7 +73,7 @@ runs:
         fi
         words+=($OPTIONS)
         if [ -n "$REPORT" ]; then
-          words+=(--html "$RUNNER_TEMP/modelcheck-report")
+          words+=(--html "$RUNNER_TEMP/modelcheck-report" --append-html)
         fi
         words+=(--format github --paths-only --)
         IFS=$'\r\n'
@@ -86,6 +87,7 @@ runs:
         FILES: ${{ inputs.files }}
         COMMAND: ${{ inputs.command }}
         OPTIONS: ${{ inputs.options }}
+        REPORT: ${{ inputs.report }}
       run: |
         bin="$RUNNER_TEMP/modelcheck/bin"
         [ -d "$bin" ] || bin="$RUNNER_TEMP/modelcheck/Scripts"
@@ -95,6 +97,9 @@ runs:
           words+=($OPTIONS)
         else
           words+=(--waive no-proofs)
+        fi
+        if [ -n "$REPORT" ]; then
+          words+=(--html "$RUNNER_TEMP/modelcheck-report" --append-html)
         fi
         words+=(--format github --paths-only --)
         IFS=$'\r\n'
@@ -113,7 +118,7 @@ runs:
     # No verdict depends on the upload, which GitHub Enterprise Server does not support.
     - name: Upload the report
       id: upload
-      if: ${{ !cancelled() && inputs.command != 'prove' && inputs.report != '' }}
+      if: ${{ !cancelled() && inputs.report != '' }}
       continue-on-error: true
       uses: actions/upload-artifact@v7
       with:

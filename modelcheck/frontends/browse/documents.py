@@ -40,6 +40,7 @@ from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.replay import record_notes
 from modelcheck.report.checks.search_notes import search_notes
 from modelcheck.report.checks.summary import result_text
+from modelcheck.report.reports import Report
 from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.svg import svg
 from modelcheck.support.callbacks import do_nothing
@@ -63,6 +64,15 @@ def status_word(status: Status, check: Check, result: PropertyResult | None) -> 
         return "witness"
     is_expected = result.name in expected_failures(check.expectations)
     return "expected failure" if is_expected else "violation"
+
+
+def report_status(report: Report) -> str:
+    """Name the status of a check, a proof or a diagnostic, as an index shows it."""
+    if report.ci_label != "passed":
+        return "undecided" if report.ci_label == "not decided" else report.ci_label
+    if report.is_sampled:
+        return "sampled"
+    return "expected failure" if report.is_expected_failure else "passed"
 
 
 def finding_document(

@@ -111,9 +111,12 @@ function fileBar() {
   // The menu has the result of a check as the file has it, which is not that of a page with other settings.
   const shown = live.has_settings ? null : data.check ?? asked.get("check");
   const others = live.traces?.some(([name]) => name !== data.property);
+  // The default proof, or that of a pipeline, can take long, and so runs only on request.
+  const isUnproved = data.kind === "run" && !data.is_proof && !live.has_blocks;
   return checks && h("div", { id: "bar" },
     menu("Check", checks, shown, openCheck),
     others && menu("Traces", live.traces, live.trace ?? data.property, (property) => visit({ property })),
+    isUnproved && h("button", { id: "prove", onclick: () => openCheck(`proof ${data.check}`) }, "Prove"),
     h("span", { id: "results", role: "status" }, results()));
 }
 

@@ -42,7 +42,7 @@ function openDialog(id, title, content) {
 }
 
 const TONES = {
-  failed: "bad", error: "bad", violation: "bad", outdated: "fault", undecided: "fault", warning: "fault",
+  failed: "bad", error: "bad", violation: "bad", "not inductive": "bad", outdated: "fault", undecided: "fault", warning: "fault",
   passed: "good", sampled: "accent", "expected failure": "accent",
 };
 const badge = (status) => h(`span.badge.${TONES[status] ?? "soft"}`, status);
@@ -50,7 +50,9 @@ const badge = (status) => h(`span.badge.${TONES[status] ?? "soft"}`, status);
 function header(...tools) {
   return h("header",
     data.index && h("a", { href: asked.get("index") ? `${data.index}#${asked.get("index")}` : data.index, id: "back" }, "← Index"),
-    h("span", { id: "where" }, data.file && h("span.soft", breakable(data.file)), " ", data.check && [h("span.soft", "· check "), h("b", data.check)]),
+    h("span", { id: "where" }, data.file && h("span.soft", breakable(data.file)), " ", data.check && (data.is_proof
+      ? [h("span.soft", "· "), proofLink("", h("b", data.check))]
+      : [h("span.soft", "· check "), h("b", data.check)])),
     data.status && badge(data.status),
     data.kind === "run" && instance(),
     h("span", { id: "progress", role: "status" }),
@@ -73,6 +75,7 @@ const hidden = new Set(HIDDEN_AT_FIRST);
 
 const last = () => data.steps.length - 1;
 const indexOf = (number) => data.steps.findIndex((step) => step.number === number);
+const firstState = () => (data.is_assumed ? "Assumed state" : "Initial state");
 /** False for the initial state, and after the steps that a long trace leaves out. */
 const followsPrevious = (index) => data.steps[index - 1]?.number === data.steps[index].number - 1;
 const isShown = (variable) => ![variable.hidden, variable.lane, variable.id].some((name) => hidden.has(name));
@@ -108,7 +111,7 @@ function jumpTo(index) {
 
 function stepLink(number) {
   const index = indexOf(number);
-  return index >= 0 && h("button.plain.accent", { onclick: () => jumpTo(index) }, number ? `step ${number}` : "initial state");
+  return index >= 0 && h("button.plain.accent", { onclick: () => jumpTo(index) }, number ? `step ${number}` : firstState().toLowerCase());
 }
 
 /** A property's comment says what should be true. Without the first words, it would deny the verdict above it. */
@@ -139,14 +142,16 @@ function whatFailed() {
   const { verdict, alerts } = messages();
   const isUndecided = data.status === "undecided";
   const explained = data.finding && !isExplainedInPanel() && explanation(data.finding);
+  const heading = isUndecided ? "Undecided: what was found " : data.is_assumed ? "Counterexample to induction " : "What failed ";
   const subtitle = message && h("p.soft", prose(titleWithCode()));
   const noted = notes.map((note) => h("p.note", prose(note)));
   // The notes may say why this run does not decide the check, which matters more than the source.
   const notesComeFirst = isUndecided || !explained;
   return h(`section.card.${violated ? (isUndecided ? "undecided" : "violated") : ""}`, { id: "failure" },
-    violated && h("h2", isUndecided ? "Undecided: what was found " : "What failed ", stepLink(data.violated_at), line && sourceLink(line.file, line.line)),
+    violated && h("h2", heading, stepLink(data.violated_at), line && sourceLink(line.file, line.line)),
     h("h1", { dir: "auto" }, headingText(message || titleWithCode())),
     notesComeFirst ? [h("div.subtitle", subtitle, noted), explained] : [subtitle, explained, noted],
+    data.excerpt && h("pre", data.excerpt),
     violated && !data.deciding && data.remarks.slice(0, 2).map(([, text]) => h("p.stale", prose(text))),
     violated && !data.deciding && faults(),
     verdict && h("p", { id: "status" }, prose(verdict)),
@@ -209,7 +214,7 @@ const stepHeading = () => h("nav",
 
 function updateStepHeading() {
   const { number, fault, label } = data.steps[at];
-  fill(one("#details h2"), number ? [`Step ${number} `, h(fault ? "code.fault" : "code", breakable(label))] : "Initial state");
+  fill(one("#details h2"), number ? [`Step ${number} `, h(fault ? "code.fault" : "code", breakable(label))] : firstState());
   // A button that is really disabled would lose the focus.
   one("#previous").ariaDisabled = `${at === 0}`;
   one("#following").ariaDisabled = `${next() === at}`;
@@ -332,7 +337,7 @@ function arrange() {
   one("#next").hidden = !exploring;
   one("#explore").ariaPressed = `${exploring}`;
   fill(one("#keys"), keyList());
-  if (!live) return;
+  if (!one("form")) return;
   one("form").hidden = !opened.has("settings");
   one("#settings").ariaPressed = `${opened.has("settings")}`;
 }
@@ -355,12 +360,15 @@ function showRun({ isRefresh }) {
   const scrolled = one("#trace")?.scrollTop ?? 0;
   // Without a trace to read, taking steps is all that one can do.
   exploring ||= Boolean(live) && !(isRefresh && one("#trace")) && (asked.has("then") || !data.finding);
+  // The instance of a proof is that of no check, so the server cannot take other steps in it.
+  exploring &&= !data.is_proof;
+  const hasSettings = live && !data.is_proof;
   const settings = () => (opened.delete("settings") || opened.add("settings"), arrange());
   fill(one("main"),
-    header(h("button", { id: "explore", onclick: explore }, "Explore"),
-      live && h("button", { id: "settings", onclick: settings }, "Settings"), sharingButtons()),
-    live && controls(),
-    h("div", { id: "summary" }, description(), whatFailed(), data.deciding && decidingCard(data.deciding)),
+    header(h("button", { id: "explore", onclick: explore, hidden: Boolean(data.is_proof) }, "Explore"),
+      hasSettings && h("button", { id: "settings", onclick: settings }, "Settings"), sharingButtons()),
+    hasSettings && controls(),
+    h("div", { id: "summary" }, description(), whatFailed(), data.deciding && decidingCard(data.deciding), data.is_assumed && assumedCard()),
     h("div", { id: "picture" }, h("div", { id: "trace" }, h(stepsOnlyDiffer() ? "div.run.differing" : "div.run", { id: "run" })), h("footer", { id: "legend" })),
     h("aside",
       removedRule(),
@@ -454,7 +462,7 @@ function show(page, { isRefresh = false } = {}) {
   document.title = page.title;
   one("main").className = `${data.kind}-page`;
   onhashchange = null;
-  ({ run: showRun, matrix: showMatrix, index: showIndex, error: showError })[data.kind]({ isRefresh });
+  ({ run: showRun, matrix: showMatrix, proof: showProof, index: showIndex, error: showError })[data.kind]({ isRefresh });
 }
 
 show(document);

@@ -18,14 +18,22 @@ Document: TypeAlias = dict[str, Any]
 
 _SCRIPTS = (
     *("picture.js", "fitting.js", "lanes.js", "state.js", "source.js", "sharing.js"),
-    *("live.js", "matrix.js", "index.js", "page.js"),
+    *("live.js", "matrix.js", "proof.js", "index.js", "page.js"),
 )
+_DATA = '<script id="data" type="application/json">'
 _LONG_NAME = re.compile(r"(?<![\\\w])\w{100,}", re.ASCII)
 
 
 def shortened(text: str) -> str:
     """Abbreviate names of 100 or more characters in a text, with a hash to keep them distinct."""
     return _LONG_NAME.sub(lambda m: f"{m[0][:30]}…{sha256(m[0].encode()).hexdigest()[:6]}", text)
+
+
+def document_in(text: str) -> Document:
+    """Return the data of a page that `page` has rendered."""
+    data = text.partition(_DATA)[2].partition("</script>")[0]
+    document: Document = json.loads(data)
+    return document
 
 
 def page(document: Document) -> str:
@@ -54,7 +62,7 @@ def page(document: Document) -> str:
 <title>{escape(visible(shortened(document["title"])))}</title>
 <style>{style()}{sheet}</style>
 <main><noscript>This page needs JavaScript.</noscript></main>
-<script id="data" type="application/json">{data}</script>
+{_DATA}{data}</script>
 <script>{script}</script>
 </html>
 """

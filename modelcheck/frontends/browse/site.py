@@ -8,6 +8,7 @@ run?file=&check=  a search, and its counterexample; further keys:
     property      whose trace is wanted
     then          instead of a search: steps taken by hand, with `|` between them
     start         which initial values these begin with
+                  with `check=proof NAME`, a proof; `property` then selects a counterexample
 run?record=       a recorded run, without a search; with the same further keys
 stamp?file=       changes when the file, or one that it imports, is saved; with `record=` when a
                   record or its model is, and without a key when any file of the index is
@@ -56,12 +57,13 @@ from modelcheck.frontends.browse.documents import (
 )
 from modelcheck.frontends.browse.gallery import Gallery
 from modelcheck.frontends.browse.hints import hints
-from modelcheck.frontends.browse.outline import outline
+from modelcheck.frontends.browse.outline import outline, proof_entry
 from modelcheck.frontends.browse.page import Document, page
+from modelcheck.frontends.browse.proof_pages import PROOF
 from modelcheck.frontends.browse.served_files import ServedFiles, Version, name_of
 from modelcheck.frontends.browse.static_report import entry, index_document
 from modelcheck.frontends.browse.stepping import ManualStepper
-from modelcheck.frontends.browse.verdicts import Search, Verdicts
+from modelcheck.frontends.browse.verdicts import Prove, Search, Verdicts
 from modelcheck.frontends.running.records import BrokenModel, file_of, read_record
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File
@@ -89,6 +91,7 @@ class Website:
     run_check  runs a check as `modelcheck check` does, up to its leading run; by default `search`
     start_item  restarts the time limit of the work between searches
     named    those of the `paths` that the user has named, all of whose checks are run
+    prove    None if proofs are not shown
     should_stop  true if the current search is being interrupted
     """
 
@@ -101,6 +104,7 @@ class Website:
         start_item: Callable[[], None] = do_nothing,
         *,
         named: Sequence[Path] = (),
+        prove: Prove | None = None,
         should_stop: Callable[[], bool] = never,
     ) -> None:
         self._files = ServedFiles(paths)
@@ -109,7 +113,7 @@ class Website:
         self._run_check = run_check or search
         self._start_item = start_item
         names = list(map(name_of, named))
-        self._verdicts = Verdicts(self._files, names, self._run_check, should_stop)
+        self._verdicts = Verdicts(self._files, names, self._run_check, prove, should_stop)
 
     def answer(self, route: str, query: str) -> str | None:
         """Return the response body for a route and query string; None if there is no such page."""
@@ -138,13 +142,19 @@ class Website:
                 parameters["check"] = recorded.check
             live["file"] = name
             version = self._files.current(name)
-            version.file.require_checks()
+            names = self._verdicts.names_in(version.file)
             if route == "matrix":
+                version.file.require_checks()
                 document = self._matrix(version)
             else:
                 shown = [text for text in every.get("show", ()) if text.strip()]
+                check = parameters.get("check") or _first_to_show(version.file) or names[0]
+                check = PROOF + check if PROOF + check in names else check
                 try:
-                    document = self._run(version, parameters, shown, live, recorded)
+                    if check.startswith(PROOF):
+                        document = self._proof(version, check, parameters, live)
+                    else:
+                        document = self._run(version, check, parameters, shown, live, recorded)
                 finally:  # with the result of this check, and also beside an error in its settings
                     live |= self._results(name, version)
         except BrokenModel as broken:
@@ -171,8 +181,10 @@ class Website:
         return sha256(stamps.encode()).hexdigest()
 
     def _results(self, name: str, version: Version) -> Document:
+        names = self._verdicts.names_in(version.file)
         return {
-            "checks": self._verdicts.of(name, list(version.file)),
+            "checks": self._verdicts.of(name, names),
+            "has_blocks": len(names) > len(version.file.checks),
             "pending": self._verdicts.is_pending(name),
             "read_at": version.read_at,
         }
@@ -210,11 +222,13 @@ class Website:
         if error := self._verdicts.error(name):
             link = "show the error", f"run?{urlencode({'file': name})}"
             return [entry(name, self._files.paths[name].name, "error", error, links=[link])]
-        checks = [check for check in entries if check["status"] == "not run"]
-        results = self._verdicts.of(name, [check["name"] for check in checks])
-        for check, result in zip(checks, results, strict=True):
+        checks = {check["name"]: check for check in entries if check["status"] == "not run"}
+        others = [other for other in entries if other["status"] != "not run"]
+        for result in self._verdicts.of(name, checks):
+            # The text of a design does not have the proofs of its proof file.
+            check = checks.setdefault(result["name"], proof_entry(name, result["name"]))
             check.update(status=result["status"], summary=prose(result["summary"]))
-        return list(entries)
+        return [*checks.values(), *others]
 
     def _matrix(self, version: Version) -> Document:
         file = version.file
@@ -224,9 +238,22 @@ class Website:
         searched = ((c, self._verdicts.outcome(version, c.check, self._search)) for c in cells)
         return matrix_document(file, Matrix.of(axes, searched), self._start_item)
 
+    def _proof(
+        self, version: Version, name: str, parameters: Mapping[str, str], live: Document
+    ) -> Document:
+        """Build the page data of a proof's counterexample. Once that is gone, show the overview."""
+        settings = _settings(parameters)
+        live["has_settings"] = bool(settings)
+        pages = self._verdicts.proof(live["file"], version, name, settings).pages
+        live["traces"] = [(document["property"], document["title"]) for document in pages]
+        wanted = parameters.get("property")
+        found = next((document for document in pages if document["property"] == wanted), pages[0])
+        return found | {"check": name}  # the default proof has another name than it is asked by
+
     def _run(
         self,
         version: Version,
+        name: str,
         parameters: Mapping[str, str],
         shown: Sequence[str],
         live: Document,
@@ -234,11 +261,9 @@ class Website:
     ) -> Document:
         """Build the page data for the `run` route, and add the server-only data to `live`."""
         file = version.file
-        name = parameters.get("check") or _first_to_show(file)
         with contextlib.suppress(SpecError):  # reported below, unless the settings avoid the error
             live["hints"] = hints(file[name].model)
-        settings = read_line(parameters.get("set", ""))
-        settings |= read_options((), parameters.get("faults") or None)
+        settings = _settings(parameters)
         check: Check = file.instance(name, settings, shown=shown)
         wanted = parameters.get("property")
         heading: Document = {}
@@ -301,6 +326,11 @@ class Website:
         return document | command | {"needs_scenario": True}
 
 
+def _settings(parameters: Mapping[str, str]) -> Settings:
+    faults = read_options((), parameters.get("faults") or None)
+    return read_line(parameters.get("set", "")) | faults
+
+
 def _command(settings: Settings, *arguments: str) -> Document:
     """The command that opens a run again, which its page shows once it is saved."""
     return {"command": command_line(["modelcheck", "browse", *arguments, *settings.arguments()])}
@@ -330,11 +360,11 @@ def _chosen_run(outcome: Outcome, wanted: str | None, live: Document) -> FoundRu
     return runs.get(wanted or "", leading)
 
 
-def _first_to_show(file: File) -> str:
+def _first_to_show(file: File) -> str | None:
     """The name of the first check that expects a counterexample, or else of the first check."""
     # There is no trace of something that is never reached.
     failing = (c for c in file.checks if set(expected_failures(c.expectations)) - file.reachable)
-    return next(failing, file.checks[0]).name
+    return next((check.name for check in chain(failing, file.checks)), None)
 
 
 def _by_hand(stepper: ManualStepper, parameters: Mapping[str, str], live: Document) -> Trace:

@@ -1,4 +1,4 @@
-"""The static HTML report: an index with the failures first, and a page for each trace.
+"""The static HTML report: an index with the failures first, and a page for each trace and proof.
 
     DIR/index.html
     DIR/traces/FILE-CHECK-PROPERTY.html
@@ -23,8 +23,8 @@ from modelcheck.core.results.outcome import VIOLATED, Outcome
 from modelcheck.core.results.recorded import Recorded
 from modelcheck.core.results.selection import relevant_results, unexpected_violations
 from modelcheck.explaining.diagnose.replay import open_run
-from modelcheck.frontends.browse.documents import found_document, record_document
-from modelcheck.frontends.browse.page import Document, page
+from modelcheck.frontends.browse.documents import found_document, record_document, report_status
+from modelcheck.frontends.browse.page import Document, document_in, page
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File
 from modelcheck.report.reports import Report
@@ -66,13 +66,10 @@ def entry(
 
 def report_entry(report: Report) -> Document:
     """Build the entry for the report of a check, a proof or a diagnostic."""
-    status: str = "undecided" if report.ci_label == "not decided" else report.ci_label
-    if status == "passed" and report.is_sampled:
-        status = "sampled"
     return entry(
         report.path and shipped.called(report.path),
         report.name,
-        "expected failure" if report.is_expected_failure and status == "passed" else status,
+        report_status(report),
         report.summary,
         about=report.about,
         text=report.text() if report.details or report.assumed else "",
@@ -148,10 +145,12 @@ def rendered(
 
     is_free  tells whether a path may be used for a trace
     """
-    used = set[str]()
+    entries = list(entries)
+    used = _linked(entries)
     linked = list[Document]()
     for entry in entries:
         links = list(entry["links"])
+        named = dict[str, Document]()
         for document in entry["pages"]:
             # Lower case, because some file systems do not tell the cases apart.
             parts = entry["file"].removesuffix(shipped.SUFFIX), entry["name"], document["property"]
@@ -160,14 +159,36 @@ def rendered(
             name = next(one for one in names if one not in used and is_free(one))
             used.add(name)
             links.append((document["title"], name))
-            yield name, document | {"index": f"../{INDEX}"}
+            named[name] = document
+        # The pages of a proof link to each other.
+        addresses = {document["property"]: Path(name).name for name, document in named.items()}
+        for name, document in named.items():
+            yield name, document | {"index": f"../{INDEX}", "addresses": addresses}
         findings = filter(None, (document.get("finding") for document in entry["pages"]))
         headlines = [finding["message"] for finding in findings]  # for the filter
-        linked.append(entry | {"pages": (), "links": links, "headlines": headlines})
+        # One of `written_entries` has its headlines already. As JSON data, it has no tuples.
+        listed = {"headlines": headlines} | entry | {"pages": [], "links": links}
+        if listed["status"] != "warning" or listed not in linked:  # each command repeats these
+            linked.append(listed)
     yield INDEX, index_document(title, linked)
 
 
-def write_report(folder: Path, title: str, entries: Iterable[Document]) -> None:
+def _linked(entries: Iterable[Document]) -> set[str]:
+    return {address for entry in entries for _, address in entry["links"]}
+
+
+def written_entries(folder: Path) -> list[Document]:
+    """Return the entries of the report in a folder, if it has one. Raises OSError.
+
+    Given these, `write_report` keeps their pages.
+    """
+    index = folder / INDEX
+    if not (index.exists() and is_replaceable(folder, index)):
+        return []
+    return list(document_in(index.read_text("utf-8")).get("entries", ()))
+
+
+def write_report(folder: Path, title: str, entries: Sequence[Document]) -> None:
     """Write a report into a folder, and delete the pages of an earlier one. Raises OSError."""
 
     def is_free(name: str) -> bool:
@@ -177,6 +198,7 @@ def write_report(folder: Path, title: str, entries: Iterable[Document]) -> None:
         reason = f"its `{INDEX}` is not a report of modelcheck, or was edited"
         raise FileExistsError(errno.EEXIST, reason, str(folder))
     stale = {f"{_TRACES}/{path.name}" for path in (folder / _TRACES).glob("*.html")}
+    stale -= _linked(entries)
     for name, document in rendered(title, entries, is_free):
         content = page(document).encode(errors="replace")
         write_sealed(folder, folder / name, content)

@@ -1,4 +1,4 @@
-"""The results of the checks that `modelcheck browse` has run on the files as they are now.
+"""The results of the checks and proofs that `modelcheck browse` has run on the current files.
 
 The server does one thing at a time. So a page asks for the checks one by one, with `advance`, and
 any other page may interrupt that. An interrupted search has no result, and is started again.
@@ -12,19 +12,26 @@ from typing import TypeAlias
 from attrs import Factory
 
 from modelcheck.core.model.model import Check
+from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.expectations import fails_as_expected
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.runs.wanted import Wanted
 from modelcheck.explaining.runs.outcomes import explain_runs
-from modelcheck.frontends.browse.documents import status_word
+from modelcheck.frontends.browse.documents import report_status, status_word
 from modelcheck.frontends.browse.page import Document
+from modelcheck.frontends.browse.proof_pages import PROOF
 from modelcheck.frontends.browse.served_files import ServedFiles, Version
 from modelcheck.frontends.running.records import with_place
+from modelcheck.language.loading.file import File
 from modelcheck.report.checks import summary
+from modelcheck.report.reports import Report
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.lazy_attrs import define
 
 Search: TypeAlias = Callable[[Check], Outcome]
+
+Prove: TypeAlias = Callable[[File, str, Settings], Report]
+"""Runs the proof of this name, and returns its report with the pages. Raises SpecError."""
 
 _KEPT = 256  # outcomes
 _UNFINISHED = "error", "it did not finish; see the terminal in which `modelcheck browse` is running"
@@ -34,7 +41,7 @@ _UNFINISHED = "error", "it did not finish; see the terminal in which `modelcheck
 class _FileResults:
     """The results of one version of a file.
 
-    checks   by name, a status and a summary; None until the check has run
+    checks   by `names_in` the file, a status and a summary; None until it has run
     earlier  by name, the last status that a check had before this version
     error    why the file cannot be checked; "" if it can
     """
@@ -56,6 +63,7 @@ class Verdicts:
     named        the files that the user has named. All their checks are run, as are those of any
                  file that is saved; of the other files, only the checks that the user opens
     run_check    runs a check as `modelcheck check` does
+    prove        None if proofs are not run
     should_stop  true if the current search is being interrupted
     """
 
@@ -64,12 +72,15 @@ class Verdicts:
         files: ServedFiles,
         named: Collection[str],
         run_check: Search,
+        prove: Prove | None,
         should_stop: Callable[[], bool],
     ) -> None:
         self._files = files
         self._named = named
         self._run_check = run_check
+        self._prove = prove
         self._should_stop = should_stop
+        self._proofs: dict[tuple[object, ...], Report] = {}
         self._outcomes: dict[tuple[object, ...], Outcome] = {}
         self._results: dict[str, _FileResults] = {}
 
@@ -84,15 +95,45 @@ class Verdicts:
         if key in self._outcomes:
             return self._outcomes[key]
         outcome = explain_runs(search(check), Wanted.LINE)
-        if not self._should_stop():
-            if len(self._outcomes) == _KEPT:
-                del self._outcomes[next(iter(self._outcomes))]
-            self._outcomes[key] = outcome
+        self._keep(self._outcomes, key, outcome)
         return outcome
+
+    def proof(self, name: str, version: Version, proof: str, settings: Settings) -> Report:
+        """Run a proof of the file `name`, unless that has been done. Raises SpecError."""
+        assert self._prove is not None
+        key = version.stamp, proof, settings
+        if (report := self._proofs.get(key)) is None:
+            report = self._prove(version.file, proof.removeprefix(PROOF), settings)
+            self._keep(self._proofs, key, report)
+        if not (settings or self._should_stop()):
+            results = self._begin(name, version.stamp, self.names_in(version.file))
+            results.checks[proof] = report_status(report), report.summary
+        return report
+
+    def _keep[Value](
+        self, known: dict[tuple[object, ...], Value], key: tuple[object, ...], value: Value
+    ) -> None:
+        if not self._should_stop():
+            if len(known) == _KEPT:
+                del known[next(iter(known))]
+            known[key] = value
+
+    def names_in(self, file: File) -> list[str]:
+        """Return the names of a file's checks, and then of its `proof` blocks.
+
+        Raises SpecError if it has neither.
+        """
+        try:
+            proofs = [] if self._prove is None else [PROOF + proof.name for proof in file.proofs]
+        except SpecError:  # the checks do not need the proof file. This entry gets its error
+            proofs = [f"{PROOF}file"]
+        if not proofs:
+            file.require_checks()
+        return [*file, *proofs]
 
     def note(self, name: str, version: Version, outcome: Outcome) -> None:
         """Remember the outcome of a check that had the file's own settings."""
-        results = self._begin(name, version.stamp, list(version.file))
+        results = self._begin(name, version.stamp, self.names_in(version.file))
         results.checks[outcome.check.name] = _result(outcome)
 
     def is_pending(self, name: str) -> bool:
@@ -107,15 +148,19 @@ class Verdicts:
         stamp = self._files.stamp(name)
         try:
             version = self._files.current(name)
-            version.file.require_checks()
+            names = self.names_in(version.file)
         except SpecError as error:
             self._begin(name, stamp, []).error = with_place(error)
             return
-        results = self._begin(name, version.stamp, list(version.file))
+        results = self._begin(name, version.stamp, names)
         for check in results.waiting[:1]:
             result = _UNFINISHED  # or else a search that always crashes would be repeated forever
             try:
-                result = _result(self.outcome(version, version.file[check], self._run_check))
+                if check.startswith(PROOF):
+                    report = self.proof(name, version, check, Settings())
+                    result = report_status(report), report.summary
+                else:
+                    result = _result(self.outcome(version, version.file[check], self._run_check))
             except SpecError as error:
                 result = "error", with_place(error)
             finally:
@@ -128,11 +173,14 @@ class Verdicts:
         return "" if results is None else results.error
 
     def of(self, name: str, checks: Collection[str]) -> list[Document]:
-        """Describe the results of a file's checks. It loads and searches nothing."""
+        """Describe the results of these checks, and of the file's other known proofs.
+
+        It loads and searches nothing.
+        """
         results = self._current(name) or _FileResults("", {})
         missing = "waiting" if self.is_pending(name) else "not run", ""
         described = []
-        for check in checks:
+        for check in dict.fromkeys([*checks, *(n for n in results.checks if n.startswith(PROOF))]):
             status, text = results.checks.get(check) or missing
             is_new = bool(text) and results.earlier.get(check, status) != status
             described.append({"name": check, "status": status, "summary": text, "is_new": is_new})

@@ -15,11 +15,13 @@ from attrs import Factory, evolve
 
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.model.model import Check
+from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.start import Start
 from modelcheck.explaining.advisers import Topic
 from modelcheck.frontends.browse.documents import error_document
 from modelcheck.frontends.browse.page import page
+from modelcheck.frontends.browse.proof_pages import with_proof_pages
 from modelcheck.frontends.browse.server import Server
 from modelcheck.frontends.browse.site import POLLED, Website
 from modelcheck.frontends.commands.check_reporter import TerminalReporter, terminal_runner
@@ -29,12 +31,14 @@ from modelcheck.frontends.running.records import names_records, read_record, rec
 from modelcheck.frontends.running.runner import Runner
 from modelcheck.frontends.running.start import start_of
 from modelcheck.language.loading import shipped
-from modelcheck.language.loading.file import LoadedCheck
+from modelcheck.language.loading.file import File, LoadedCheck
 from modelcheck.language.loading.loader import load_file
 from modelcheck.language.loading.settings import as_line
+from modelcheck.report.reports import Report, ReportOptions
 from modelcheck.support.diagnostics import Diagnostic, SpecError
 from modelcheck.support.lazy_attrs import define
 from modelcheck.support.source import real_path
+from modelcheck.support.text import command_line
 
 _SECONDS = 30.0
 """The default time limit of a search. No other page is served while one waits for its search."""
@@ -95,6 +99,7 @@ class Browsing:
                 self._run_check,
                 self._start_item,
                 named=own,
+                prove=self._prove,
                 should_stop=interruption.is_requested,
             )
             server = _listening(port)
@@ -155,6 +160,29 @@ class Browsing:
         runner = Runner(options, TerminalReporter(options, self.out))
         outcome = evolve(self, options=options)._search(check, stop_at_failure=True)
         return runner.explain(outcome, Topic.LEADING_RUN)
+
+    def _prove(self, file: File, name: str, settings: Settings) -> Report:
+        # These load Z3.
+        from modelcheck.engines.solver.options import ProofOptions
+        from modelcheck.frontends.running.proof_names import named_proofs
+        from modelcheck.frontends.running.proof_report import proof_report
+        from modelcheck.frontends.running.proofs import run_proofs
+
+        interruption.leave()
+        limits = self.options.limits
+        deadline = interruption.deadline.interrupted_by(interruption.acknowledge)
+        solving = ProofOptions(
+            deadline=deadline, threads=self.options.search.threads, most_bytes=limits.memory
+        ).with_time_limit(_SECONDS if limits.seconds is None else limits.seconds)
+        names = [name] if named_proofs(file) else []  # or else the file gets the default proof
+        (result,) = run_proofs(file, next(iter(names), None), solving, settings=settings)
+        self._start_item()  # a proof that has used up its time still gets its pages
+        options = evolve(self.options, settings=settings)
+        called = shipped.called(file.path)
+        again = command_line(["modelcheck", "prove", called, *names, *options.words])
+        report = proof_report(result, ReportOptions(pages=True), file.path, None, again)
+        browse = partial(options.command, called, verb="browse")
+        return with_proof_pages(report, file, result, browse)
 
     def _search(self, check: Check, *, stop_at_failure: bool = False) -> Outcome:
         interruption.leave()

@@ -58,9 +58,10 @@ from modelcheck.support.writing import write_named
 
 if TYPE_CHECKING:
     from modelcheck.core.results.progress import Progress
+    from modelcheck.frontends.browse.page import Document
 
 HTML_REPORT = "html_report"
-"""The name of `check --html`, which is a directory. For other commands `--html` is one page."""
+"""The name of `--html` in `check` and `prove`, which is a directory. Elsewhere it is one page."""
 
 Pace: TypeAlias = "Callable[[Progress], AbstractContextManager[Progress]]"
 
@@ -71,6 +72,7 @@ class Console:
 
     ci_files  the files that `close` writes, by format
     seconds   the value of `--seconds`
+    appends_html  whether the HTML report keeps the entries that its directory has already
     write     prints events, or sends them to the main process
     pace      wraps the progress callback for the duration of each search
     """
@@ -80,6 +82,8 @@ class Console:
     ci_files: Mapping[str, Path] = Factory(dict)
     seconds: float | None = None
     ledger: Ledger = Factory(Ledger)
+    appends_html: bool = False
+    _kept_entries: list[Document] = Factory(list)
     _write: Callable[[Sequence[Event]], None] = Factory(
         lambda self: TextOutput(self.printer, self.format).write, takes_self=True
     )
@@ -205,12 +209,25 @@ class Console:
         for format, path in self.ci_files.items():
             with self.guarded(f"writing {path}"):
                 if format == HTML_REPORT:
-                    _write_html(
-                        path, [Report("", "modelcheck", Status.UNDECIDED, "did not finish")]
-                    )
+                    self._begin_html(path)
                 else:
                     write_file(path, "")
         return self.ledger.exit_code() == AS_EXPECTED
+
+    def _begin_html(self, folder: Path) -> None:
+        from modelcheck.frontends.browse.static_report import written_entries  # slow to load
+
+        if self.appends_html:
+            with rejecting_unwritable(folder):
+                self._kept_entries.extend(written_entries(folder))
+        self._write_html(folder, [Report("", "modelcheck", Status.UNDECIDED, "did not finish")])
+
+    def _write_html(self, folder: Path, reports: Iterable[Report]) -> None:
+        from modelcheck.frontends.browse.static_report import report_entry, write_report
+
+        entries = [*self._kept_entries, *map(report_entry, reports)]
+        with rejecting_unwritable(folder):
+            write_report(folder, "modelcheck report", entries)
 
     def _write_ci_files(self) -> None:
         from modelcheck.frontends.commands.ci_files import completed, written  # slow to load
@@ -226,7 +243,7 @@ class Console:
                 # This adds an error if the command ended early, so that CI does not see a success.
                 reports = completed(self.ledger.reports(), self.ledger.exit_code())
                 if format == HTML_REPORT:
-                    _write_html(path, reports)
+                    self._write_html(path, reports)
                 else:
                     mode = "a" if format == "summary" else "w"
                     write_file(path, f"{written(format, reports, skipped)}\n", mode)
@@ -337,13 +354,6 @@ def _diagnosed(
 ) -> Iterator[Diagnosed]:
     for diagnostic, text in grouped(diagnostics, terminal_width(), after_failure=after_failure):
         yield Diagnosed(diagnostic, text, code)
-
-
-def _write_html(folder: Path, reports: Iterable[Report]) -> None:
-    from modelcheck.frontends.browse.static_report import report_entry, write_report  # slow to load
-
-    with rejecting_unwritable(folder):
-        write_report(folder, "modelcheck report", map(report_entry, reports))
 
 
 def write_file(path: Path, text: str, mode: str = "w") -> None:

@@ -76,7 +76,9 @@ def _console(output: OutputGroup, limits: LimitsGroup) -> Console:
         HTML_REPORT: output.html_report,
     }
     ci_files = {name: path for name, path in paths.items() if path is not None}
-    return Console(printer, output.format_, ci_files, seconds=limits.seconds)
+    return Console(
+        printer, output.format_, ci_files, seconds=limits.seconds, appends_html=output.appends_html
+    )
 
 
 def _read_settings(settings: SettingsGroup, out: Console) -> Settings | None:

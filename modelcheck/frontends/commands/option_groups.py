@@ -61,6 +61,7 @@ class OutputGroup(NamedTuple):
     sarif: Path | None = None
     markdown: Path | None = None
     html_report: Path | None = None
+    appends_html: bool = False
 
 
 OptionGroup: TypeAlias = SettingsGroup | LimitsGroup | SearchGroup | OutputGroup

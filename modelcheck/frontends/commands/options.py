@@ -244,6 +244,19 @@ def reports(
     return add
 
 
+def html_report(command: Command) -> Command:
+    """Give a command that has the shared options `--html DIR` and `--append-html`."""
+    option_in(
+        OutputGroup, "--append-html", "appends_html", is_flag=True,
+        help="Add to the report that --html names, instead of replacing it.",
+    )(command)  # fmt: skip
+    return option_in(
+        OutputGroup, "--html", "html_report", type=click.Path(file_okay=False, path_type=Path),
+        metavar="DIR",
+        help="Write a report into DIR that needs no server: an index, and a page for each trace.",
+    )(command)  # fmt: skip
+
+
 def selection(kind: str) -> Decorator:
     """Give a command the arguments `FILE... [NAME]...` and the options that disambiguate them.
 
@@ -300,12 +313,15 @@ def shared(*options: Decorator) -> Decorator:
             search = SearchGroup(**_values(context, SearchGroup))
             _reject_conflicts(search)
             _reject_same_files(context.params)
+            output = OutputGroup(**_values(context, OutputGroup))
+            if output.appends_html and output.html_report is None:
+                raise click.UsageError("`--append-html` needs `--html`")
             return invoke(
                 partial(command, **_values(context, group=None)),
                 settings=SettingsGroup(**_values(context, SettingsGroup)),
                 limits=LimitsGroup(**_values(context, LimitsGroup)),
                 search=search,
-                output=OutputGroup(**_values(context, OutputGroup)),
+                output=output,
             )
 
         for option in reversed(options):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Sequence
+from functools import partial
 from pathlib import Path
 
 from attrs import evolve
@@ -189,11 +190,16 @@ class Proving:
             interruption.held(),
             self.out.guarded(f"report of {proof_result.proof.name} of {file.path}"),
         ):
-            if early is not None:  # both parts of the report share the explanations
+            layout = self.out.report_options
+            if early is not None or layout.pages:  # the parts of the report share the explanations
                 proof_result = explain_proof(proof_result)
-            report = proof_report(
-                proof_result, self.out.report_options, file.path, at, command, trace
-            )
+            report = proof_report(proof_result, layout, file.path, at, command, trace)
+            if layout.pages:
+                from modelcheck.frontends.browse.proof_pages import with_proof_pages  # slow to load
+
+                with layout.guard(f"pages of {proof_result.proof.name} of {file.path}"):
+                    browse = partial(self.options.command, shipped.called(file.path), verb="browse")
+                    report = with_proof_pages(report, file, proof_result, browse)
             if early is None:
                 self.out.add(report)
                 return
@@ -226,7 +232,16 @@ class Proving:
         with self.out.report_options.guard(f"report of {check.name} of {file.path}"):
             outcome = explain_runs(outcome, Wanted.ALL)
         command = self._command(file, check.name, "--bounded", str(bound))
-        self.out.add(bounded_report(outcome, bound, self.out.report_options, file.path, command))
+        layout = self.out.report_options
+        report = bounded_report(outcome, bound, layout, file.path, command)
+        if layout.pages:
+            from modelcheck.frontends.browse.static_report import with_pages  # slow to load
+
+            with layout.guard(f"pages of {check.name} of {file.path}"):
+                called = shipped.called(file.path)
+                browse = partial(self.options.command, called, check.name, verb="browse")
+                report = with_pages(report, file, outcome, browse)
+        self.out.add(report)
 
     def _command(self, file: File, name: str | None, *mode: str) -> str:
         words = ["modelcheck", "prove", *mode]

@@ -103,35 +103,42 @@ def _below_trace(
         [f"the instance is {instance(counterexample.instance)}"] if counterexample.instance else []
     )
     if counterexample.failed_condition is not None:
-        why = ["the assumed state satisfies the lemmas of this line", _REACH[counterexample.reach]]
-        notes = notes if run_of(counterexample) else [*why, *notes]
+        notes = notes if run_of(counterexample) else [*assumed_notes(counterexample), *notes]
         return rank.explained(
             counterexample, counterexample.failed_condition, notes, command, width
         )
-    result = as_property_result(counterexample)
-    if (
-        result.kind != "liveness"
-        and counterexample.name not in goals
-        and counterexample.name != NO_RUNTIME_ERRORS.name
-    ):
-        notes.append(
-            f"the lemma `{counterexample.name}` is false in a reachable state, "
-            "so the proof cannot use it"
-        )
-    return violation(result, command, width, notes)
+    notes += false_lemma_notes(counterexample, goals)
+    return violation(as_property_result(counterexample), command, width, notes)
+
+
+def assumed_notes(counterexample: Counterexample) -> list[str]:
+    """Say what is known about the state in which a counterexample to induction starts."""
+    is_rank = counterexample.failed_condition is not None
+    satisfied = "the lemmas of this line" if is_rank else "all goals and lemmas"
+    return [f"the assumed state satisfies {satisfied}", _REACH[counterexample.reach]]
+
+
+def false_lemma_notes(run: Counterexample, goals: Container[str]) -> list[str]:
+    """Return a note if what a run violates is only a lemma."""
+    is_goal = run.name in goals or run.name == NO_RUNTIME_ERRORS.name
+    if is_goal or as_property_result(run).kind == "liveness":
+        return []
+    return [f"the lemma `{run.name}` is false in a reachable state, so the proof cannot use it"]
+
+
+def step_headline(counterexample: Counterexample) -> str:
+    """Say what the step of a counterexample to induction breaks."""
+    if counterexample.failure is not None:
+        return f"{counterexample.failure.reason}, in {counterexample.action}"
+    is_step = as_property_result(counterexample).kind == "step"
+    kept = "is violated by" if is_step else "is not preserved by"
+    return f"{counterexample.name} {kept} {step_name(counterexample.trace.steps[-1])}"
 
 
 def _step(counterexample: Counterexample, is_repeated: bool, width: int) -> Iterator[str]:
     """Yield the paragraphs of a counterexample to induction: what breaks, and then the step."""
     result = as_property_result(counterexample)
-    if counterexample.failure is not None:
-        headline = (
-            f"unproved[{result.kind}]: {counterexample.failure.reason}, in {counterexample.action}"
-        )
-    else:
-        kept = "is violated by" if result.kind == "step" else "is not preserved by"
-        step = step_name(counterexample.trace.steps[-1])
-        headline = f"unproved[{result.kind}]: {counterexample.name} {kept} {step}"
+    headline = f"unproved[{result.kind}]: {step_headline(counterexample)}"
     sizes = (
         [f"the instance is {instance(counterexample.instance)}"] if counterexample.instance else []
     )

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.system.browse.stock import data_of, statuses
+from tests.system.browse.test_proofs import TOKENS
 
 from .conftest import TYPO
 
@@ -38,3 +39,12 @@ def test_an_index_of_the_user_is_not_overwritten(lamp: pytest.Pytester) -> None:
     run = lamp.runpytest("--modelcheck-html=.")
     assert run.ret == pytest.ExitCode.USAGE_ERROR and index.read_text() == "mine"
     run.stderr.fnmatch_lines(["*modelcheck_html: cannot write*"])
+
+
+@pytest.mark.nightly
+def test_a_failed_proof_has_its_pages(pytester: pytest.Pytester) -> None:
+    pytester.makefile(".model", tokens=TOKENS)
+    pytester.runpytest("tokens.model", "--modelcheck-html=report").assert_outcomes(1, failed=1)
+    entry = data_of(pytester.path / "report" / "index.html")["entries"][0]
+    pages = [data_of(pytester.path / "report" / address) for _, address in entry["links"]]
+    assert entry["status"] == "failed" and [page["kind"] for page in pages] == ["proof", "run"]

@@ -51,12 +51,13 @@ def run(
     """Explore runs in the browser, step by step.
 
     On the page you can take any enabled step, see why the other steps are disabled, change sizes
-    and faults, and save a run. All checks run again when you save FILE. Without FILE, it lists the
-    shipped protocols. A search stops after 30 seconds unless you set --seconds.
+    and faults, and save a run. All checks and proofs run again when you save FILE.
+    Without FILE, it lists the shipped protocols. A search stops after 30 seconds unless you set
+    --seconds.
 
     Without CHECK, the page shows the first check that fails in a short search, or else the first
-    that expects a counterexample. FILE may also be a JSON file that `record` has written, or a
-    directory of such files; these need no search.
+    that expects a counterexample. CHECK may also name a proof. FILE may also be a JSON file that
+    `record` has written, or a directory of such files; these need no search.
     """
     from modelcheck.frontends.commands.browse import Browsing
 

@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING, Literal
 import click
 
 from modelcheck.frontends.commands.help import GroupedCommand
-from modelcheck.frontends.commands.option_groups import OutputGroup
 from modelcheck.frontends.commands.options import (
     COLOR,
     LIMITS,
@@ -17,7 +16,7 @@ from modelcheck.frontends.commands.options import (
     SETTINGS,
     STATS,
     Seconds,
-    option_in,
+    html_report,
     reports,
     selection,
     shared,
@@ -71,11 +70,7 @@ if TYPE_CHECKING:
 )  # fmt: skip
 @start_from
 @click.option("--watch", is_flag=True, help="Run the checks again whenever a file is saved.")
-@option_in(
-    OutputGroup, "--html", "html_report", type=click.Path(file_okay=False, path_type=Path),
-    metavar="DIR",
-    help="Write a report into DIR that needs no server: an index, and a page for each trace.",
-)  # fmt: skip
+@html_report
 @click.option(
     "--tla", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",
     help="Also write each check into DIR as a TLA+ module, with a configuration for TLC.",

@@ -15,6 +15,7 @@ from modelcheck.frontends.commands.options import (
     TIME_LIMITS,
     Bytes,
     Seconds,
+    html_report,
     reports,
     selection,
     shared,
@@ -70,6 +71,7 @@ if TYPE_CHECKING:
     "[default: 4G, or 80% of free memory if that is less]",
 )  # fmt: skip
 @waive
+@html_report
 @reports()
 @shared(*SETTINGS, *TIME_LIMITS, THREADS, COLOR)
 @selection("proof")

@@ -63,6 +63,9 @@ def test_the_outline_is_right_and_the_hints_are_accepted(path: Path) -> None:
     file = loader.load(path)
     about, entries = outline(path.stem, path)
     assert about == prose(file.about)
+    proofs = [each["name"] for each in entries if each["name"].startswith("proof ")]
+    assert proofs == [f"proof {proof.name}" for proof in file.resolved.proofs]
+    entries = [each for each in entries if each["name"] not in proofs]
     checks = [each for each in entries if each["status"] != "matrix"]
     assert (checks != entries) == bool(free_axes(file))
     assert {each["status"] for each in checks} == {"not run"}

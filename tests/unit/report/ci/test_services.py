@@ -16,6 +16,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests.system.browse.stock import data_of, statuses
 from tests.system.cli.test_cli import COUNTER, TOO_FAR
 from tests.system.cli.test_sampled import LOCK
 from tests.system.deciding.repository import BLAME, branched, commit, git
@@ -306,6 +307,17 @@ def test_a_deleted_lemma_fails_the_build(recipe):
     Path("models/counter.model").write_text(LACKS_LEMMA)
     done = recipe()
     assert done.returncode == 1 and "PASS  small" in done.stdout and "FAIL  Any" in done.stdout
+
+
+@pytest.mark.slow
+def test_the_report_of_the_action_is_red_if_only_a_proof_fails():
+    Path("models/counter.model").write_text(LACKS_LEMMA)
+    assert action(options="-j 1").returncode == 1
+    report = Path("../temp/modelcheck-report")
+    results = [pair for pair in statuses(report) if pair[1] != "warning"]
+    assert results == [("Any", "failed"), ("small", "passed")]
+    links = dict(data_of(report / "index.html")["entries"][0]["links"])
+    assert data_of(report / links["Closed is not preserved by unlock"])["kind"] == "run"
 
 
 @pytest.mark.parametrize("recipe", RECIPES)

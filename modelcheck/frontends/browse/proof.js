@@ -1,0 +1,55 @@
+"use strict";
+// The overview of a proof, and what the page of one of its counterexamples has beyond a trace.
+
+/** A link to a page of this proof: a counterexample, or for "" the overview. */
+function proofLink(property, ...text) {
+  if (live) return link("run", { ...Object.fromEntries(asked), check: data.check, property }, text);
+  // A page that was saved by itself has no others.
+  return data.addresses ? h("a", { href: data.addresses[property] + location.search }, text) : text;
+}
+
+function lemmaTable({ columns, groups }) {
+  const cell = ({ status, reason, property } = {}) =>
+    (status ? h(`td.${status}`, { title: reason }, property ? proofLink(property, status) : status) : h("td.soft", "–"));
+  const row = ({ name, line, text, run, cells }) => h("tr",
+    h("th", { scope: "row" },
+      name, line && h("span.soft", ` line ${line}`), run && [" ", proofLink(run, badge("violation"))],
+      text && h("code.detail.soft", text)),
+    columns.map((column) => cell(Object.hasOwn(cells, column) ? cells[column] : undefined)));
+  const group = ({ title, rows }) => h("tbody", h("tr", h("th.group", { colSpan: columns.length + 1 }, title)), rows.map(row));
+  return [
+    h("div.scrolls", h("table.matrix", { id: "lemmas" },
+      h("thead", h("tr", h("td"), columns.map((column) => h("th", { scope: "col" }, column)))),
+      groups.map(group))),
+    h("p.remark.soft", "A cell says whether the action preserves the line, if all goals and lemmas hold before it. "
+      + "A dash means that the solver was not asked, as when the action cannot change the line."),
+  ];
+}
+
+function showProof() {
+  fill(one("main"), header(), h("h1", data.title), description(),
+    h("pre", { id: "status" }, data.line),
+    data.runs.length && [
+      h("h2", "Counterexamples"),
+      h("ul", { id: "counterexamples" }, data.runs.map(([title, property]) => h("li", proofLink(property, prose(title))))),
+    ],
+    data.table?.columns.length && [h("h2", "Goals and lemmas"), lemmaTable(data.table)],
+    data.details.length && [h("h2", "Report"), data.details.map((text) => h("pre.paragraph", text))]);
+}
+
+/** The states of a counterexample to induction side by side, with the variables that matter for its step. */
+function assumedCard() {
+  const states = data.steps.filter((step) => step.taken);
+  const row = (variable, position) => {
+    let text;
+    return h("tr", h("td.soft", `${variable.lane}.${variable.name}`), states.map((step, index) => {
+      const written = step.values.find(([at]) => at === position);
+      if (written) text = plainText(written[1], variable.collection);
+      return h(written && index ? "td.changed" : "td", breakable(text));
+    }));
+  };
+  return h("section.card", { id: "assumed" },
+    h("table.state",
+      h("tr", h("td.corner"), states.map((step) => h("th", step.number ? ["after ", breakable(step.label)] : "assumed state"))),
+      data.variables.map((variable, position) => [null, "proof variables"].includes(variable.hidden) && row(variable, position))));
+}
