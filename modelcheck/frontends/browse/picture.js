@@ -49,7 +49,7 @@ function pictureRow({ name, arguments: given, styles, tags, is_abbreviated }, in
   const row = h(`div.row.${styles.join(".")}`, { onclick: () => move(index) },
     h("span.number", `${number}`),
     h("span.name",
-      h(number ? "span.label" : "span.label.soft", { title: label }, name, given && h("span.soft", given)),
+      h(number ? "span.label" : "span.label.soft", { title: label }, number ? name : firstState().toLowerCase(), given && h("span.soft", given)),
       tags.map(mark)),
     h("span.facts", wholeLabel, facts(index)));
   row.dataset.step = number;

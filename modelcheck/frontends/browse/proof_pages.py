@@ -84,9 +84,6 @@ def _counterexample_document(file: File, result: ProofResult, found: Counterexam
     is_assumed = run_of(found) is None
     only = [variable.full_name for variable in found.variables]
     picture = _picture(check, found, result.proof.goal_names, only)
-    if is_assumed:
-        first, *steps = picture.rows
-        picture = evolve(picture, rows=(evolve(first, text="assumed"), *steps))
     failed = found.failed_condition
     return run_document(file, check, found.explanation.trace, picture, only=only) | {
         "status": "violation" if found.initial else "not inductive",
