@@ -188,7 +188,7 @@ def written_entries(folder: Path) -> list[Document]:
     return list(document_in(index.read_text("utf-8")).get("entries", ()))
 
 
-def write_report(folder: Path, title: str, entries: Sequence[Document]) -> None:
+def write_report(folder: Path, title: str, entries: Iterable[Document]) -> None:
     """Write a report into a folder, and delete the pages of an earlier one. Raises OSError."""
 
     def is_free(name: str) -> bool:
@@ -198,6 +198,7 @@ def write_report(folder: Path, title: str, entries: Sequence[Document]) -> None:
         reason = f"its `{INDEX}` is not a report of modelcheck, or was edited"
         raise FileExistsError(errno.EEXIST, reason, str(folder))
     stale = {f"{_TRACES}/{path.name}" for path in (folder / _TRACES).glob("*.html")}
+    entries = list(entries)
     stale -= _linked(entries)
     for name, document in rendered(title, entries, is_free):
         content = page(document).encode(errors="replace")
