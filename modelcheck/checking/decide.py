@@ -134,8 +134,9 @@ def _with_triggers(
 ) -> CheckResult:
     """Look for the triggers that a check has not met. All these searches share one time limit."""
     shared = deadline.within(options.limits.seconds).interrupted_by(monitor.should_stop)
+    # The seed of a sampled check must not change the verdict of one that is searched.
     as_written = evolve(options, settings=Settings(), vacuity="off", tries_neighbours=False)
-    as_written = as_written.with_search(keep_going=False, until=(), traced=())
+    as_written = evolve(as_written, seed=0).with_search(keep_going=False, until=(), traced=())
 
     def whole(other: Check) -> CheckResult:
         label = f"{result.check.name} (triggers in {other.name})"

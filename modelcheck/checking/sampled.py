@@ -5,10 +5,11 @@ passes as `sampled` only if all of these are true:
 
 1. All its runs were made, and none has violated a property or met a deadlock or a runtime error.
 2. Some run has reached each `reachable` goal, and each scenario can be followed.
-3. Some run has taken a step, and has triggered each property.
+3. Some run has taken a step, and most have not ended at a number that keeps growing.
+4. Some run has triggered each property, unless `--vacuity off` waives that.
 
-`check_expectations` tests the first two, with `Stats.runs`, which is set only here. The third is a
-gap of the result. A check that expects a violation in its runs passes once one has shown it.
+`check_expectations` tests the first two, with `Stats.runs`, which is set only here. The others are
+gaps of the result. A check that expects a violation in its runs passes once one has shown it.
 """
 
 from __future__ import annotations
@@ -54,12 +55,12 @@ def sampled_result(
         counted = evolve(outcome, stats=evolve(outcome.stats, runs=simulated.runs))
         outcome = with_results(counted, counted.results)
     result = evolve(CheckResult.of(outcome), simulation=simulated)
-    if result.verdict != "sampled" or options.vacuity == "off":
+    if result.verdict != "sampled":
         return result
-    return evolve(result, untriggered=tuple(_weaknesses(simulated)))
+    return evolve(result, untriggered=tuple(_weaknesses(simulated, options)))
 
 
-def _weaknesses(simulated: SimulationResult) -> Iterator[Gap]:
+def _weaknesses(simulated: SimulationResult, options: CheckOptions) -> Iterator[Gap]:
     """Yield the reasons why runs without a failure say too little.
 
     Unlike after a search, it does not help that another check of the file triggers a property.
@@ -68,6 +69,9 @@ def _weaknesses(simulated: SimulationResult) -> Iterator[Gap]:
     if not simulated.steps:
         help = f"`modelcheck why-not FILE {check.name} ACTION` says why an action is disabled"
         yield Gap(None, "the actions, since no run has taken a step", help, check.span)
-    for name, at in never_triggered(simulated.outcome):
+    if 2 * simulated.outgrown > simulated.runs:
+        help = "bound the growth with a `limit`, or ask for shorter runs: `in N runs of M steps`"
+        yield Gap(None, "the rest of most runs, which ended at a growing value", help, check.span)
+    for name, at in never_triggered(simulated.outcome) if options.vacuity != "off" else ():
         help = f"ask for more runs or more faults, or add `without {name}` to the check"
         yield Gap(None, f"`{name}`, which no run has triggered", help, at)

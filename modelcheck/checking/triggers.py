@@ -48,12 +48,14 @@ class _Triggered:
     """The names of the properties that a search of a check has triggered.
 
     is_finished  false if a limit has stopped the search, which may hide other triggers
+    is_sampled   true if it has finished with random runs, which may have missed a trigger
     states       the limit on states up to which no other is triggered
     """
 
     names: frozenset[str] = frozenset()
     is_finished: bool = False
     states: int = 0
+    is_sampled: bool = False
 
 
 @cached_by_identity
@@ -103,6 +105,7 @@ class TriggerSearch:
         """Build the gap for a property, at the place where a comment accepts its warning."""
         known = _known(self.file)
         cut_short = [check for check in checks if not known.get(check, _Triggered()).is_finished]
+        cut_short += (check for check in checks if known.get(check, _Triggered()).is_sampled)
         description = f"`{name}`, which is never triggered in any check"
         if cut_short:
             description += f" (but {listing(cut_short)} could be searched only in part)"
@@ -126,6 +129,7 @@ def _record(file: File, outcome: Outcome, states: int) -> None:
         before.names | triggered_in(outcome),
         before.is_finished or not outcome.limits,
         max(before.states, states if is_repeatable else 0),
+        is_sampled=outcome.verdict == "sampled",
     )
 
 

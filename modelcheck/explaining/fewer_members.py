@@ -96,7 +96,9 @@ def failure_with_fewer_members(
     budget.charge(outcome)
     if budget.is_spent or not violates_safety(outcome) or lack_of_capacity(outcome):
         return None
-    results = tuple(_NO_VERDICT if each.kind == "deadlock" else each for each in outcome.results)
+    results = tuple(
+        _NO_VERDICT if result.kind == "deadlock" else result for result in outcome.results
+    )
     outcome = evolve(outcome, results=results)
     explained = explain_runs(for_readers(outcome, deadline), Wanted.LEADING)
     return Proposal(sizes, check_command(check, reduced), explained)

@@ -106,7 +106,8 @@ def test_only_known_modules_say_that_a_check_is_as_expected() -> None:
         # Random runs: those that a check asks for, and `simulate`
         "checking.sampled",
         "engines.native.simulation.verdicts",
-        # No result of `check`: a bounded search by the solver, and vacuity under pytest
+        # No result of `check`: a neighbour, a bounded search by the solver, vacuity under pytest
+        "checking.neighbours",
         "engines.proving.bounded",
         "frontends.running.coverage",
     }

@@ -113,7 +113,9 @@ class Hunt:
             return outcome
         sampled = _with_sampled(outcome, self.found)
         is_open = outcome.as_expected is None and not outcome.complete
-        has_failed = any(each.reason is UndecidedReason.CHECK_FAILED for each in outcome.results)
+        has_failed = any(
+            result.reason is UndecidedReason.CHECK_FAILED for result in outcome.results
+        )
         was_ended = (self._has_decided and not outcome.complete) or has_failed
         # The runs count only if a limit, an interruption or a violation has cut the search short.
         # Otherwise the outcome must not depend on how far they got.

@@ -1,7 +1,7 @@
 """Formats the verdict of a check that asks for random runs, and says what its runs have missed.
 
 SAMPLED  deployed  no failure in 50,000 runs of at most 1,000 steps        Broker = 3
-XFAIL    unfenced  NoLoss fails after 20 steps; 88 of 50,000 runs          without fenced
+XFAIL    unfenced  NoLoss fails after 20 steps; in run 88 of 50,000        without fenced
 """
 
 from __future__ import annotations
@@ -44,6 +44,8 @@ def sampled_text(outcome: Outcome, simulated: SimulationResult, *, is_brief: boo
     if outcome.limits:
         parts.append(stopped_by(outcome.limits))
     extent = wanted if simulated.runs == simulated.wanted else f"{simulated.runs:,} of {wanted}"
+    if any(result.origin and result.origin.run + 1 == simulated.runs for result in results):
+        extent = f"in run {simulated.runs:,} of {simulated.wanted:,}"
     return "; ".join([*parts, extent + seed])
 
 
@@ -68,6 +70,8 @@ def sampled_notes(outcome: Outcome) -> Iterator[str]:
         return
     if outcome.as_expected is None and not outcome.limits:
         yield from _remedies(outcome)
+        if simulated.lost:
+            yield "every run must begin; write what `init` requires as initial values instead"
     if outcome.limits or (outcome.verdict != "sampled" and outcome.as_expected is not None):
         return
     taken = dict(simulated.taken)

@@ -144,4 +144,5 @@ def test_a_cached_search_still_fails(tmp_path):
 def test_a_limit_does_not_end_a_fault_without_a_budget(check):
     ran = run("check", path_of("fault_ends_at_its_limit"), check, "--engine", "reference")
     is_endless = check == "unbudgeted"
-    assert (ran.code, "Commits livelocks" in ran.out) == (int(is_endless), is_endless)
+    assert (ran.code, "Commits livelocks" in ran.out) == (1 if is_endless else 3, is_endless)
+    assert is_endless or "not examined: `abort = 3`, because the limit" in ran.out

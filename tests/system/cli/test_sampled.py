@@ -258,3 +258,45 @@ def test_a_sampled_check_does_not_stand_in_for_the_search_of_a_neighbour(here: P
     text = LOCK.replace("Node = 12", "Node = 3") + "invariant Few\n  size(Node) < 3\n"
     ran = check(here, text + "check small\n  Node = 2\n  expect holds\n", "small")
     assert ran.code == 3 and "Node = 3" in ran.out
+
+
+GROWING = """\
+protocol Grow
+state
+  server
+    size: int = 1
+    steps: 0..100 = 0
+action grow
+  when server.steps < 100 and server.size > 0
+  server.size := server.size * 1000
+  server.steps += 1
+stops when true
+invariant Small
+  server.steps < 50
+check large
+  expect no failure in 30 runs
+"""
+DEEP = """\
+invariant Deep
+  size(Node) > 2 and (forall n in Node: n.rounds >= 9) implies exists n in Node: n.rounds < 10
+check small
+  Node = 2
+  expect holds
+"""
+
+
+@pytest.mark.parametrize("options", [(), ("--vacuity", "off")])
+def test_runs_that_a_growing_value_cuts_short_do_not_pass(here: Path, options) -> None:
+    ran = check(here, GROWING, *options)
+    assert ran.code == 3 and "not examined: the rest of most runs" in ran.out
+
+
+def test_a_failure_names_its_run(here: Path) -> None:
+    assert re.search(r"fails after 2 steps; in run \d+ of 300", check(here, LOCK, "careless").out)
+
+
+@pytest.mark.nightly
+def test_a_trigger_that_runs_have_missed_is_not_called_impossible(here: Path) -> None:
+    text = LOCK.partition("check careless")[0] + DEEP
+    ran = check(here, text, "small")
+    assert ran.code == 3 and "`large` could be searched only in part" in " ".join(ran.out.split())
