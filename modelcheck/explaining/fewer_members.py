@@ -48,6 +48,8 @@ _NO_VERDICT = PropertyResult(
 
 def is_due(check: Check, options: CheckOptions, so_far: Snapshot) -> bool:
     """Return true if the search of a check is long, has not failed, and its end is not near."""
+    if options.limits.memory is not None:  # the trial would take from it; see `was_missed`
+        return False
     is_searching = so_far.frontier > 0 and is_useful(so_far)
     work = WorkMeter(check.model, options.search).so_far(so_far) if is_searching else 0
     return work >= WORK_BEFORE_TRIAL
@@ -91,7 +93,7 @@ def failure_with_fewer_members(
         smaller = smaller.with_model(lambda model: evolve(model, stops=Truth(True)))
         budget = WorkBudget(WorkMeter(smaller.model, search_options), WORK_OF_TRIAL, deadline)
         outcome = search(smaller, search_options, budget.control)
-    except SpecError:  # the file may name a member that this instance lacks
+    except SpecError, MemoryError:  # the file may name a member that this instance lacks
         return None
     budget.charge(outcome)
     if budget.is_spent or not violates_safety(outcome) or lack_of_capacity(outcome):

@@ -1,17 +1,20 @@
 """`Control` owns a running search, and `StoppingRule` says when that has found enough.
 
-These are all the ways in which a search ends. Only the first makes a safety property hold.
+These are all the ways in which a search ends. Only the first makes a safety property hold,
+unless another search, with kept messages, was complete. A hit in the verdict cache begins none.
 
 The engine ends it by itself:
 
 1. It is *complete*: every reachable state has been expanded.
 2. It has found all that it was asked for (`StoppingRule.is_enough`).
-3. The check has failed, and the search is no longer small (`StoppingRule.has_failed`).
+3. The check has failed, and the search is no longer small (`StoppingRule.has_failed`). The native
+   engine tests this and the previous one within a long level too.
 4. It has reached a limit on states, depth or memory (`Limits`), the last perhaps while compiling.
    With a disk or a cluster it goes on there when memory is full, until the disk is full, fails or
    is damaged, machines are lost, or only properties that need memory are left.
 5. Its result would be of no use, and `engines/search` starts a new one: a value has exceeded an
-   inferred bound, or the result may depend on the order of members under symmetry reduction.
+   inferred bound, a guess at such bounds is dropped, or a reduction by symmetry or by the stages
+   of a pipeline turns out not to apply.
    No new one follows if the bound would exceed the largest size, or what an audit allows a mutant.
 
 Its `Control` ends it, and `Control.reason` says why:
@@ -25,7 +28,8 @@ Its `Control` ends it, and `Control.reason` says why:
 An exception ends it:
 
 9. The model is rejected (SpecError), a checkpoint or cluster is unusable, the process has no memory
-   or is killed, or modelcheck has a bug. There is then no outcome. A KeyboardInterrupt propagates
+   or is killed, the user's `Reporter` raises, or modelcheck has a bug. There is then no outcome,
+   apart from a violation that was found before a value kept growing. A KeyboardInterrupt propagates
    too, unless the deadline is interrupted: the outcome is then that of the latest progress report.
 """
 
@@ -62,7 +66,7 @@ View: TypeAlias = Callable[[Snapshot], Snapshot]
 """Adds to a progress report, or leaves out what the observer must not take for the check's own."""
 
 SideWork: TypeAlias = Callable[[Snapshot, "Control"], None]
-"""Other work on the same check. The search waits for it before each report, and it may `stop`."""
+"""Other work on the same check. It runs before each report, and it may `stop`."""
 
 
 def _unchanged(so_far: Snapshot) -> Snapshot:

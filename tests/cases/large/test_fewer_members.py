@@ -143,6 +143,13 @@ def test_fewer_members_than_the_quorum_are_no_failure(limit: tuple[str, ...]) ->
     assert ran.code == (3 if limit else 0) and "instance fails" not in ran.both
 
 
+def test_the_trial_takes_nothing_from_a_limit_on_memory() -> None:
+    assert MAY_NEED in check(TWO_CRASHES).err
+    ran = check(TWO_CRASHES, "--memory", "1G")
+    assert ran.code == 0 and MAY_NEED not in ran.both
+    assert MAY_NEED in check(TWO_CRASHES, "--memory", "1G", "--states", "100").out
+
+
 def test_a_deadlock_does_not_hide_a_violation_and_is_not_said_to_be_absent() -> None:
     text = TWO_CRASHES.replace("when n.up\n  n.log", "when n.up and size(Node) > 3\n  n.log")
     (said,) = json.loads(check(text, "--states", "100", "--format", "json").out)["files"]
