@@ -81,6 +81,7 @@ class Report:
     notice       set if this is no verdict, but an error (which is undecided) or a warning
     about        the doc comment of the check, as one line
     pages        the data of an HTML page for each trace, see `frontends/browse/documents.py`
+    notes        for the index of those pages, the lines of `result_notes`
     is_expected_failure  true for a check that has passed with a counterexample: XFAIL
     is_sampled   true for a check that has passed on random runs: SAMPLED
     run_key      the trace and excerpt that `details` begins with, without what names the check
@@ -105,6 +106,7 @@ class Report:
     notice: Notice | None = None
     about: str = ""
     pages: tuple[dict[str, Any], ...] = field(default=(), hash=False)
+    notes: tuple[str, ...] = ()
     is_expected_failure: bool = False
     is_sampled: bool = False
     run_key: str = ""

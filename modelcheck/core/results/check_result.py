@@ -113,12 +113,14 @@ class Cause:
     is_minimal  true if it is known not to fail without any one of them
     command     the command line that shows a trace with only these faults
     outcome     a search whose violation of the property needs exactly these faults
+    settings    the fault budgets that `command` sets
     """
 
     faults: tuple[str, ...]
     is_minimal: bool
     command: str
     outcome: Outcome = field(repr=False)
+    settings: Settings = field(default=Settings(), repr=False)
 
 
 @frozen

@@ -151,6 +151,6 @@ class MinimalSets:
             options = self._options.with_settings(settings)
             command = options.command(shipped.called(self._file.path), self._check_name, name)
             outcome = self._witnesses[name, point]
-            found.append(Cause(tuple(settings.budgets), is_minimal, command, outcome))
+            found.append(Cause(tuple(settings.budgets), is_minimal, command, outcome, settings))
         is_decided = self._varies_all and not self._lattice.least_undecided(name)
         return Causes(name, tuple(found), is_decided or (name, self._no_faults) in self._witnesses)

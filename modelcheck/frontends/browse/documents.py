@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 
 from attrs import asdict, evolve
 
@@ -34,16 +34,19 @@ from modelcheck.frontends.browse.stepping import ManualStepper
 from modelcheck.frontends.browse.values import collection_kind, value_data
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File
+from modelcheck.report import snippet
 from modelcheck.report.caveats import caveat_phrases
 from modelcheck.report.checks import matrix as tables
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.replay import record_notes
+from modelcheck.report.checks.result_notes import result_notes
 from modelcheck.report.checks.search_notes import search_notes
 from modelcheck.report.checks.summary import result_text
 from modelcheck.report.reports import Report
 from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.svg import svg
 from modelcheck.support.callbacks import do_nothing
+from modelcheck.support.diagnostics import Diagnostic
 from modelcheck.support.source import Span
 from modelcheck.support.text import plural, prose, visible_lines
 
@@ -118,6 +121,30 @@ def found_document(
     if run.cause is not None:
         document["title"] += " with no fault"
     return document | {"warnings": search_notes(outcome, run)}
+
+
+def verdict_text(outcome: Outcome, run: Document | None = None) -> str:
+    """Return the result of a check with its notes, apart from what the page of this run says."""
+    shown = [] if run is None else [*run["warnings"], *run["finding"]["notes"]]
+    notes = [note for note in result_notes(outcome) if note.removeprefix("note: ") not in shown]
+    repeats_title = run is not None and bool(outcome)
+    return "\n".join(notes if repeats_title else [result_text(outcome), *notes])
+
+
+def headline(outcome: Outcome) -> str:
+    """Return the title of a check's page that shows no run of it."""
+    # The verdict is about all runs. It must not contradict the status, as that of scenarios would.
+    is_plain = outcome and outcome.verdict in ("holds", "sampled")
+    word = outcome.verdict if is_plain else status_word(outcome.status, outcome.check, None)
+    return f"{outcome.check.name}: {word}"
+
+
+def diagnostic_documents(diagnostics: Iterable[Diagnostic]) -> list[Document]:
+    """Describe the warnings about a file, each with its headline and its whole text."""
+    return [
+        {"id": found.id, "headline": found.headline, "text": snippet.diagnostic(found)}
+        for found in diagnostics
+    ]
 
 
 def record_document(
@@ -337,6 +364,8 @@ def matrix_document(
         start_item()
         cells.append(_cell(matrix, cell, outcome))
     called = shipped.called(file.path)
+    results = [(outcome.check.name, outcome) for outcome in matrix.checked]
+    results += [(str(tables.at(matrix.axes, cell)), its) for cell, its in matrix.undecided_cells]
     return {
         "kind": "matrix",
         "title": f"{called}: {tables.cells_that_hold(matrix)}",
@@ -346,10 +375,11 @@ def matrix_document(
         "notes": caveat_phrases(matrix),
         "lost": matrix.lost,
         "others": [
-            (status_word(other.status, other.check, None), other.check.name, result_text(other))
-            for other in matrix.others
-            if not other
+            (status_word(outcome.status, outcome.check, None), name, verdict_text(outcome))
+            for name, outcome in results
+            if not outcome or result_notes(outcome)
         ],
+        "diagnostics": diagnostic_documents(file.warnings),
         "axes": [asdict(axis) for axis in matrix.axes],
         "cells": cells,
     }

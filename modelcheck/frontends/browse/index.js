@@ -30,12 +30,13 @@ function entryLink(name, href, text) {
   return h(name, { href, onclick }, text);
 }
 
-function indexRow({ title, name, status, summary, about, links, text }, hasStatus) {
+function indexRow({ title, name, status, summary, about, links, text, notes }, hasStatus) {
   return h("li",
     hasStatus && badge(status),
     h("div",
       h("h3", links.length ? entryLink("a", links[0][1], title || name) : title || name, title && [" ", h("span.soft", name)]),
       summary && h("p", prose(summary)),
+      notes?.length && h("p.notes", prose(notes.join("\n"))),
       about && h("p.soft", { dir: "auto" }, prose(about)),
       links.length && h("nav", links.map(([words, href]) => entryLink("a.chip", href, words))),
       text && h("details", h("summary", "Output"), h("pre.scrolls", text))));

@@ -135,6 +135,7 @@ function results() {
     .map(([status, words]) => `${having(status).length} ${words}`);
   return [
     Object.keys(NAMED).flatMap(having).map(named),
+    warningsButton(),
     h("span.soft", counted.join(", ")),
     h("span.soft", { id: "read" }, `File read at ${live.read_at}`),
   ];

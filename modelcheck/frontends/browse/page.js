@@ -56,7 +56,7 @@ function header(...tools) {
     data.status && badge(data.status),
     data.kind === "run" && instance(),
     h("span", { id: "progress", role: "status" }),
-    h("nav", tools),
+    h("nav", !live?.checks && warningsButton(), tools),
     live && fileBar());
 }
 
@@ -133,7 +133,16 @@ function titleWithCode() {
 const messages = () => ({
   verdict: live?.verdict ?? data.verdict,
   alerts: live?.warnings ?? data.alerts ?? [],
+  diagnostics: live?.diagnostics ?? data.diagnostics ?? [],
 });
+
+/** A button that shows the warnings about the file. */
+function warningsButton() {
+  const { diagnostics } = messages();
+  const onclick = () => openDialog("warnings", "Warnings", diagnostics.map(({ text }) => h("pre.paragraph", text)));
+  const title = diagnostics.map(({ headline }) => headline).join("\n");
+  return diagnostics.length && h("button.chip.fault", { id: "warned", title, onclick }, `${diagnostics.length} warning${diagnostics.length > 1 ? "s" : ""}`);
+}
 
 const NO_VERDICT = "This run is no verdict on the check. Only invariants, step properties and runtime errors are tested along it.";
 
@@ -155,6 +164,8 @@ function whatFailed() {
     violated && !data.deciding && data.remarks.slice(0, 2).map(([, text]) => h("p.stale", prose(text))),
     violated && !data.deciding && faults(),
     verdict && h("p", { id: "status" }, prose(verdict)),
+    live?.variants?.length && h("nav", { id: "variants" },
+      live.variants.map(([title, keys]) => h("button.chip.bad", { onclick: () => visit({ ...SEARCH, check: data.check, ...keys }) }, prose(title)))),
     alerts.map((text) => h("p.alert.bad", prose(text))),
     data.status === "by hand" && h("p.remark.soft", NO_VERDICT),
     data.warnings?.map((text) => h("p.remark.soft", prose(text))));

@@ -46,14 +46,17 @@ from modelcheck.explaining.diagnose.replay import Departure, open_run
 from modelcheck.explaining.runs.traces import explain_trace
 from modelcheck.frontends.browse.disabled_steps import why_not_taken
 from modelcheck.frontends.browse.documents import (
+    diagnostic_documents,
     error_document,
     finding_document,
     found_document,
+    headline,
     matrix_document,
     outdated_document,
     record_document,
     run_document,
     status_word,
+    verdict_text,
 )
 from modelcheck.frontends.browse.gallery import Gallery
 from modelcheck.frontends.browse.hints import hints
@@ -63,14 +66,14 @@ from modelcheck.frontends.browse.proof_pages import PROOF
 from modelcheck.frontends.browse.served_files import ServedFiles, Version, name_of
 from modelcheck.frontends.browse.static_report import entry, index_document
 from modelcheck.frontends.browse.stepping import ManualStepper
-from modelcheck.frontends.browse.verdicts import Prove, Search, Verdicts
+from modelcheck.frontends.browse.verdicts import Examine, Prove, Search, Verdicts
 from modelcheck.frontends.running.records import BrokenModel, file_of, read_record
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File
-from modelcheck.language.loading.settings import read_line, read_options
+from modelcheck.language.loading.settings import as_line, read_line, read_options
 from modelcheck.report import snippet
-from modelcheck.report.checks import summary, words
-from modelcheck.report.checks.search_notes import remaining_notes
+from modelcheck.report.checks import words
+from modelcheck.report.checks.result_notes import VariantRun, variant_runs
 from modelcheck.report.trace.picture.build import drawn_picture_of
 from modelcheck.support.callbacks import do_nothing, never
 from modelcheck.support.diagnostics import Diagnostic, SpecError
@@ -92,6 +95,7 @@ class Website:
     start_item  restarts the time limit of the work between searches
     named    those of the `paths` that the user has named, all of whose checks are run
     prove    None if proofs are not shown
+    examine  finds the warnings about a file, once all its checks have run
     should_stop  true if the current search is being interrupted
     """
 
@@ -105,6 +109,7 @@ class Website:
         *,
         named: Sequence[Path] = (),
         prove: Prove | None = None,
+        examine: Examine = lambda file, _: file.warnings,
         should_stop: Callable[[], bool] = never,
     ) -> None:
         self._files = ServedFiles(paths)
@@ -113,7 +118,7 @@ class Website:
         self._run_check = run_check or search
         self._start_item = start_item
         names = list(map(name_of, named))
-        self._verdicts = Verdicts(self._files, names, self._run_check, prove, should_stop)
+        self._verdicts = Verdicts(self._files, names, self._run_check, prove, examine, should_stop)
 
     def answer(self, route: str, query: str) -> str | None:
         """Return the response body for a route and query string; None if there is no such page."""
@@ -186,6 +191,7 @@ class Website:
             "checks": self._verdicts.of(name, names),
             "has_blocks": len(names) > len(version.file.checks),
             "pending": self._verdicts.is_pending(name),
+            "diagnostics": diagnostic_documents(self._verdicts.warnings(name)),
             "read_at": version.read_at,
         }
 
@@ -228,6 +234,10 @@ class Website:
             # The text of a design does not have the proofs of its proof file.
             check = checks.setdefault(result["name"], proof_entry(name, result["name"]))
             check.update(status=result["status"], summary=prose(result["summary"]))
+        others += [
+            entry(name, found["id"], "warning", found["headline"], text=found["text"])
+            for found in diagnostic_documents(self._verdicts.warnings(name))
+        ]
         return [*checks.values(), *others]
 
     def _matrix(self, version: Version) -> Document:
@@ -288,12 +298,7 @@ class Website:
                 outcome = self._verdicts.outcome(version, check, self._search)
             found = _chosen_run(outcome, wanted, live)
             trace = None if found is None else found.result.trace
-            if trace is None or not outcome:  # otherwise it would repeat the title
-                if found is None or trace is None:
-                    notes = summary.standalone_notes(outcome, in_full=True)
-                else:
-                    notes = remaining_notes(outcome, found)
-                live["verdict"] = "\n".join([summary.result_text(outcome), *notes])
+            live["variants"] = [_variant_link(settings, run) for run in variant_runs(outcome)]
             # The trace belongs to the model that was searched.
             searched = outcome.check if found is None else found.outcome.check
             check = evolve(searched, model=evolve(searched.model, shown=check.model.shown))
@@ -302,11 +307,12 @@ class Website:
                 result = _showing(found.result, check)
                 found = evolve(found, outcome=evolve(found.outcome, check=check), result=result)
                 command = _command(settings, live["file"], name, result.name)
-                return found_document(file, outcome, found, next_steps=True) | command
+                document = found_document(file, outcome, found, next_steps=True)
+                live["verdict"] = verdict_text(outcome, document)
+                return document | command
+            live["verdict"] = verdict_text(outcome)
             status = status_word(outcome.status, check, found.result if found else None)
-            # "holds" must not be the headline of a check that has not passed.
-            verdict = outcome.verdict if outcome else status
-            title = words.run_title(found) if found else f"{check.name}: {verdict}"
+            title = words.run_title(found) if found else headline(outcome)
             heading = {"title": title, "status": status}
         stepper = ManualStepper(check.model)
         trace = _by_hand(stepper, parameters, live)
@@ -329,6 +335,13 @@ class Website:
 def _settings(parameters: Mapping[str, str]) -> Settings:
     faults = read_options((), parameters.get("faults") or None)
     return read_line(parameters.get("set", "")) | faults
+
+
+def _variant_link(own: Settings, variant: VariantRun) -> tuple[str, dict[str, str]]:
+    """Return the title of a run with other settings than the page's, and the keys that open it."""
+    settings = own | variant.change
+    keys = {"set": as_line(settings), "faults": settings.faults_argument}
+    return variant.title, keys | {"property": variant.run.result.name}
 
 
 def _command(settings: Settings, *arguments: str) -> Document:

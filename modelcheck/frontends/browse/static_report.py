@@ -23,10 +23,17 @@ from modelcheck.core.results.outcome import VIOLATED, Outcome
 from modelcheck.core.results.recorded import Recorded
 from modelcheck.core.results.selection import relevant_results, unexpected_violations
 from modelcheck.explaining.diagnose.replay import open_run
-from modelcheck.frontends.browse.documents import found_document, record_document, report_status
+from modelcheck.frontends.browse.documents import (
+    finding_document,
+    found_document,
+    record_document,
+    report_status,
+    verdict_text,
+)
 from modelcheck.frontends.browse.page import Document, document_in, page
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File
+from modelcheck.report.checks.result_notes import result_notes, variant_runs
 from modelcheck.report.reports import Report
 from modelcheck.support.sealed import is_replaceable, remove_if_sealed, write_sealed
 from modelcheck.support.text import command_line, prose, visible_lines
@@ -74,7 +81,7 @@ def report_entry(report: Report) -> Document:
         about=report.about,
         text=report.text() if report.details or report.assumed else "",
         pages=report.pages,
-    )
+    ) | {"notes": [note for note in report.notes if note.strip() not in report.summary]}
 
 
 def record_entry(recorded: Recorded, pages: Sequence[Document]) -> Document:
@@ -107,7 +114,7 @@ def with_pages(
 ) -> Report:
     """Add a page for each violation that matters to a check, and for each witness that it lists.
 
-    The leading run comes first.
+    The leading run comes first, and those with other settings, such as a neighbour's, come last.
 
     command  maps a property's name to the `browse` command that shows its trace
     """
@@ -124,8 +131,17 @@ def with_pages(
     pages = []
     for run in runs:
         again = command(run.result.name) + ("" if run.cause is None else " --faults none")
-        pages.append(found_document(file, outcome, run) | {"command": again})
-    return evolve(report, about=check.doc or "", pages=tuple(pages))
+        document = found_document(file, outcome, run)
+        pages.append(document | {"command": again, "verdict": verdict_text(outcome, document)})
+    for variant in variant_runs(outcome):
+        found = variant.run
+        if found.result.trace is not None:
+            document = finding_document(file, found.outcome.check, found.result)
+            again = re.sub(r"^modelcheck (trace|check) ", "modelcheck browse ", variant.command)
+            document |= {"title": variant.title, "status": "violation", "command": again}
+            pages.append(document | {"verdict": verdict_text(outcome)})
+    notes = tuple(result_notes(outcome))
+    return evolve(report, about=check.doc or "", pages=tuple(pages), notes=notes)
 
 
 def index_document(title: str, entries: Iterable[Document]) -> Document:

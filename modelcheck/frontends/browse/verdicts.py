@@ -6,7 +6,7 @@ any other page may interrupt that. An interrupted search has no result, and is s
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Sequence
 from typing import TypeAlias
 
 from attrs import Factory
@@ -25,13 +25,16 @@ from modelcheck.frontends.running.records import with_place
 from modelcheck.language.loading.file import File
 from modelcheck.report.checks import summary
 from modelcheck.report.reports import Report
-from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.diagnostics import Diagnostic, SpecError
 from modelcheck.support.lazy_attrs import define
 
 Search: TypeAlias = Callable[[Check], Outcome]
 
 Prove: TypeAlias = Callable[[File, str, Settings], Report]
 """Runs the proof of this name, and returns its report with the pages. Raises SpecError."""
+
+Examine: TypeAlias = Callable[[File, Sequence[Outcome]], Sequence[Diagnostic]]
+"""Returns all warnings about a file, given the outcomes of all its checks."""
 
 _KEPT = 256  # outcomes
 _UNFINISHED = "error", "it did not finish; see the terminal in which `modelcheck browse` is running"
@@ -44,17 +47,26 @@ class _FileResults:
     checks   by `names_in` the file, a status and a summary; None until it has run
     earlier  by name, the last status that a check had before this version
     error    why the file cannot be checked; "" if it can
+    warnings those about the text, until the outcomes of all checks are examined together
     """
 
     stamp: str
     checks: dict[str, tuple[str, str] | None]
     earlier: dict[str, str] = Factory(dict)
     error: str = ""
+    outcomes: dict[str, Outcome] = Factory(dict)
+    warnings: Sequence[Diagnostic] = ()
+    is_examined: bool = False
 
     @property
     def waiting(self) -> list[str]:
         """The names of the checks that have not run."""
         return [name for name, result in self.checks.items() if result is None]
+
+    @property
+    def has_work(self) -> bool:
+        """True until all checks have run and were examined."""
+        return not self.error and (bool(self.waiting) or not self.is_examined)
 
 
 class Verdicts:
@@ -73,12 +85,14 @@ class Verdicts:
         named: Collection[str],
         run_check: Search,
         prove: Prove | None,
+        examine: Examine,
         should_stop: Callable[[], bool],
     ) -> None:
         self._files = files
         self._named = named
         self._run_check = run_check
         self._prove = prove
+        self._examine = examine
         self._should_stop = should_stop
         self._proofs: dict[tuple[object, ...], Report] = {}
         self._outcomes: dict[tuple[object, ...], Outcome] = {}
@@ -106,7 +120,7 @@ class Verdicts:
             report = self._prove(version.file, proof.removeprefix(PROOF), settings)
             self._keep(self._proofs, key, report)
         if not (settings or self._should_stop()):
-            results = self._begin(name, version.stamp, self.names_in(version.file))
+            results = self._of_version(name, version)
             results.checks[proof] = report_status(report), report.summary
         return report
 
@@ -133,13 +147,19 @@ class Verdicts:
 
     def note(self, name: str, version: Version, outcome: Outcome) -> None:
         """Remember the outcome of a check that had the file's own settings."""
-        results = self._begin(name, version.stamp, self.names_in(version.file))
+        results = self._of_version(name, version)
         results.checks[outcome.check.name] = _result(outcome)
+        results.outcomes[outcome.check.name] = outcome
+
+    def warnings(self, name: str) -> Sequence[Diagnostic]:
+        """Return the warnings about a file that are known so far."""
+        results = self._current(name)
+        return () if results is None else results.warnings
 
     def is_pending(self, name: str) -> bool:
         """Return true if `advance` has work to do for a file."""
         results = self._current(name)
-        return name in self.followed and (results is None or bool(results.waiting))
+        return name in self.followed and (results is None or results.has_work)
 
     def advance(self, name: str) -> None:
         """Run the next check of a file, if one is pending."""
@@ -148,11 +168,15 @@ class Verdicts:
         stamp = self._files.stamp(name)
         try:
             version = self._files.current(name)
-            names = self.names_in(version.file)
+            results = self._of_version(name, version)
         except SpecError as error:
             self._begin(name, stamp, []).error = with_place(error)
             return
-        results = self._begin(name, version.stamp, names)
+        if not results.waiting:
+            try:
+                results.warnings = self._examine(version.file, list(results.outcomes.values()))
+            finally:
+                results.is_examined = not self._should_stop()
         for check in results.waiting[:1]:
             result = _UNFINISHED  # or else a search that always crashes would be repeated forever
             try:
@@ -160,7 +184,9 @@ class Verdicts:
                     report = self.proof(name, version, check, Settings())
                     result = report_status(report), report.summary
                 else:
-                    result = _result(self.outcome(version, version.file[check], self._run_check))
+                    outcome = self.outcome(version, version.file[check], self._run_check)
+                    result = _result(outcome)
+                    results.outcomes[check] = outcome
             except SpecError as error:
                 result = "error", with_place(error)
             finally:
@@ -190,6 +216,11 @@ class Verdicts:
         results = self._results.get(name)
         return results if results and results.stamp == self._files.stamp(name) else None
 
+    def _of_version(self, name: str, version: Version) -> _FileResults:
+        results = self._begin(name, version.stamp, self.names_in(version.file))
+        results.warnings = results.warnings or version.file.warnings
+        return results
+
     def _begin(self, name: str, stamp: str, checks: Collection[str]) -> _FileResults:
         """Return the results of a version of a file; they replace those of any other."""
         old = self._results.get(name, _FileResults("", {}))
@@ -202,6 +233,8 @@ class Verdicts:
 def _result(outcome: Outcome) -> tuple[str, str]:
     status = status_word(outcome.status, outcome.check, None)
     text = summary.result_text(outcome, is_brief=True)
-    if outcome.as_expected and not outcome:  # "holds" alone would contradict the status
-        text = "; ".join([text, *map(str.strip, summary.standalone_notes(outcome))])
+    if not outcome:  # "holds" alone would contradict the status
+        text = "; ".join(
+            [text, *(f"not examined: {gap.description}" for gap in outcome.caveats.open)]
+        )
     return "expected failure" if fails_as_expected(outcome) else status, text

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import webbrowser
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -16,6 +16,7 @@ from attrs import Factory, evolve
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.model.model import Check
 from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.start import Start
 from modelcheck.explaining.advisers import Topic
@@ -28,6 +29,7 @@ from modelcheck.frontends.commands.check_reporter import TerminalReporter, termi
 from modelcheck.frontends.commands.console import Console
 from modelcheck.frontends.commands.interruption import interruption
 from modelcheck.frontends.running.records import names_records, read_record, record_paths
+from modelcheck.frontends.running.result import FileResult
 from modelcheck.frontends.running.runner import Runner
 from modelcheck.frontends.running.start import start_of
 from modelcheck.language.loading import shipped
@@ -37,6 +39,7 @@ from modelcheck.language.loading.settings import as_line
 from modelcheck.report.reports import Report, ReportOptions
 from modelcheck.support.diagnostics import Diagnostic, SpecError
 from modelcheck.support.lazy_attrs import define
+from modelcheck.support.limits import Limits
 from modelcheck.support.source import real_path
 from modelcheck.support.text import command_line
 
@@ -91,17 +94,7 @@ class Browsing:
             elif len(own) == 1:
                 check = check or self._first_failed_check(own[0])
                 keys = {"file": shipped.called(own[0].as_posix()), "check": check, "property": name}
-            paths = [*own, *shipped.protocols()]
-            site = Website(
-                paths,
-                self._search,
-                [Path(file)] if file and records else [],
-                self._run_check,
-                self._start_item,
-                named=own,
-                prove=self._prove,
-                should_stop=interruption.is_requested,
-            )
+            site = self.website(own, [Path(file)] if file and records else [])
             server = _listening(port)
             address = server.address
             if keys:
@@ -113,6 +106,20 @@ class Browsing:
             if opens:
                 Thread(target=webbrowser.open, args=(address,), daemon=True).start()
             server.serve(partial(self._answer, site, server), interruption.acknowledge)
+
+    def website(self, own: Sequence[Path], records: Sequence[Path] = ()) -> Website:
+        """Return the pages of the user's models and records, and of the shipped protocols."""
+        return Website(
+            [*own, *shipped.protocols()],
+            self._search,
+            records,
+            self._run_check,
+            self._start_item,
+            named=own,
+            prove=self._prove,
+            examine=self._examine,
+            should_stop=interruption.is_requested,
+        )
 
     def _first_failed_check(self, path: Path) -> str | None:
         """Return the first check of a user's file that fails in a short search, or None."""
@@ -157,9 +164,24 @@ class Browsing:
     def _run_check(self, check: Check) -> Outcome:
         assert isinstance(check, LoadedCheck) and check.settings is not None
         options = evolve(self.options, settings=check.settings)  # the page may have others
-        runner = Runner(options, TerminalReporter(options, self.out))
-        outcome = evolve(self, options=options)._search(check, stop_at_failure=True)
-        return runner.explain(outcome, Topic.LEADING_RUN)
+        browsing = evolve(self, options=options)
+        outcome = browsing._search(check, stop_at_failure=True)
+        topics = Topic.LEADING_RUN | Topic.SYMPTOMS | Topic.FURTHER_SEARCHES
+        return browsing._adviser().explain(outcome, topics)
+
+    def _examine(self, file: File, outcomes: Sequence[Outcome]) -> Sequence[Diagnostic]:
+        # The results of a file are those with its own settings.
+        runner = evolve(self, options=evolve(self.options, settings=Settings()))._adviser()
+        return runner.finish_file(file, [CheckResult.of(outcome) for outcome in outcomes]).warnings
+
+    def _adviser(self) -> Runner:
+        """Return a runner for the advice after a search. Its further searches have time limits."""
+        options = self.options.with_search(limits=self._limits())
+        return Runner(options, _SilentReporter(options, self.out))
+
+    def _limits(self) -> Limits:
+        limits = self.options.limits
+        return evolve(limits, seconds=_SECONDS) if limits.seconds is None else limits
 
     def _prove(self, file: File, name: str, settings: Settings) -> Report:
         # These load Z3.
@@ -169,11 +191,11 @@ class Browsing:
         from modelcheck.frontends.running.proofs import run_proofs
 
         interruption.leave()
-        limits = self.options.limits
+        limits = self._limits()
         deadline = interruption.deadline.interrupted_by(interruption.acknowledge)
         solving = ProofOptions(
             deadline=deadline, threads=self.options.search.threads, most_bytes=limits.memory
-        ).with_time_limit(_SECONDS if limits.seconds is None else limits.seconds)
+        ).with_time_limit(limits.seconds)
         names = [name] if named_proofs(file) else []  # or else the file gets the default proof
         (result,) = run_proofs(file, next(iter(names), None), solving, settings=settings)
         self._start_item()  # a proof that has used up its time still gets its pages
@@ -186,18 +208,23 @@ class Browsing:
 
     def _search(self, check: Check, *, stop_at_failure: bool = False) -> Outcome:
         interruption.leave()
-        limits = self.options.limits
-        if limits.seconds is None:
-            limits = evolve(limits, seconds=_SECONDS)
         start = None
         if isinstance(check, LoadedCheck):
             start = self._starts.get((real_path(check.file.path), check.name))
         return terminal_runner(self.options, self.out).decide(
             check,
-            limits=limits,
+            limits=self._limits(),
             stop_at_failure=stop_at_failure,
+            samples_states=True,  # for the warnings about the file
             start=start,
         )
+
+
+class _SilentReporter(TerminalReporter):
+    """Leaves the notes and warnings about a file to the page."""
+
+    def file_finished(self, result: FileResult) -> None:
+        pass
 
 
 class _Outdated:

@@ -21,7 +21,6 @@ from modelcheck.frontends.commands.terminal import NOT_AS_EXPECTED, complain, li
 from modelcheck.frontends.running.reporter import RunReporter
 from modelcheck.frontends.running.reports import (
     failed_larger_instance,
-    further_searches_lines,
     vacuity_gap_report,
     vacuity_line,
     verdict_report,
@@ -33,6 +32,7 @@ from modelcheck.language.loading.file import File, LoadedCheck
 from modelcheck.report.caveats import file_notes
 from modelcheck.report.checks.other_runs import other_causes
 from modelcheck.report.checks.report import leading_paragraphs
+from modelcheck.report.checks.result_notes import further_searches_lines
 from modelcheck.report.checks.unfinished import early_failure_line, interruption_line
 from modelcheck.report.reports import Report, ReportOptions, as_error
 from modelcheck.report.status import INDENT, UNALIGNED, Columns

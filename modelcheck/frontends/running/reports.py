@@ -18,9 +18,8 @@ from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File
 from modelcheck.report.caveats import declared_lines
 from modelcheck.report.checks import summary, words
-from modelcheck.report.checks.larger_instances import larger_instances_lines
 from modelcheck.report.checks.report import check_report
-from modelcheck.report.checks.unfinished import unfinished_lines
+from modelcheck.report.checks.result_notes import further_searches_lines
 from modelcheck.report.reports import Report, ReportOptions, with_own_problem
 from modelcheck.report.status import INDENT, UNALIGNED, Columns, result_line
 from modelcheck.support.diagnostics import Diagnostic, Severity
@@ -102,13 +101,6 @@ def whole_report(
             recap=larger.recap,
         )
     return report
-
-
-def further_searches_lines(outcome: CheckResult) -> list[str]:
-    """Return the lines about the larger instances, or the searches after an unfinished one."""
-    if outcome.larger_instances is not None:
-        return larger_instances_lines(outcome.larger_instances)
-    return unfinished_lines(outcome)
 
 
 def failed_larger_instance(

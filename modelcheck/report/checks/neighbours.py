@@ -65,8 +65,15 @@ def objection_paragraphs(outcome: Outcome, width: int) -> Iterator[str]:
             yield violation.report(
                 neighbour.outcome, neighbour.violation, command=neighbour.command, width=width
             )
-            if not neighbour.has_overrides:  # no line in the file would be about those
-                yield _answers(outcome.check.name, neighbour)
+    yield from objection_help(outcome)
+
+
+def objection_help(outcome: Outcome) -> Iterator[str]:
+    """Yield the paragraph on how to answer the first neighbour that withholds the pass."""
+    for neighbour in _objections(outcome)[:1]:
+        has_run = neighbour.outcome is not None and neighbour.violation is not None
+        if has_run and not neighbour.has_overrides:  # no line in the file would be about those
+            yield _answers(outcome.check.name, neighbour)
 
 
 def objection_commands(outcome: Outcome) -> list[str]:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import TypeAlias
 
-from modelcheck.core.results.check_result import CheckResult
+from modelcheck.core.results.check_result import Cause, CheckResult
 from modelcheck.core.results.leading_run import FoundRun
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.selection import most_relevant
@@ -29,17 +29,20 @@ def command_of(run: FoundRun, command: Reproduce) -> str:
 def other_causes(outcome: Outcome, width: int | None) -> Iterator[str]:
     """Yield the lines about each set of faults that leads to the failure in another run.
 
-    Only the causes of the leading violation are named. The JSON document has those of all.
-
     width  None to keep each statement on one line
     """
+    for name, cause in causes_to_name(outcome):
+        statement = f"also, with only {listing(cause.faults)}: {words.finding(cause.outcome[name])}"
+        yield from _lines(statement, cause.command, width)
+
+
+def causes_to_name(outcome: Outcome) -> Iterator[tuple[str, Cause]]:
+    """Yield the other causes of the leading violation, with its name. JSON has those of all."""
     leading = [result.name for result in most_relevant(outcome)]
     for causes in CheckResult.of(outcome).causes or ():
         for cause in causes.found if causes.name in leading else ():
             if cause.faults and set(cause.faults) != set(outcome[causes.name].faults):
-                finding = words.finding(cause.outcome[causes.name])
-                statement = f"also, with only {listing(cause.faults)}: {finding}"
-                yield from _lines(statement, cause.command, width)
+                yield causes.name, cause
 
 
 def _lines(statement: str, command: str, width: int | None) -> list[str]:

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator
 from attrs import evolve
 
 from modelcheck.core.model.model import Action, Check
+from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.leading_run import preferred_run
 from modelcheck.core.results.outcome import Outcome, PropertyResult
 from modelcheck.core.results.runs.excerpt import quoted
@@ -44,7 +45,8 @@ def check_problems(path: str, outcome: Outcome, command: Callable[[str], str]) -
     """Yield a problem for each violation that the check does not expect, the leading one first.
 
     If a violation also occurs without faults, the problem shows that run. A check that fails
-    without a violation gets a problem only if there is something to say about its edits.
+    without a violation gets a problem only if there is something to say about its edits. The run of
+    a neighbour that withholds the pass is a problem too.
 
     command  maps a property's name to the command line that shows its trace
     """
@@ -56,6 +58,12 @@ def check_problems(path: str, outcome: Outcome, command: Callable[[str], str]) -
         yield violation_problem(
             subject, run.outcome.check, run.result, again, edit_note(outcome, run)
         )
+    objections = [n for n in CheckResult.of(outcome).neighbours if n.withholds_pass]
+    for neighbour in objections[:1]:  # as in the text
+        if neighbour.outcome is not None and neighbour.violation is not None:
+            larger = evolve(subject, name=f"{subject.name} with {neighbour.change}")
+            check = neighbour.outcome.check
+            yield violation_problem(larger, check, neighbour.violation, neighbour.command)
     if not violations and (note := edit_note(outcome, None)).lines:
         message = "\n".join([f"{subject.name}: {'; '.join(words.unmet(outcome))}", *note.lines])
         yield Problem("not-as-expected", "not as expected", message, subject.at, edit=note.place)

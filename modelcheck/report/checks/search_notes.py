@@ -28,14 +28,6 @@ def search_notes(outcome: Outcome, run: FoundRun) -> list[str]:
     return list(dict.fromkeys(visible(note) for note in notes if note))
 
 
-def remaining_notes(outcome: Outcome, run: FoundRun) -> list[str]:
-    """Return the lines that qualify the verdict of the whole check, beyond the `search_notes`."""
-    others = _other_subjects(outcome, run)
-    remarks = summary.notes_by_subject(outcome, is_brief=True)
-    notes = [f"note: {visible(text)}" for subject, text in remarks if subject in others]
-    return [*notes, *summary.assumption_lines(outcome, in_full=True)]
-
-
 def _other_subjects(outcome: Outcome, run: FoundRun) -> list[object]:
     properties = [result.name for result in outcome.results if result.name != run.result.name]
     return [*properties, Neighbour]

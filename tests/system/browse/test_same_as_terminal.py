@@ -1,0 +1,192 @@
+"""Each status, note and warning that `check` and `prove` print is on a page, and each run opens."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlencode
+
+import pytest
+
+from modelcheck.checking.options import CheckOptions
+from modelcheck.frontends.commands.browse import Browsing
+from modelcheck.frontends.commands.console import Console
+from modelcheck.frontends.commands.terminal import Printer
+from modelcheck.support.limits import Limits
+from tests.command import run
+
+from .serving import serving
+from .stock import data_of
+from .test_proofs import TOKENS
+from .test_statuses import COUNTER, WORDS
+
+CASES = Path(__file__).parents[2] / "cases"
+STATES = 20_000
+
+SEATS = """\
+protocol Seats
+sort Guest
+state
+  each Guest
+    sits: bool = false
+  hall
+    spare: bool = false
+action sit(g in Guest)
+  g.sits := true
+action never
+  when hall.spare
+  hall.spare := false
+stops when true
+invariant Fits
+  (count g in Guest: g.sits) <= 2
+check two
+  Guest = 2
+  expect holds
+check walk
+  Guest = 2
+  scenario
+    sit(g1)
+"""
+"""The neighbour of `two` fails, `walk` has only a scenario, and `never` gets a warning."""
+
+VACUOUS = """\
+protocol Door
+state
+  door
+    open: bool = false
+    locked: bool = false
+action push
+  door.open := not door.open
+invariant Safe
+  door.locked implies not door.open
+check it
+  expect holds
+"""
+
+# A page shows the run in place of its command. It is about one check, so it counts what that one
+# assumes, and does not say which other checks do.
+_COUNTED = re.compile(r"`--stats`|^reproduce:|^to (see|look)")
+_ONLY_IN = re.compile(r" \((?:only|not) in [^)]*\)")
+
+
+def squeezed(text: str) -> str:
+    """Remove what differs between two runs or two widths: white space, and times."""
+    return re.sub(r"\s+|\([\d.]+ s\)", "", _ONLY_IN.sub("", text))
+
+
+def texts(data: Any) -> Iterator[str]:
+    """Yield every text in a page's data, except for the model's source."""
+    if isinstance(data, str):
+        yield data
+    elif isinstance(data, dict):
+        yield from texts([value for key, value in data.items() if key != "sources"])
+    elif isinstance(data, list):
+        for item in data:
+            yield from texts(item)
+
+
+def printed(out: str) -> tuple[dict[str, str], dict[str, list[str]]]:
+    """Return the status of each result, and the lines below it; under "" those of the file."""
+    statuses, notes = {}, {"": re.findall(r"(?m)^warning\[[\w-]+\]: (.*?)(?: \(\S+:\d+\))?$", out)}
+    for word, name, below in re.findall(rf"(?m)^({'|'.join(WORDS)}) +(\w+) .*((?:\n  .*)*)", out):
+        statuses[name] = WORDS[word]
+        notes[name] = [line.strip().removeprefix("note: ") for line in below.splitlines()]
+    notes[""] += re.findall(r"(?m)^(?:assumed|checked only|also, with)\b.*", out)
+    return statuses, notes
+
+
+def assert_shown(notes: list[str], *pages: Any) -> None:
+    shown = squeezed(" ".join(texts(list(pages))))
+    missing = [note for note in notes if squeezed(note) not in shown and not _COUNTED.search(note)]
+    assert not missing
+
+
+def compare(model: Path, folder: Path) -> int:
+    """Compare the text of both commands with their report, and with the pages of `browse`.
+
+    Return the number of results. The model must be in the current directory.
+    """
+    results = 0
+    options = CheckOptions()
+    limits = Limits(states=STATES)
+    browsing = Browsing(options.with_search(limits=limits), Console(Printer("never")))
+    site = browsing.website([model])
+    name = model.as_posix()
+    while json.loads(site.answer("results", urlencode({"file": name})))["pending"]:
+        pass
+
+    def live(**keys: str) -> dict[str, Any]:
+        return data_of(site.answer("run", urlencode({"file": name, **keys})))
+
+    commands = {"": ("check", "--states", str(STATES))}
+    if re.search(r"(?m)^proof [A-Z]", model.read_text("utf-8")):
+        commands["proof "] = ("prove", "--memory", "2G")
+    for prefix, command in commands.items():
+        ran = run(*command, name, "-j", "1", "--html", str(folder))
+        if ran.code == 2:  # a case that must be rejected
+            assert_shown(
+                re.findall(r"(?m)^error\[[\w-]+\]: (.*)", ran.out), data_of(folder / "index.html")
+            )
+            continue
+        statuses, notes = printed(ran.out)
+        results += len(statuses)
+        entries = data_of(folder / "index.html")["entries"]
+        all_pages = []
+        for result, status in statuses.items():
+            (entry,) = (e for e in entries if e["name"] == result and e["status"] != "warning")
+            saved = [data_of(folder / address) for _, address in entry["links"]]
+            assert entry["status"] == status
+            assert_shown(notes[result], entry, saved)
+
+            page = live(check=prefix + result)
+            assert {c["name"]: c["status"] for c in page["live"]["checks"]}[page["check"]] == status
+            assert_shown(notes[result], page)
+            others = [{"property": key} for key, _ in page["live"]["traces"] if key]
+            for keys in (*others, *(keys for _, keys in page["live"].get("variants", ()))):
+                assert live(check=prefix + result, **keys).get("finding"), keys
+            all_pages.append(page)
+        assert_shown(notes[""], entries)
+        assert_shown(notes[""], all_pages, data_of(site.answer("", ""))["entries"])
+    return results
+
+
+@pytest.mark.ci_cases(1)
+@pytest.mark.parametrize("text", [SEATS, VACUOUS, COUNTER, TOKENS], ids=lambda t: t.split()[1])
+def test_the_pages_of_each_kind_of_result_say_what_the_terminal_does(text: str, here: Path):
+    Path("it.model").write_text(text, "utf-8")
+    assert compare(Path("it.model"), here / "report") == len(re.findall("\n(check|proof) ", text))
+
+
+@pytest.mark.release
+@pytest.mark.parametrize("model", sorted(CASES.rglob("*.model")), ids=lambda path: path.stem)
+def test_the_pages_of_every_case_say_what_the_terminal_does(model, tmp_path, monkeypatch):
+    monkeypatch.chdir(model.parent)
+    compare(Path(model.name), tmp_path)
+
+
+def test_sarif_and_the_report_have_the_run_of_a_failing_neighbour(here: Path):
+    Path("it.model").write_text(SEATS, "utf-8")
+    assert run("check", "it.model", "two", "--sarif", "it.sarif", "--html", "report").code == 3
+    results = json.loads(Path("it.sarif").read_text("utf-8"))["runs"][0]["results"]
+    (flow,) = (result["codeFlows"][0] for result in results if "codeFlows" in result)
+    assert len(flow["threadFlows"][0]["locations"]) == 3 + 1  # the guests, and the violation
+    ((title, _),) = data_of(Path("report/index.html"))["entries"][0]["links"]
+    assert title == "With Guest = 3: Fits fails after 3 steps"
+
+
+@pytest.mark.nightly
+def test_a_page_has_the_warnings_and_leads_to_the_run_of_a_neighbour(tab, tmp_path):
+    (tmp_path / "it.model").write_text(SEATS, "utf-8")
+    with serving(tmp_path, "it.model", "walk") as address:
+        tab.goto(address)
+        assert tab.inner_text("h1") == "walk: passed"
+        tab.wait_for_selector("#warned[title*='never']")
+        tab.click("#warned")
+        assert "it.model:" in tab.inner_text("#warnings")
+        tab.keyboard.press("Escape")
+        tab.click("#results .chip:has-text('two is undecided')")
+        tab.click("#variants button:text-is('With Guest = 3: Fits fails after 3 steps')")
+        tab.wait_for_selector("h1:has-text('fails after 3 steps')")
