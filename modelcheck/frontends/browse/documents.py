@@ -26,6 +26,7 @@ from modelcheck.explaining.runs.as_scenario import as_scenario
 from modelcheck.explaining.runs.guards import with_guard_values
 from modelcheck.explaining.runs.results import explain_result
 from modelcheck.explaining.runs.traces import explain_trace
+from modelcheck.frontends.browse.beyond_limits import limited_scenario, loop_key
 from modelcheck.frontends.browse.departures import picture_of_departure
 from modelcheck.frontends.browse.diagram import diagram_document, shown_document
 from modelcheck.frontends.browse.disabled_steps import disabled_steps, why_no_step
@@ -97,6 +98,8 @@ def finding_document(
     check = evolve(check, model=result.model_of_trace(check.model))
     explained = result.explanation.trace
     document = run_document(file, check, explained, picture, only=only, next_steps=next_steps)
+    if (beyond := loop_key(result)) is not None and result.trace is not None:
+        document |= {"beyond": beyond, "scenario": limited_scenario(file, check, result.trace)}
     # The trace of a blocked goal may go on after the step from which the goal is out of reach.
     violated_at = result.steps if result.is_blocked else picture.last
     word = status_word(status, check, result)
@@ -120,7 +123,8 @@ def found_document(
     document = finding_document(file, check, run.result, status, only=only, next_steps=next_steps)
     if run.cause is not None:
         document["title"] += " with no fault"
-    return document | {"warnings": search_notes(outcome, run)}
+    given = 0 if outcome.began is None else outcome.began.steps
+    return document | {"warnings": search_notes(outcome, run), "given": given}
 
 
 def verdict_text(outcome: Outcome, run: Document | None = None) -> str:

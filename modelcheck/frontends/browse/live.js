@@ -84,6 +84,7 @@ const byHand = (until, more = []) => ({
   check: data.check,
   then: [...data.steps.slice(1, until + 1).map((step) => step.name), ...more].join("|"),
   start: live.start.map((choice) => choice.chosen).join("."),
+  beyond: data.beyond ?? [],
 });
 
 const canUndo = () => Boolean(live) && asked.has("then") && last() > 0 && data.steps[last()].number === last();
@@ -94,7 +95,7 @@ function undo() {
 }
 
 /** The keys of the address that a new search leaves out. */
-const SEARCH = { record: [], then: [], start: [], property: [] };
+const SEARCH = { record: [], then: [], start: [], beyond: [], property: [] };
 
 /** Run a check as the file has it. The settings that were made for another check do not apply to it. */
 const openCheck = (check) => visit({ ...SEARCH, set: [], faults: [], show: [], file: live.file, check });
@@ -153,7 +154,7 @@ function controls() {
     visit({ file: live.file, check: data.check ?? asked.get("check") ?? [], ...Object.fromEntries(keys), ...more });
   };
   const start = () => all("[name=start]").map((choice) => choice.selectedIndex).join(".");
-  const otherStart = () => (live.start && start() !== byHand(0).start ? { then: "", start: start() } : {});
+  const otherStart = () => (live.start && start() !== byHand(0).start ? { then: "", start: start(), beyond: [] } : {});
   const button = (text, more) => h("button", { type: "button", onclick: () => submit(more()) }, text);
   return h("form", { onsubmit: (event) => (event.preventDefault(), submit(otherStart())) },
     field("Sizes and parameters", "set"),
@@ -163,7 +164,7 @@ function controls() {
     h("nav",
       h("button", "Apply"),
       button("Run the check", () => SEARCH),
-      button("Step from the start", () => ({ then: "", start: start() }))));
+      button("Step from the start", () => ({ then: "", start: start(), beyond: [] }))));
 }
 
 // --- following the disk ---

@@ -42,16 +42,19 @@ function mark(tag) {
   return h(tag === "deciding step" ? "span.mark.filled" : "span.mark", tag);
 }
 
+/** True for a step of the run that `--from` names, which the search has not chosen. */
+const isGiven = (number) => number > 0 && number <= data.given;
+
 function pictureRow({ name, arguments: given, styles, tags, is_abbreviated }, index) {
   const { number, label } = data.steps[index];
   // The column of names abbreviates long arguments, but a marked row must show them.
   const wholeLabel = tags.length > 0 && is_abbreviated && h("span.fact.soft", breakable(label));
-  const row = h(`div.row.${styles.join(".")}`, { onclick: () => move(index) },
+  const row = h(`div.row.${styles.join(".")}${isGiven(number) ? ".given" : ""}`, { onclick: () => move(index) },
     h("span.number", `${number}`),
     h("span.name",
       h(number ? "span.label" : "span.label.soft", { title: label }, number ? name : firstState().toLowerCase(), given && h("span.soft", given)),
       tags.map(mark)),
-    h("span.facts", wholeLabel, facts(index)));
+    h("span.facts", isGiven(number) && h("span.fact.soft", "(given)"), wholeLabel, facts(index)));
   row.dataset.step = number;
   const leftOut = data.diagram.folds[number + 1];
   return [row, leftOut && h("div.gap.soft", leftOut)];

@@ -8,7 +8,8 @@ run?file=&check=  a search, and its counterexample; further keys:
     property      whose trace is wanted
     then          instead of a search: steps taken by hand, with `|` between them
     start         which initial values these begin with
-                  with `check=proof NAME`, a proof; `property` then selects a counterexample
+    beyond        if they are taken without the limits, a `loop_key`
+run?file=&check=proof NAME  a proof; `property` selects one of its counterexamples
 run?record=       a recorded run, without a search; with the same further keys
 stamp?file=       changes when the file, or one that it imports, is saved; with `record=` when a
                   record or its model is, and without a key when any file of the index is
@@ -44,6 +45,7 @@ from modelcheck.core.results.trace import Trace
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.explaining.diagnose.replay import Departure, open_run
 from modelcheck.explaining.runs.traces import explain_trace
+from modelcheck.frontends.browse.beyond_limits import limited_scenario, unlimited
 from modelcheck.frontends.browse.disabled_steps import why_not_taken
 from modelcheck.frontends.browse.documents import (
     diagnostic_documents,
@@ -277,13 +279,17 @@ class Website:
         check: Check = file.instance(name, settings, shown=shown)
         wanted = parameters.get("property")
         heading: Document = {}
+        began: tuple[str, ...] = ()
         live["has_settings"] = bool(settings)
         if recorded is not None and "then" not in parameters:
             live["traces"] = [(run.name, run.text) for run in recorded.runs]
             run = next((run for run in recorded.runs if run.name == wanted), recorded.runs[0])
             opened = open_run(check, run)
             if opened.result.trace is not None:
-                live["start"] = _initial_choices(opened.check.model, opened.result.trace)
+                model = opened.check.model
+                if not isinstance(opened.result, Departure):
+                    model = opened.result.model_of_trace(model)
+                live["start"] = _initial_choices(model, opened.result.trace)
             command = _command(settings, parameters["record"], run.name)
             return record_document(file, opened, next_steps=True) | command
         if "then" not in parameters:
@@ -296,6 +302,7 @@ class Website:
             if wanted in undecided and outcome.as_expected is False:
                 # The search has stopped at another failure.
                 outcome = self._verdicts.outcome(version, check, self._search)
+            began = () if outcome.began is None else ("--from", outcome.began.name)
             found = _chosen_run(outcome, wanted, live)
             trace = None if found is None else found.result.trace
             live["variants"] = [_variant_link(settings, run) for run in variant_runs(outcome)]
@@ -303,10 +310,10 @@ class Website:
             searched = outcome.check if found is None else found.outcome.check
             check = evolve(searched, model=evolve(searched.model, shown=check.model.shown))
             if found is not None and trace is not None:
-                live["start"] = _initial_choices(check.model, trace)
                 result = _showing(found.result, check)
+                live["start"] = _initial_choices(result.model_of_trace(check.model), trace)
                 found = evolve(found, outcome=evolve(found.outcome, check=check), result=result)
-                command = _command(settings, live["file"], name, result.name)
+                command = _command(settings, live["file"], name, result.name, *began)
                 document = found_document(file, outcome, found, next_steps=True)
                 live["verdict"] = verdict_text(outcome, document)
                 return document | command
@@ -314,6 +321,8 @@ class Website:
             status = status_word(outcome.status, check, found.result if found else None)
             title = words.run_title(found) if found else headline(outcome)
             heading = {"title": title, "status": status}
+        if beyond := parameters.get("beyond") if "then" in parameters else None:
+            check = unlimited(check, beyond)
         stepper = ManualStepper(check.model)
         trace = _by_hand(stepper, parameters, live)
         live["start"] = _initial_choices(check.model, trace)
@@ -325,8 +334,11 @@ class Website:
             picture = drawn_picture_of(explained, field_names=True)
             document = run_document(file, check, explained, picture, next_steps=True)
             document |= heading or {"status": "by hand"}
+        if beyond:
+            document |= {"beyond": beyond, "scenario": limited_scenario(file, check, trace)}
+            document["warnings"] = ["These steps are taken in the design without its limits."]
         if (scenario := document["scenario"]) is None:
-            return document | _command(settings, live["file"], name)
+            return document | _command(settings, live["file"], name, *began)
         # No command line takes these steps, until their scenario is in the model.
         command = _command(Settings(), live["file"], scenario["name"], scenario_name(0))
         return document | command | {"needs_scenario": True}

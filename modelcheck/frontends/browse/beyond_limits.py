@@ -1,0 +1,87 @@
+"""Keeps a run that goes beyond a `limit`. It is a run only of the design without its limits."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from itertools import islice
+
+from attrs import evolve
+
+from modelcheck.checking.loops.find import model_of_loop
+from modelcheck.core.model.capacities import AMPLE
+from modelcheck.core.model.model import Check
+from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.outcome import PropertyResult
+from modelcheck.core.results.runs.cells import step_name
+from modelcheck.core.results.trace import Trace
+from modelcheck.explaining.runs.as_scenario import as_scenario
+from modelcheck.frontends.browse.page import Document, shortened
+from modelcheck.frontends.browse.stepping import ManualStepper
+from modelcheck.language.loading.file import File, LoadedCheck
+from modelcheck.support.diagnostics import SpecError
+
+_RAISED_BY = 0, 1, 2, 4, 8, 16, 32
+_MOST_STARTS = 100
+
+
+def loop_key(result: PropertyResult) -> str | None:
+    """Return the text from which `unlimited` rebuilds the model of a run; None if it has limits."""
+    if (loop := result.endless_loop) is None:
+        return None
+    return result.name if loop.highest is None else f"{result.name} {loop.highest}"
+
+
+def unlimited(check: Check, key: str) -> Check:
+    """Return a check with the model in which the run of a `loop_key` was found."""
+    name, _, highest = key.partition(" ")
+    model = model_of_loop(
+        check, name, int(highest) if re.fullmatch("[0-9]{1,4}", highest) else None
+    )
+    return evolve(check, model=evolve(model, shown=check.model.shown))
+
+
+def limited_scenario(file: File, check: Check, trace: Trace) -> Document | None:
+    """Write a run of the model without limits as a scenario that the file can follow.
+
+    It raises the parameters of the limits. If that is not enough, it ends where a limit stops it.
+    """
+    best: tuple[Check, Trace] | None = None
+    for raised in _with_higher_limits(file, check):
+        followed = _followed(raised, trace)
+        if followed is not None and (best is None or len(followed.steps) > len(best[1].steps)):
+            best = raised, followed
+            if len(followed.steps) == len(trace.steps):
+                break
+    if best is None or (scenario := as_scenario(file, *best)) is None:
+        return None
+    name, text = scenario
+    for step in trace.steps[len(best[1].steps) :][:1]:
+        text += f"    # The run goes on with {step_name(step)}, which a `limit` stops.\n"
+    return {"name": name, "text": text}
+
+
+def _with_higher_limits(file: File, check: Check) -> Iterator[Check]:
+    own = (check.settings if isinstance(check, LoadedCheck) else None) or Settings()
+    limits = file.instance(check.name, own).model.limits
+    words = {word for text in limits for word in re.findall(r"[\w.]+", text)}
+    numbers = {name: number for name, number in check.numbers.items() if name in words}
+    for more in _RAISED_BY if numbers else (0,):
+        higher = {name: number + more for name, number in numbers.items() if more}
+        with suppress(SpecError):  # an axiom may forbid these values
+            yield file.instance(check.name, own | higher)
+
+
+def _followed(check: Check, trace: Trace) -> Trace | None:
+    """Take as many steps of a trace as a check allows; None if it has no initial state."""
+    model = check.model
+    if model.inferred and check.resized is not None:
+        model, _ = check.resized({bound: AMPLE[bound.kind] for bound in model.inferred})
+    stepper = ManualStepper(model)
+    names = [shortened(step_name(step)) for step in trace.steps]
+    # The two models have other types, so the trace's own first state may be none of this one.
+    starts = [state for state, _ in islice(stepper.semantics.initial_states(), _MOST_STARTS)]
+    starts.sort(key=lambda state: state != trace.states[0])
+    runs = (stepper.follow(state, names) for state in starts)
+    return max(runs, key=lambda run: len(run.steps), default=None)
