@@ -30,6 +30,7 @@ from modelcheck.frontends.running.records import (
 from modelcheck.language.loading import import_paths
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.stopping import OutOfTime
 from modelcheck.support.text import prose
 
 
@@ -55,18 +56,29 @@ class _Comparison:
     headlines: tuple[str, ...] = ()
 
 
+_OUT_OF_TIME = _Comparison(
+    "undecided", ("The time limit ended its comparison. Reload this page, or raise `--seconds`.",)
+)
+
+
 class Gallery:
     """The records at some paths, each of which is a record or a directory.
 
     should_stop  true if the current work is being interrupted
+    start_item   restarts the time limit, which applies to each record separately
     """
 
     def __init__(
-        self, roots: Sequence[Path], files: ServedFiles, should_stop: Callable[[], bool]
+        self,
+        roots: Sequence[Path],
+        files: ServedFiles,
+        should_stop: Callable[[], bool],
+        start_item: Callable[[], None],
     ) -> None:
         self.roots = roots
         self._files = files
         self._should_stop = should_stop
+        self._start_item = start_item
         self._compared: dict[str, _Comparison] = {}  # by the stamp of the record
 
     def paths(self) -> dict[str, Path]:
@@ -89,11 +101,19 @@ class Gallery:
         for record in (record for record in waiting if record.model == waiting[0].model):
             # Or else a comparison that always crashes would be repeated forever.
             comparison = _Comparison("error", ("see the terminal of `modelcheck browse`",))
+            self._start_item()
             try:
                 comparison = self._compare(record)
+            except OutOfTime:
+                comparison = _OUT_OF_TIME
+                raise
             finally:
                 if not self._should_stop():
                     self._compared[record.stamp] = comparison
+
+    def retry(self) -> None:
+        """Have the records compared again whose comparison the time limit has ended."""
+        self._compared = {s: c for s, c in self._compared.items() if c is not _OUT_OF_TIME}
 
     def index(self) -> Document:
         """Build the page data of the index; `pending` says what `advance` has still to do."""
@@ -101,6 +121,7 @@ class Gallery:
         readable = (record.recorded for record in records if isinstance(record.recorded, Recorded))
         left = sum(record.stamp not in self._compared for record in records)
         return index_document("Recorded traces", map(self._entry, records)) | {
+            "is_gallery": True,
             "files": {recorded.file: prose(recorded.about) for recorded in readable},
             "pending": f"Comparing the records with their models: {left} left" if left else "",
         }
@@ -131,8 +152,9 @@ class Gallery:
         if isinstance(recorded, str):
             return entry(name, record.path.stem, "error", recorded)
         comparison = self._compared.get(record.stamp, _Comparison())
+        was = "was: " if comparison.status == "outdated" else ""
         links = [
-            (run.text, f"run?{urlencode({'record': name, 'property': run.name})}")
+            (was + run.text, f"run?{urlencode({'record': name, 'property': run.name})}")
             for run in recorded.runs
         ]
         return entry(

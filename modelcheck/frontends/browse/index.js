@@ -4,9 +4,12 @@
 const spaced = (text) => text.toLowerCase().replace(/[-_]/g, " ");
 const joined = (text) => text.toLowerCase().replace(/[-_]/g, "");
 
-/** True if a text has each word of the filter. "exactly-once" matches "exactly once", and "timeout" matches "time-out". */
+/** A word, and what may be its singular. A short word such as "dns" has none. */
+const forms = (word) => [word, ...[[/s$/i, ""], [/(?<=[hsx])es$/i, ""], [/ies$/i, "y"]].map(([plural, end]) => (word.length > 3 ? word.replace(plural, end) : word))];
+
+/** True if a text has each word of the filter. "exactly-once" matches "exactly once", and "timeouts" matches "time-out". */
 const matches = (text, filter) =>
-  filter.split(/\s+/).every((word) => spaced(text).includes(spaced(word)) || joined(text).includes(joined(word)));
+  filter.split(/\s+/).every((word) => forms(word).some((form) => spaced(text).includes(spaced(form)) || joined(text).includes(joined(form))));
 
 const searchedText = ({ file, name, title, status, summary, about, headlines, links }) =>
   [file, data.files?.[file], name, title, status, summary, about, headlines, links.map(([text]) => text)].flat().join(" ");
@@ -27,7 +30,8 @@ function entryLink(name, href, text) {
     if (view) address.searchParams.set("index", view);
     currentTarget.href = address;
   };
-  return h(name, { href, onclick }, text);
+  // With an id, it gets the focus back when the entries are drawn again.
+  return h(name, { href, onclick, id: `${name}:${href}` }, text);
 }
 
 function indexRow({ title, name, status, summary, about, links, text, notes }, hasStatus) {
@@ -35,7 +39,8 @@ function indexRow({ title, name, status, summary, about, links, text, notes }, h
     hasStatus && badge(status),
     h("div",
       h("h3", links.length ? entryLink("a", links[0][1], title || name) : title || name, title && [" ", h("span.soft", name)]),
-      summary && h("p", prose(summary)),
+      // A record's headline comes later. Its line is kept free, so that the rows below do not move.
+      data.is_gallery ? h("p.headline", { title: summary }, prose(summary)) : summary && h("p", prose(summary)),
       notes?.length && h("p.notes", prose(notes.join("\n"))),
       about && h("p.soft", { dir: "auto" }, prose(about)),
       links.length && h("nav", links.map(([words, href]) => entryLink("a.chip", href, words))),
@@ -74,6 +79,20 @@ function drawEntries() {
   fill(one("#entries"), articles);
   fill(one("#progress"), data.pending && h("span.soft", `${data.pending}…`));
   filterEntries();
+}
+
+/** Show further results. The records of a gallery keep their order until the page is loaded again. */
+function updateIndex(news) {
+  const keyOf = ({ file, name, links }) => `${file} ${name} ${links[0]?.[1]}`;
+  const order = new Map(data.entries.map((entry, position) => [keyOf(entry), position]));
+  if (data.is_gallery) news.entries.sort((a, b) => (order.get(keyOf(a)) ?? order.size) - (order.get(keyOf(b)) ?? order.size));
+  // The first status brings tabs and badges, which may take room above the row that is being read.
+  const anchor = all("#entries h3 a").find((link) => link.getBoundingClientRect().top > 0);
+  const top = anchor?.getBoundingClientRect().top;
+  Object.assign(data, news);
+  keepingView(drawEntries);
+  const moved = anchor && document.getElementById(anchor.id);
+  if (moved && data.is_gallery) scrollBy(0, moved.getBoundingClientRect().top - top);
 }
 
 function showIndex() {

@@ -129,8 +129,10 @@ function results() {
     undecided: ["is undecided", "is now undecided"],
   };
   const having = (status) => live.checks.filter((check) => check.status === status);
-  const named = ({ name, status, summary, is_new }) =>
-    h(`button.chip.${TONES[status]}`, { title: summary, onclick: () => openCheck(name) }, h("b", name), ` ${NAMED[status][is_new ? 1 : 0]}`);
+  // After a repair, a red "fails" would read as if the bug were still there.
+  const named = ({ name, status, summary, is_new, is_repaired }) =>
+    h(`button.chip.${is_repaired ? "fault" : TONES[status]}`, { title: summary, onclick: () => openCheck(name) },
+      h("b", name), is_repaired ? " holds, but expects a failure" : ` ${NAMED[status][is_new ? 1 : 0]}`);
   const counted = [["passed", "passed"], ["sampled", "sampled"], ["expected failure", "failed as expected"], ["waiting", "still to run"], ["not run", "not run"]]
     .filter(([status]) => having(status).length)
     .map(([status, words]) => `${having(status).length} ${words}`);
@@ -179,8 +181,7 @@ async function advance() {
   if (!text?.startsWith("{") || shown !== data || loading) return;
   const news = JSON.parse(text);
   if (data.kind === "index") {
-    Object.assign(data, news);
-    keepingView(drawEntries);
+    updateIndex(news);
     return;
   }
   Object.assign(live, news);

@@ -340,6 +340,7 @@ function move(index, { keepsFocus = false } = {}) {
   select(index);
   history.replaceState(null, "", `#${data.steps[at].number}`);
   revealRow();
+  bringRowOnScreen();
   if (!keepsFocus) focusSteps();
 }
 
@@ -401,6 +402,7 @@ function showRun({ isRefresh }) {
     const wanted = [parseInt(location.hash.slice(1)), !isByHand && namedStep()].map(indexOf);
     select(wanted.find((index) => index >= 0) ?? last());
     isByHand ? revealRow() : revealFirst();
+    bringRowOnScreen();
     focusSteps();
   };
   onhashchange();

@@ -92,6 +92,14 @@ function revealRow(share) {
   else pane.scrollTop += Math.min(above, below + (1 - share) * pane.clientHeight);
 }
 
+/** In a narrow window the page scrolls too, and the part of the picture that has the row may be off the screen. */
+function bringRowOnScreen() {
+  const row = one("#run .row.on");
+  const isOff = () => row.getBoundingClientRect().top < 0 || row.getBoundingClientRect().bottom > innerHeight;
+  if (row.getBoundingClientRect().bottom > innerHeight) revealRow(0);
+  if (isOff()) row.scrollIntoView({ block: "nearest" });
+}
+
 /** Open the picture at the selected row, with as much of the steps before it as the end of the trace allows. */
 function revealFirst() {
   const pane = one("#trace");

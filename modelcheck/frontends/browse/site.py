@@ -115,7 +115,7 @@ class Website:
         should_stop: Callable[[], bool] = never,
     ) -> None:
         self._files = ServedFiles(paths)
-        self._gallery = Gallery(records, self._files, should_stop)
+        self._gallery = Gallery(records, self._files, should_stop, start_item)
         self._search = search
         self._run_check = run_check or search
         self._start_item = start_item
@@ -129,6 +129,7 @@ class Website:
         name = parameters.get("file", "")
         record = parameters.get("record", "")
         if route == "":
+            self._gallery.retry()
             return page({"live": self._watching({}), **self._index()})
         # The page of a record takes the model from the record, whatever `file` says.
         if name and name not in self._files.paths and not (record and route == "run"):
@@ -138,6 +139,9 @@ class Website:
         if route == "results":
             return json.dumps(self._more_results(name) if name else self._more_of_index())
         path = self._gallery.paths().get(record) if route == "run" else None
+        if route == "run" and record and self._gallery.roots and not (path and path.exists()):
+            gone = error_document(record, "This record no longer exists.")
+            return page({**gone, "index": ".", "live": self._watching({"record": record})})
         if route not in ("run", "matrix") or not (path or name in self._files.paths):
             return None
         live = self._watching({"record": record} if path else {"file": name})
@@ -281,6 +285,7 @@ class Website:
         heading: Document = {}
         began: tuple[str, ...] = ()
         live["has_settings"] = bool(settings)
+        live["restoring"] = _restoring_checks(file, check)
         if recorded is not None and "then" not in parameters:
             live["traces"] = [(run.name, run.text) for run in recorded.runs]
             run = next((run for run in recorded.runs if run.name == wanted), recorded.runs[0])
@@ -383,6 +388,24 @@ def _chosen_run(outcome: Outcome, wanted: str | None, live: Document) -> FoundRu
         live["trace"] = wanted if wanted in runs else ""
     live["traces"] = [(name, words.run_title(run)) for name, run in runs.items()]
     return runs.get(wanted or "", leading)
+
+
+def _restoring_checks(file: File, check: Check) -> dict[str, str]:
+    """Name, for each rule that a check removes, a check that has it and removes no further one.
+
+    The check's own lineage comes first, since it has the same sizes.
+    """
+    by_name = {other.name: other for other in file.checks}
+    lineage = [check.name]
+    while (parent := by_name[lineage[-1]].like) in by_name and parent not in lineage:
+        lineage.append(parent)
+    removed = {rule.name for rule in check.removed}
+    restoring: dict[str, str] = {}
+    for name in (*lineage, *by_name):
+        lacks = {rule for rule, is_kept in by_name[name].settings.rules.items() if not is_kept}
+        if lacks < removed:
+            restoring = dict.fromkeys(removed - lacks, name) | restoring
+    return restoring
 
 
 def _first_to_show(file: File) -> str | None:

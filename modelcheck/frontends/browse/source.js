@@ -60,9 +60,11 @@ function removedRule() {
   const lines = data.sources[file].slice(from[0] - 1, to[0]);
   const text = lines.map((line, i) => line.slice(i ? 0 : from[1] - 1, i === lines.length - 1 ? to[1] - 1 : undefined).trim()).join(" ");
   const others = new Set(data.removed.map((removed) => removed.name)).size - 1;
+  const restoring = live?.restoring && Object.hasOwn(live.restoring, name) && live.restoring[name];
   return h("section", { id: "removed" },
     h("div.soft", "This check removes ", h("b", name), " ", sourceLink(file, from[0]), others > 0 && ` and ${others} more`),
-    h("pre", h("del", text)));
+    h("pre", h("del", text)),
+    restoring && h("button.plain.accent", { id: "restoring", onclick: () => openCheck(restoring) }, "Run ", h("b", restoring), ", which has this rule"));
 }
 
 /** Open a whole file over the page, with the lines `from` to `to` marked. */

@@ -13,8 +13,9 @@ from attrs import Factory
 
 from modelcheck.core.model.model import Check
 from modelcheck.core.model.settings import Settings
-from modelcheck.core.results.expectations import fails_as_expected
+from modelcheck.core.results.expectations import expected_failures, fails_as_expected
 from modelcheck.core.results.outcome import Outcome
+from modelcheck.core.results.result import Status
 from modelcheck.core.results.runs.wanted import Wanted
 from modelcheck.explaining.runs.outcomes import explain_runs
 from modelcheck.frontends.browse.documents import report_status, status_word
@@ -209,7 +210,11 @@ class Verdicts:
         for check in dict.fromkeys([*checks, *(n for n in results.checks if n.startswith(PROOF))]):
             status, text = results.checks.get(check) or missing
             is_new = bool(text) and results.earlier.get(check, status) != status
-            described.append({"name": check, "status": status, "summary": text, "is_new": is_new})
+            outcome = results.outcomes.get(check)
+            described.append(
+                {"name": check, "status": status, "summary": text, "is_new": is_new}
+                | {"is_repaired": outcome is not None and _is_repaired(outcome)}
+            )
         return described
 
     def _current(self, name: str) -> _FileResults | None:
@@ -228,6 +233,12 @@ class Verdicts:
             statuses = {check: result[0] for check, result in old.checks.items() if result}
             self._results[name] = _FileResults(stamp, dict.fromkeys(checks), old.earlier | statuses)
         return self._results[name]
+
+
+def _is_repaired(outcome: Outcome) -> bool:
+    """Return true if a check fails only because the failure that it expects is gone."""
+    expects_failure = bool(expected_failures(outcome.check.expectations))
+    return outcome.status is Status.FAIL and expects_failure and outcome.verdict == "holds"
 
 
 def _result(outcome: Outcome) -> tuple[str, str]:

@@ -254,4 +254,4 @@ def test_browse_lists_records_opens_them_and_continues_them_by_hand(stock: Path)
     )
     assert data_of(served("run", record=RECORD))["deciding"]["step"] == 23
     assert data_of(served("run", record=RECORD, then="wait"))["title"] == "1 step taken by hand"
-    assert served("run", record="counterexamples/other.json") is None
+    assert "no longer exists" in data_of(served("run", record="counterexamples/other.json"))["text"]

@@ -229,7 +229,7 @@ def test_the_gallery_follows_the_disk(tab, tmp_path):
         edit(model, "store.tokn :=", "store.token :=")
         tab.wait_for_selector("#deciding")
         (tmp_path / "counterexamples" / "lease" / "unfenced.json").unlink()
-        tab.wait_for_selector("#progress:has-text('no longer exists')")
+        tab.wait_for_selector("#error:has-text('no longer exists')")
 
 
 @pytest.mark.parametrize("expectation", ["Small fails", "deadlock"])
