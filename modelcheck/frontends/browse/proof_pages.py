@@ -47,7 +47,11 @@ def with_proof_pages(
         table, runs = None, list[Document]()
         if result.outcome is not None and not result.outcome:
             checked = with_pages(report, file, result.outcome, lambda key: command(name, key))
-            runs += checked.pages
+            for run in checked.pages:  # one property may have several runs, with other faults
+                is_taken = any(run["property"] == other["property"] for other in runs)
+                runs.append(
+                    run | {"property": f"{run['property']}-{len(runs)}"} if is_taken else run
+                )
     else:
         file = file.for_proofs
         result = explain_proof(result)

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
 
 from tests.command import run
 
-from .serving import edit, serving
+from .serving import edit, serving, starter
 from .stock import HOPEFUL, data_of, statuses
 
 TOKENS = """\
@@ -151,3 +152,12 @@ def test_a_proof_turns_green_when_its_lemma_is_saved(tab, tmp_path):
         tab.click("article:has(h2:text-is('it.model')) h3 a")
         tab.click("#prove")
         tab.wait_for_selector("h1:has-text(': proved')")
+
+
+@pytest.mark.nightly
+def test_the_proof_of_a_broken_pipeline_has_the_runs_of_its_check(tmp_path):
+    text = starter(tmp_path, "pipeline").read_text("utf-8")
+    broken = re.findall(r"(?m)^check (\w+)", text)[-1]
+    overview, *runs = pages_of(tmp_path, re.sub(r"expect .*fails.*", "expect holds", text), broken)
+    assert overview["status"] == "failed" and runs
+    assert len(overview["addresses"]) == 1 + len(runs)
