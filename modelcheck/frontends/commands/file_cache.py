@@ -66,7 +66,7 @@ class FileCache:
             options.search.cache_key(),
             # A file that is as at the base has the same result with and without `--base`.
             repr(asdict(options, recurse=False, filter=exclude("search", "base"))),
-            repr(asdict(out.report_options, filter=exclude("guard"))),
+            repr(asdict(out.report_options, filter=exclude("errors"))),
             repr((options.limits, sys.stdout.isatty())),
         ]
 
