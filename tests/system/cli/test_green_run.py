@@ -64,6 +64,8 @@ def test_a_check_names_only_what_it_expects_and_changes() -> None:
     *lines, library, counts = (" ".join(each.split()) for each in checked().splitlines())
     assert lines == [
         "PASS correct holds: 18 states, depth 6 TOP = 2",  # 3 levels, 3 times, stirred or not
+        "note: with TOP = 3, Low fails after 3 steps; "
+        "see `modelcheck trace tank.model correct Low -D TOP=3`",
         "XFAIL uncapped Safe fails after 5 steps without capped",
         "checked only within the limit `tank.stirred < 1`",
         "assumed: no_leaks",
