@@ -111,8 +111,9 @@ def compare(model: Path, folder: Path) -> int:
     """
     results = 0
     options = CheckOptions()
-    limits = Limits(states=STATES)
-    browsing = Browsing(options.with_search(limits=limits), Console(Printer("never")))
+    # With the default time limit, the load of the machine could decide a test.
+    limits = Limits(states=STATES, seconds=600)
+    browsing = Browsing(options.with_search(limits=limits), Console(Printer("never"), seconds=600))
     site = browsing.website([model])
     name = model.as_posix()
     while json.loads(site.answer("results", urlencode({"file": name})))["pending"]:
