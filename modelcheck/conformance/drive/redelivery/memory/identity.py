@@ -23,7 +23,7 @@ from modelcheck.conformance.drive.redelivery.memory.other_values import other_va
 
 _REAL_HASH: Final = hash  # the name `hash` leads to the replacement, also in this module
 
-_HOST_FUNCTIONS: Final = (
+_HOST_FUNCTIONS: Final[tuple[Callable[[], object], ...]] = (
     socket.gethostname,
     platform.node,
     *([os.uname] if os.name != "nt" else []),
