@@ -45,7 +45,8 @@ class Identity:
 
     def patches(self) -> Iterator[FunctionPatch]:
         """Yield the replacements."""
-        for function in (_REAL_HASH, os.getpid, *_HOST_FUNCTIONS):
+        functions: list[Callable[..., object]] = [_REAL_HASH, os.getpid, *_HOST_FUNCTIONS]
+        for function in functions:
             yield FunctionPatch(function, _Replacement(function, self))
 
 
