@@ -113,11 +113,13 @@ function fileBar() {
   const shown = live.has_settings ? null : data.check ?? asked.get("check");
   const others = live.traces?.some(([name]) => name !== data.property);
   // The default proof, or that of a pipeline, can take long, and so runs only on request.
-  const isUnproved = data.kind === "run" && !data.is_proof && !live.has_blocks;
+  // A pipeline has a proof for some of its checks. The default proof chooses its check itself.
+  const proof = live.provable?.length ? live.provable.find((name) => name === data.check) : "default";
+  const isUnproved = data.kind === "run" && !data.is_proof && !live.has_blocks && proof;
   return checks && h("div", { id: "bar" },
     menu("Check", checks, shown, openCheck),
     others && menu("Traces", live.traces, live.trace ?? data.property, (property) => visit({ property })),
-    isUnproved && h("button", { id: "prove", onclick: () => openCheck(`proof ${data.check}`) }, "Prove"),
+    isUnproved && h("button", { id: "prove", onclick: () => openCheck(`proof ${proof}`) }, "Prove"),
     h("span", { id: "results", role: "status" }, results()));
 }
 

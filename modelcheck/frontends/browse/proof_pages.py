@@ -140,7 +140,7 @@ def _table(result: ProofResult, found: Sequence[Counterexample]) -> Document:
 def _column(query: QueryResult) -> str:
     match query.about:
         case RankCondition(condition):
-            return condition.action or "the rank"
+            return condition.action or "the ranking function"
         case InitialValue():
             return "initial values"
         case subject:

@@ -69,6 +69,7 @@ from modelcheck.frontends.browse.served_files import ServedFiles, Version, name_
 from modelcheck.frontends.browse.static_report import entry, index_document
 from modelcheck.frontends.browse.stepping import ManualStepper
 from modelcheck.frontends.browse.verdicts import Examine, Prove, Search, Verdicts
+from modelcheck.frontends.running.proof_names import named_proofs
 from modelcheck.frontends.running.records import BrokenModel, file_of, read_record
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File
@@ -193,9 +194,11 @@ class Website:
 
     def _results(self, name: str, version: Version) -> Document:
         names = self._verdicts.names_in(version.file)
+        has_blocks = len(names) > len(version.file.checks)
         return {
             "checks": self._verdicts.of(name, names),
-            "has_blocks": len(names) > len(version.file.checks),
+            "has_blocks": has_blocks,
+            "provable": [] if has_blocks else [check.name for check in named_proofs(version.file)],
             "pending": self._verdicts.is_pending(name),
             "diagnostics": diagnostic_documents(self._verdicts.warnings(name)),
             "read_at": version.read_at,

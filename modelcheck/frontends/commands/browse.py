@@ -196,7 +196,8 @@ class Browsing:
         solving = ProofOptions(
             deadline=deadline, threads=self.options.search.threads, most_bytes=limits.memory
         ).with_time_limit(limits.seconds)
-        names = [name] if named_proofs(file) else []  # or else the file gets the default proof
+        # Under the name of a check, the default proof would seem to cover that check.
+        names = [] if name == "default" and not named_proofs(file) else [name]
         (result,) = run_proofs(file, next(iter(names), None), solving, settings=settings)
         self._start_item()  # a proof that has used up its time still gets its pages
         options = evolve(self.options, settings=settings)

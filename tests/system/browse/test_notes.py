@@ -17,6 +17,9 @@ from .stock import data_of
 
 pytestmark = pytest.mark.nightly
 
+UNPROVABLE = RETRIES.replace("attempts >= 3", "attempts * client.attempts >= 9")
+"""It hangs at its limit. The proof without limits cannot follow the product, so that is shown."""
+
 SHOP = """protocol Shop
 sort Item
 state
@@ -55,7 +58,7 @@ def assert_each_is_shown_once(tab, notes: list[str]) -> None:
 @pytest.mark.parametrize(
     ("model", "name"),
     [
-        pytest.param(RETRIES, "Done", id="limit"),
+        pytest.param(UNPROVABLE, "Done", id="limit"),
         pytest.param(OVERFLOW, "Done", id="after an error"),
         pytest.param(INDEX, "undefined", id="help"),
         pytest.param(SHOP, "NotOversold", id="message and deciding step"),
