@@ -11,6 +11,7 @@ from modelcheck.core.results.proof_runs import run_of
 from modelcheck.engines.reference.replay import replay
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
+from tests.markers import nightly_if
 
 # For each case the instance with the violation; None if the proof goes through.
 VIOLATED_IN = {
@@ -40,7 +41,7 @@ VIOLATED_IN = {
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", VIOLATED_IN)
+@pytest.mark.parametrize("name", nightly_if(lambda name: "watch_has" in name, VIOLATED_IN))
 def test_a_proof_is_violated_exactly_if_some_instance_is(name: str) -> None:
     (result,) = run_proofs(loader.load_file(Path(__file__).with_name(f"{name}.model")))
     if VIOLATED_IN[name] is None:

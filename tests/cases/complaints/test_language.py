@@ -115,6 +115,7 @@ def test_c22_a_bug_of_ours_has_a_code_of_its_own(
     assert told(tmp_path, PAIR)[0] == 70
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_c23_workers_and_hash_seeds_change_nothing() -> None:
     said = set()

@@ -113,6 +113,7 @@ def wide(steps: int, variables: int) -> str:
     )
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_c12_a_long_and_wide_trace_is_shown(tmp_path: Path) -> None:
     result = outcome(wide(1_000, 40))

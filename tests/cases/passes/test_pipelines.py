@@ -34,6 +34,7 @@ def applied(text: str, edits: list[tuple[str, str]]) -> str:
     return text
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_the_crash_of_a_producer_fails_the_command_pytest_and_the_api(
     project: pytest.Pytester,

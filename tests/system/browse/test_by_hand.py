@@ -126,6 +126,7 @@ check small
     assert ran.code == 0, ran.both
 
 
+@pytest.mark.nightly
 def test_a_run_is_taken_undone_saved_and_pasted(tab, tmp_path):
     model = starter(tmp_path, "lease")
     edit(model, "## A leader with", f"## {MARKUP} A leader with")

@@ -109,6 +109,7 @@ def test_the_page_of_a_pipeline_shows_where_the_events_are(tab) -> None:
     assert tab.locator("#stages .changed").all_text_contents() == ["1"]
 
 
+@pytest.mark.nightly
 def test_the_panel_names_each_read_once_even_if_the_row_does_not(tab) -> None:
     tab.set_content(page(page_of(MONITOR, "look")))
     assert tab.locator("#run .fact .read").count() == 0

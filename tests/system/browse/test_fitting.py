@@ -281,6 +281,7 @@ def test_the_step_buttons_keep_the_focus_and_the_keys_are_listed(tab, is_explori
         assert tab.evaluate("document.activeElement.ariaLabel") == "Previous step"
 
 
+@pytest.mark.nightly
 def test_a_missed_goal_opens_where_it_is_lost_and_is_called_a_requirement(tab, here: Path) -> None:
     Path("job.model").write_text(JOB, "utf-8")
     run("trace", "job.model", "it", "Finishes", "--html", "job.html")

@@ -144,6 +144,7 @@ def test_no_page_is_written_through_a_link(tmp_path: Path) -> None:
     assert not list((tmp_path / "elsewhere").iterdir())
 
 
+@pytest.mark.nightly
 def test_errors_and_undecided_checks_are_in_the_report(copied: Path) -> None:
     assert check(copied.parent, STOCK.replace("shop.days +=", "shop.dais +=")).code == 2
     assert statuses(copied) == [("unknown-variable", "error")]

@@ -81,6 +81,7 @@ def background(tab, selector: str) -> str:
     return tab.eval_on_selector(selector, "(cell) => getComputedStyle(cell).backgroundColor")
 
 
+@pytest.mark.nightly
 def test_every_page_has_the_statuses_of_check(tab, tmp_path):
     (tmp_path / "counter.model").write_text(COUNTER, "utf-8")
     expected = checked(tmp_path, "counter.model", "--html", "report")

@@ -76,6 +76,7 @@ def test_the_steps_after_the_cause_of_a_blocked_goal_are_only_named() -> None:
     assert full.count("sqs.delete(") == 2 and "steps 5 to 7" not in full
 
 
+@pytest.mark.nightly
 def test_a_new_file_may_have_the_name_of_a_library_file_that_it_imports() -> None:
     assert 'import "sql.model"' in text_of("payment")
     assert typed("new payment sql")[0] == 0

@@ -189,6 +189,7 @@ def test_edits_that_change_the_model_get_different_keys() -> None:
     assert len(models) > 5
 
 
+@pytest.mark.nightly
 @pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     "path", nightly_if(lambda case: case.id not in ("quorum_register", "two_phase"), corpus.sweep())

@@ -70,6 +70,7 @@ def test_the_page_compares_with_earlier_saves(here: Path) -> None:
     assert [is_blamed(each) for each in saves] == [False, False, True, True]
 
 
+@pytest.mark.nightly
 def test_watch_compares_with_the_previous_save(here: Path) -> None:
     save(here / "m.model", STOCK)
     with watching(here, "m.model", "--engine", "reference") as process:

@@ -438,6 +438,7 @@ def test_a_signal_ends_the_server_while_its_input_is_open(to_main_thread: bool) 
         assert server.wait(120) != 0
 
 
+@pytest.mark.nightly
 def test_without_pygls_the_command_says_what_to_install() -> None:
     code = (
         "import sys; sys.modules['pygls'] = None\n"

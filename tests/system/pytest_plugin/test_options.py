@@ -141,6 +141,7 @@ def test_the_cache_is_off_by_default_and_skips_unchanged_searches(lamp: pytest.P
     assert run.ret == pytest.ExitCode.USAGE_ERROR and "is a file" in run.stderr.str()
 
 
+@pytest.mark.nightly
 def test_the_workers_of_xdist_share_the_cache(lamp: pytest.Pytester) -> None:
     cache = "--modelcheck-cache=verdicts"
     lamp.runpytest_subprocess(cache, "-n", "2").assert_outcomes(passed=2)

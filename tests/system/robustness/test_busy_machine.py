@@ -55,6 +55,7 @@ def test_a_correct_design_passes(command: str, path: Path) -> None:
     assert ran.returncode == 0, ran.stdout + ran.stderr
 
 
+@pytest.mark.nightly
 def test_the_run_that_refutes_a_goal_is_found(tmp_path: Path) -> None:
     path = tmp_path / "counter.model"
     path.write_text(FALSE_AFTER_MANY_STEPS, "utf-8")

@@ -256,6 +256,7 @@ FLIP = endless.protocol(
 )
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.parametrize("limit", ["--seconds", "--total-seconds"])
 @pytest.mark.parametrize(
     "words",

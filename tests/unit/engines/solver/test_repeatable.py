@@ -138,6 +138,7 @@ def test_threads_make_the_same_attempts(monkeypatch: pytest.MonkeyPatch) -> None
     assert sorted(calls) == sorted(calls_of_z3(VOTING, threads=3))
 
 
+@pytest.mark.nightly
 def test_an_answer_names_the_limit_that_has_ended_it(monkeypatch: pytest.MonkeyPatch) -> None:
     only(monkeypatch, quick=[Strategy(10_000, {})])
     assert ask(pigeons(30), ProofOptions()).reason == OUT_OF_WORK

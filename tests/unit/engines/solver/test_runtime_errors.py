@@ -233,6 +233,7 @@ FOLLOWER = file(
 """Only a lemma says that `y` stays in its range."""
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_a_bound_that_needs_a_lemma_gets_a_counterexample_and_a_suggestion() -> None:
     result = proved(FOLLOWER, suggest=True)

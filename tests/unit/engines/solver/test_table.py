@@ -208,6 +208,7 @@ def test_a_suggestion_that_is_cut_off_says_so_and_names_inference(
     assert record(result)["arguments"][0]["suggestion_cut_off"]
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_a_table_that_took_more_work_allows_a_longer_search_for_a_suggestion(
     monkeypatch: pytest.MonkeyPatch,

@@ -233,6 +233,7 @@ def test_no_shell_reads_the_inputs_of_the_action():
     assert not Path("x").exists()
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_neither_the_action_nor_the_hook_takes_a_directory_for_a_check():
     """`small` is a check that passes in the first directory, and also the second directory."""

@@ -207,6 +207,7 @@ def says(result, text):
     return gaps(result) == ["add.bypass"] and text in result.gaps[0].description
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.slow
 @pytest.mark.parametrize("is_imitated", [False, True], ids=["here", "outside Linux"])
 @pytest.mark.parametrize("method", ["send", "sendall", "sendmsg", "TLS"])

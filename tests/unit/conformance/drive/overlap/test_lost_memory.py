@@ -168,6 +168,7 @@ PLACES = [
 ]
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.slow
 @pytest.mark.parametrize("is_async", [False, True])
 @pytest.mark.parametrize("place", PLACES)

@@ -149,12 +149,14 @@ def test_real_processes_agree_only_on_the_passing_keys(folder: Path) -> None:
     assert [name for name in names if first[name] == second[name]] == list(PASSING)
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", FAILING)
 def test_a_key_that_a_call_takes_from_its_process_fails(shop: Importer, name: str) -> None:
     assert failures(charging_with(shop(name)), schedule=KILL) == ["handle/kill"]
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", GAPS)
 def test_a_key_from_the_start_of_the_process_is_a_gap(shop: Importer, name: str) -> None:
@@ -162,6 +164,7 @@ def test_a_key_from_the_start_of_the_process_is_a_gap(shop: Importer, name: str)
     assert gap is not None and gap.endswith("AT.memory")
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", PASSING)
 def test_a_key_that_every_process_computes_passes(shop: Importer, name: str) -> None:

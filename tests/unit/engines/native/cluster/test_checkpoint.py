@@ -267,6 +267,7 @@ def test_a_folder_has_one_user(tmp_path: Path) -> None:
     assert plain_search(check_of("one word"), checkpoint=tmp_path).as_expected
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_the_command_line_says_what_the_checkpoint_does(tmp_path: Path) -> None:
     def checked(*more: str, folder: Path = tmp_path) -> Ran:

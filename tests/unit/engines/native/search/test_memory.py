@@ -164,6 +164,7 @@ def test_no_room_for_a_trace_is_a_memory_error(monkeypatch: pytest.MonkeyPatch) 
         plain_search(loader.load(corpus.FENCED_LEADER)["read_before_fence"])
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_the_bytes_of_a_search_do_not_depend_on_its_budget() -> None:
     check = loader.load(corpus.FENCED_LEADER)["fenced"]

@@ -121,11 +121,13 @@ proof AnySize
 """
 
 
+@pytest.mark.nightly
 def test_the_line_of_a_lemma_is_named_without_a_counterexample() -> None:
     text = describe(failed(STRIDES))
     assert "`append` preserves `Mine`\n    Mine, line 17: log.head != 1000\n" in text
 
 
+@pytest.mark.nightly
 def test_the_query_at_which_the_search_stalls_is_named() -> None:
     """`0 <= log.head` is true, but only a step beyond the small instances shows what it lacks."""
     text = STRIDES.partition("invariant")[0] + (

@@ -125,6 +125,7 @@ def test_what_is_false_in_a_larger_instance_is_not_suggested(steps: int) -> None
     assert found.counterexample is not None and found.suggestion is None
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_a_true_lemma_is_suggested_though_it_is_not_enough() -> None:
     text = ALARM.replace("clock.time >= 6", "false").replace("clock.time += 1", "clock.time += 3")

@@ -72,6 +72,7 @@ def derived(text: str) -> ElectionClaim | None:
     return quorum.by_quorum(task, samples, task.proof.steps[0].goals, ())
 
 
+@pytest.mark.nightly
 def test_the_argument_is_explained_and_has_a_certificate(tmp_path: Path) -> None:
     result = proved(MODELS["election_forgets_its_quorum"], certificate=tmp_path)
     assert result.verdict is ProofVerdict.PROVED

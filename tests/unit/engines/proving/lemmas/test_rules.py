@@ -215,6 +215,7 @@ proof Always
 """
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_a_law_counts_the_members_that_have_the_second_of_two_variants() -> None:
     is_found(PERMITS.format(phases="Idle | Using", more=""))
