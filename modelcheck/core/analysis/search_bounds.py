@@ -39,14 +39,14 @@ def search_bounds(proof: Proof, obligation: Obligation) -> frozenset[str]:
     return frozenset(
         name
         for name in {number.name for number in proof.numbers} & of_limits - of_design
-        if all(name not in _parameters_read(c) or becomes_true(c, {name}) for c in assumed)
+        if all(name not in _parameters_read(c) or _becomes_true(c, {name}) for c in assumed)
     )
 
 
 def liftable_limits(proof: Proof, bounds: Names[str]) -> frozenset[str]:
     """Return the texts of the liftable limits. Two uses of a module may share a text."""
     limits = (guard for _, guard in _limits(proof))
-    fixed = {guard.limit for guard in limits if not becomes_true(guard.condition, bounds)}
+    fixed = {guard.limit for guard in limits if not _becomes_true(guard.condition, bounds)}
     return frozenset(text for text in proof.model.limits if text not in fixed)
 
 
@@ -148,22 +148,22 @@ def _parameters_of_choice(domain: Domain) -> set[str]:
     return found
 
 
-def becomes_true(condition: Term, bounds: Names[str]) -> bool:
+def _becomes_true(condition: Term, bounds: Names[str]) -> bool:
     """Return true if the condition holds in any given state for all high enough `bounds`."""
     match condition:
         case core.And(operands):
-            return all(becomes_true(operand, bounds) for operand in operands)
+            return all(_becomes_true(operand, bounds) for operand in operands)
         case core.Or(operands):
-            return any(becomes_true(operand, bounds) for operand in operands)
+            return any(_becomes_true(operand, bounds) for operand in operands)
         case core.Implies(_, right):
-            return becomes_true(right, bounds)
+            return _becomes_true(right, bounds)
         case core.Let(_, value, body):
-            return _is_fixed(value, bounds) and becomes_true(body, bounds)
+            return _is_fixed(value, bounds) and _becomes_true(body, bounds)
         case core.Call(function, arguments):
-            return _is_fixed(arguments, bounds) and becomes_true(function.body, bounds)
+            return _is_fixed(arguments, bounds) and _becomes_true(function.body, bounds)
         case core.Forall(binders, body):
             is_finite = not any(is_infinite(binder.type, bounds) for binder in binders)
-            return is_finite and _is_fixed(binders, bounds) and becomes_true(body, bounds)
+            return is_finite and _is_fixed(binders, bounds) and _becomes_true(body, bounds)
         case core.Compare("<" | "<=", (low,), (high,)) | core.Compare(">" | ">=", (high,), (low,)):
             return _is_fixed(low, bounds) and _rises(high, bounds)
         case _:

@@ -1,4 +1,4 @@
-"""Tries a finished proof without its *fixed limits*: those that no open parameter can raise.
+"""Tries a finished proof without its *fixed limits*: those that read no open parameter.
 
 `limit term < MAX` hides nothing from a proof for any `MAX`, but `limit term < 3` hides every later
 term. A limit that names one of the proof's own settings is no fixed limit: the result states them.
@@ -12,12 +12,12 @@ from contextlib import suppress
 from attrs import evolve
 
 from modelcheck.core.analysis.limits import without_limits
-from modelcheck.core.analysis.search_bounds import becomes_true, limits_on_arguments
+from modelcheck.core.analysis.search_bounds import limits_on_arguments
 from modelcheck.core.model.model import Invariant
 from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.terms import Compare, Number, Term
-from modelcheck.core.model.visit import conjuncts, walk
+from modelcheck.core.model.visit import conjuncts, dependencies, walk
 from modelcheck.core.results.proof import FixedLimits
 from modelcheck.core.results.proof_assumptions import named_numbers
 from modelcheck.engines.proving.election import ElectionClaim, proved_queries
@@ -66,7 +66,7 @@ def _fixed_limits(proof: Proof) -> tuple[str, ...]:
         # A condition without a number, such as `pool != {}`, gets weaker as a sort grows.
         has_number = any(isinstance(node, Compare | Number) for node in walk(condition))
         is_stated = any(number in stated for number in named_numbers(condition))
-        return has_number and not is_stated and not becomes_true(condition, open_numbers)
+        return has_number and not is_stated and open_numbers.isdisjoint(dependencies(condition))
 
     actions = (action for action in proof.model.actions if action.at_most != 0)
     guards = (guard for action in actions for guard in limits_of(action))

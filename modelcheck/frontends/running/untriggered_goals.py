@@ -40,7 +40,9 @@ def untriggered_goals(
     def whole(check: Check) -> Outcome:
         return decide(check, checking, deadline=options.deadline)
 
-    search = TriggerSearch(file, Variants(checking.search, options.deadline), whole)
+    # The short searches are bounded by their states, as those of the self-check are.
+    variants = Variants(checking.search, options.deadline).with_options(limits=Limits())
+    search = TriggerSearch(file, variants, whole)
     goals = {name for step in proof.steps for name in step.names}
     for name, at in needing_triggers(proof.model, goals):
         progress(f"looking for a run that triggers {name}")

@@ -2,6 +2,7 @@
 
 import pytest
 
+from modelcheck.core.results.proof_assumptions import limit_clauses
 from modelcheck.frontends.running.proofs import run_proofs
 
 from .lemmas.files import NO_SELF_CHECK, alarm, file_with
@@ -30,4 +31,7 @@ template Queue(MOST: int, spare: int)
 def test_the_limit_of_a_module_is_shown_with_its_fixed_numbers(arguments: str, values: str) -> None:
     text = alarm("false", more=f"{QUEUE}use Queue({arguments}) as q", general="N")
     (result,) = run_proofs(file_with(text), options=NO_SELF_CHECK)
-    assert result.caveats.assumptions == (f"limit not is_full{values}",)
+    clause = f"limit not is_full{values}"
+    assert limit_clauses(result.proof) == [clause]
+    # A limit without an open parameter is tried, and this goal is proved without it.
+    assert result.caveats.assumptions == ((clause,) if "N" in arguments else ())
