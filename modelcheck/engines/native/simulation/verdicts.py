@@ -155,7 +155,7 @@ class Verdicts:
                 sorted({f"{bound.owner}.{bound.name}" for bound in tally.exceeded}), "or"
             )
             headline = f"{_runs(tally.outgrown)} ended where {names} grew too large"
-            warnings.append(note("keeps-growing", f"{headline}; ask for fewer steps"))
+            warnings.append(note("keeps-growing", f"{headline}; lower `--steps`"))
         if self._model.constraint is not None:
             warnings.append(note("within-constraint", "the runs stay within the constraint"))
         return tuple(warnings)

@@ -15,6 +15,7 @@ import modelcheck
 from modelcheck import Mismatch, Undecided
 from modelcheck.conformance.drive import campaign, run, shrink
 from modelcheck.core.results.result import Status
+from modelcheck.frontends.api import driving
 from modelcheck.support.deadline import Deadline
 
 from .interpreted import interpreted
@@ -242,7 +243,7 @@ def verdict_at_speed(write_model, right: str, wrong: str, slowdown: int, **optio
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(campaign, "DEFAULT_STEPS", 100)
-        for module in (campaign, shrink):
+        for module in (driving, shrink):
             patch.setattr(module, "Deadline", partial(Deadline, clock=clock.monotonic))
         patch.setattr(run, "time", clock)
         try:

@@ -9,7 +9,7 @@ import pytest
 
 import modelcheck
 from modelcheck import Mismatch, Undecided
-from modelcheck.conformance.drive import campaign
+from modelcheck.frontends.api import driving
 from modelcheck.support.deadline import Deadline
 
 STORE = "protocol Store\nstate\n  g\n    fence: 0..2 = 0\n{}\ncheck c\n  expect holds\n"
@@ -77,7 +77,7 @@ def test_the_failure_has_the_message_of_the_property(write_model, text, message)
 def test_a_slow_clock_gives_the_same_verdict_or_none(write_model, monkeypatch) -> None:
     path = write_model(STORE.format(FENCED[0]))
     steps = modelcheck.drive(path, "c", Fenced).steps
-    monkeypatch.setattr(campaign, "Deadline", partial(Deadline, clock=count(0, 100).__next__))
+    monkeypatch.setattr(driving, "Deadline", partial(Deadline, clock=count(0, 100).__next__))
     assert modelcheck.drive(path, "c", Fenced).steps == steps
     with pytest.raises(Mismatch):
         modelcheck.drive(path, "c", Unfenced)
