@@ -59,6 +59,7 @@ def contrast(one, other) -> float:
     return lighter / darker
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 @pytest.mark.parametrize("width", nightly_after(1, [800, 1280, 1920]))
 def test_the_lost_update_is_explored(tab, written, width, scheme):

@@ -246,6 +246,7 @@ def test_a_folder_becomes_a_report_in_which_what_cannot_be_opened_comes_first(st
     ]
 
 
+@pytest.mark.nightly
 def test_browse_lists_records_opens_them_and_continues_them_by_hand(stock: Path) -> None:
     (entry,) = data_of(served(""))["entries"]
     assert entry["about"].startswith("The shop does not count.")

@@ -233,6 +233,7 @@ def test_the_gallery_follows_the_disk(tab, tmp_path):
         tab.wait_for_selector("#error:has-text('no longer exists')")
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("expectation", ["Small fails", "deadlock"])
 def test_record_says_how_to_record_an_unexpected_failure(tmp_path, expectation):
     text = COUNTER.partition("check open")[0]

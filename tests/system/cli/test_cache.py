@@ -58,6 +58,7 @@ def test_the_folder_of_another_user_is_not_used(monkeypatch: pytest.MonkeyPatch)
     assert cache.cached(["one"], lambda: b"new") == b"new"
 
 
+@pytest.mark.nightly
 def test_old_entries_go(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(cache, "_MOST_BYTES", 1000)
     for number in range(2000):

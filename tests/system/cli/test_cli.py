@@ -405,6 +405,7 @@ def test_the_version_loads_nothing_heavy(here: Path) -> None:
 POSIX = pytest.mark.skipif(os.name == "nt", reason="signals and closed pipes as POSIX has them")
 
 
+@pytest.mark.nightly
 def test_a_bug_of_ours_is_called_one(here: Path) -> None:
     script = (
         "import modelcheck.checking.search as search, modelcheck.frontends.cli as cli\n"

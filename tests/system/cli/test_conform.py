@@ -21,6 +21,7 @@ def conform(*words: object, input: str | None = None, cwd: Path = LOGS) -> Ran:
     return run(*command, input=input, cwd=cwd, COLUMNS="80")
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("words", "code", "status", "element"),
     [

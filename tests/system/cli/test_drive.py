@@ -152,6 +152,7 @@ def test_a_command_that_does_not_exist_is_an_error(folder: Path) -> None:
     assert ran.code == 2 and "cannot start `./missing`" in ran.out
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("then", ["pass", "time.sleep(600)"])
 def test_an_interrupt_stops_the_process_group(folder: Path, then: str) -> None:
     once = "releases and not os.path.exists('sent') and open('sent', 'w')"
@@ -169,6 +170,7 @@ def test_an_interrupt_stops_the_process_group(folder: Path, then: str) -> None:
     assert_all_stopped(folder)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.skipif(shutil.which("node") is None, reason="needs Node.js")
 @pytest.mark.parametrize(("flags", "code"), [((), 0), (("--duplicates",), 1)])
 def test_the_node_example(flags: tuple[str, ...], code: int) -> None:

@@ -93,6 +93,7 @@ def model(here: Path) -> Path:
     return path
 
 
+@pytest.mark.nightly
 def test_an_expected_block_has_the_same_run_and_notes() -> None:
     found, kept = (run("trace", "m.model", name).out.partition("\n") for name in ("found", "kept"))
     assert kept[2] == found[2].replace("m.model found", "m.model kept")
@@ -112,6 +113,7 @@ def test_a_record_has_the_whole_run_and_the_step_that_blocks(model: Path) -> Non
     assert "can be reached after step 1 now" in run("trace", record).out
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("case", WITH_A_LONGER_FAILURE)
 def test_a_record_has_the_run_without_faults_that_trace_shows(model: Path, case: str) -> None:
     model.write_text(WITH_A_LONGER_FAILURE[case], "utf-8")

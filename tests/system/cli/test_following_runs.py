@@ -195,6 +195,7 @@ def test_a_recorded_lasso_must_itself_still_violate_the_property(line: str, said
     assert result.code == (0 if said == "PASS" else 1)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(("action", "code"), [("one", 1), ("two", 0)])
 def test_a_recorded_loop_must_still_be_fair(action: str, code: int) -> None:
     result = replayed(LASSO, LASSO.replace(f"action {action}", f"fair action {action}"))

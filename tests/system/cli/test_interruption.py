@@ -271,6 +271,7 @@ def test_a_question_is_answered_as_far_as_the_search_went(here: Path) -> None:
 # --- the time of the whole command --------------------------------------------------------------
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize(
     "command",
     [

@@ -111,6 +111,7 @@ def test_json_marks_a_pass_with_kept_messages() -> None:
     assert {prop["verdict"] for prop in said["properties"]} == {"holds"}
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("expected", "options"),

@@ -133,6 +133,7 @@ def check(text: str, *options: str) -> Ran:
     return run("check", "m.model", *options)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("options", [(), ("--seconds", "10000")], ids=str)
 def test_a_long_search_ends_when_nothing_is_open(
     options: tuple[str, ...], monkeypatch: pytest.MonkeyPatch
@@ -157,6 +158,7 @@ def test_a_long_search_passes_in_a_worker_process() -> None:
     assert ran.out.count(PASSED) == 1 and "stopped" not in ran.both
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("before", "allowed", "line"),
     [
@@ -185,6 +187,7 @@ def test_a_search_goes_on_until_it_has_reached_its_goals(monkeypatch: pytest.Mon
     assert ran.code == 1 and "only Six is still open; the search continues" in ran.err
 
 
+@pytest.mark.nightly
 def test_a_note_says_what_holds_and_so_does_the_report_after_ctrl_c(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -182,6 +182,7 @@ def test_several_checks_for_a_cell_may_all_be_as_expected(lamp: Path) -> None:
     assert result.code == 0
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("line", ["STEP = 2", "LAST = 1 + 1", "constraint lamp.lit < 9"])
 def test_a_check_that_belongs_to_no_cell_counts(lamp: Path, line: str) -> None:
     lamp.write_text(LAMP + WRONG.replace("  expect", f"  {line}\n  expect"), encoding="utf-8")

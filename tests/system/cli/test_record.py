@@ -254,6 +254,7 @@ def test_what_does_not_come_out_as_expected_is_not_recorded(store: Path) -> None
     assert "\nrecorded 1 counterexample; not recorded: untested\n" in both.both
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("old", "new"),
     [
@@ -332,6 +333,7 @@ def test_which_check_has_the_witnesses_does_not_depend_on_the_call(witnessed: Pa
     assert "\nrecorded 0 counterexamples\n" in call("record", "store", "again").both
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     "new", ["reachable Taken\n  store.last == 2", "invariant Taken\n  store.last != 1"]
 )

@@ -78,6 +78,7 @@ _FOR_FAILURES = {
 }
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("claim", "code", "needed"), [("s.up or not s.up", 0, set()), ("not s.up", 1, _FOR_FAILURES)]
 )

@@ -56,6 +56,7 @@ def test_the_tour_waits_for_a_key_on_a_terminal(key: bytes, continues: bool, cod
         os.close(terminal)
 
 
+@pytest.mark.nightly
 def test_the_tour_does_not_wait_if_its_output_is_piped() -> None:
     terminal, device = pty.openpty()
     try:

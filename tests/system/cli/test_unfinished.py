@@ -73,6 +73,7 @@ def test_a_violation_in_a_smaller_instance_is_told_and_leaves_the_exit_code() ->
     assert "instance holds" not in out
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     "more",
     [

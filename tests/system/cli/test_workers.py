@@ -140,6 +140,7 @@ def test_a_death_is_in_json_and_sarif_and_keeps_an_earlier_verdict() -> None:
     assert f"c: {DIED}" in Path("ci.sarif").read_text("utf-8")
 
 
+@pytest.mark.nightly
 def test_the_cell_of_a_dead_worker_is_undecided() -> None:
     dying = """
 from modelcheck.frontends.commands import matrix
@@ -193,6 +194,7 @@ def test_a_worker_counts_the_memory_of_the_others_as_free(monkeypatch: pytest.Mo
     assert memory.available_memory() == 1000
 
 
+@pytest.mark.nightly
 @pytest.mark.usefixtures("interruptible")
 @pytest.mark.parametrize(
     "number", [signal.SIGINT, pytest.param(signal.SIGTERM, marks=pytest.mark.nightly)]

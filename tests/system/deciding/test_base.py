@@ -57,6 +57,7 @@ def test_a_cached_verdict_is_compared_with_the_base_of_this_run(here: Path) -> N
         assert "1 from the cache" in out and (BLAME in out) == is_named
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("revision", ["missing", "--all", "--octopus", "HEAD:m.model", "a\0b"])
 def test_a_revision_that_is_no_commit_gets_one_warning(here: Path, revision: str) -> None:
     branched(here)
@@ -88,6 +89,7 @@ def test_a_base_with_an_import_that_the_branch_has_removed_gets_no_warning(here:
     assert WARNING not in run(*CHECK, "--base", "main").out
 
 
+@pytest.mark.nightly
 @pytest.mark.skipif(sys.platform != "linux", reason="there are no workers")
 def test_a_worker_knows_the_base(here: Path) -> None:
     branched(here)
@@ -123,6 +125,7 @@ def test_a_deletion_directly_before_a_changed_line_is_undone(here: Path) -> None
 WEAKENED = BROKEN.replace("shipped <= 1", "shipped <= 2")
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("kind", ["blob:none", "tree:0"])
 @pytest.mark.parametrize("name", ["m.model", "moved.model"])
 def test_a_partial_clone_gets_a_warning_whose_help_works(here: Path, kind: str, name: str) -> None:

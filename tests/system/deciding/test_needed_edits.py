@@ -74,6 +74,7 @@ def blamed_lines(text: str) -> set[int]:
     return set(map(int, re.findall(r":(\d+)", places)))
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("kind", GUILTY)
 def test_an_edit_of_the_specification_is_named_and_its_harmless_neighbour_is_not(
     here: Path, kind: str

@@ -110,6 +110,7 @@ WEAKENINGS: dict[str, tuple[Replacement, Replacement, str, int]] = {
 """A bug, the edit that hides it, how the warning describes that, and the line of the annotation."""
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize("kind", WEAKENINGS)
 def test_a_hidden_bug_is_annotated_with_its_run(here: Path, kind: str) -> None:
     bug, weakening, description, line = WEAKENINGS[kind]
@@ -136,6 +137,7 @@ HARMLESS: dict[str, Replacement] = {
 }
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("kind", HARMLESS)
 def test_a_changed_claim_that_still_holds_gets_no_warning(
     here: Path, searched: list[str], kind: str

@@ -21,6 +21,7 @@ from tests.system.cli.test_watch import answer, save, watching
 from .repository import BLAME, BROKEN, STOCK, edited
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     "command",
     [
@@ -51,6 +52,7 @@ def test_pytest_names_the_edit(project: pytest.Pytester) -> None:
     assert BLAME in project.runpytest("m.model").stdout.str()
 
 
+@pytest.mark.nightly
 @pytest.mark.skipif(sys.platform != "linux", reason="there are no workers")
 def test_a_worker_names_the_edit(here: Path) -> None:
     edited(here)

@@ -149,6 +149,7 @@ def _no_search(*_: object, **__: object) -> None:
     raise SpecError([])
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("id", nightly_after(5, WITH_SEARCH))
 def test_what_takes_a_search_is_at_the_same_place_after_a_run(
     id: str, editor: Editor, tmp_path: Path
@@ -399,6 +400,7 @@ def test_a_cancelled_request_ends_its_search(editor: Editor, tmp_path: Path) -> 
     assert [lens.title for lens in lenses(editor, path, "small")] == ["Run"]
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("shuts_down", [True, False])
 def test_the_server_follows_the_protocol_on_shutdown_and_exit(shuts_down: bool) -> None:
     messages = [{"id": 1, "method": "initialize", "params": {"capabilities": {}}}]
@@ -417,6 +419,7 @@ def test_the_server_follows_the_protocol_on_shutdown_and_exit(shuts_down: bool) 
         assert (last["id"], last["error"]["code"]) == (3, lsp.ErrorCodes.InvalidRequest)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("to_main_thread", [True, False])
 def test_a_signal_ends_the_server_while_its_input_is_open(to_main_thread: bool) -> None:
     if not to_main_thread and sys.platform != "linux":

@@ -208,6 +208,7 @@ def test_a_vacuity_error_fails_the_result(name: str | None) -> None:
     assert "2 vacuity errors" in repr(result)
 
 
+@pytest.mark.nightly
 def test_vacuity_as_an_error_is_undecided_after_a_limit(
     project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
 ) -> None:

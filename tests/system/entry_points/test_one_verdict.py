@@ -31,6 +31,7 @@ def copied(stem: str) -> str:
     return Path(shutil.copy(MODELS / f"{stem}.model", ".")).name
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.usefixtures("here")
 @pytest.mark.parametrize("command", ["check", "matrix", "trace"])
 def test_a_command_with_a_limit_on_states(stem, status, command) -> None:
@@ -39,6 +40,7 @@ def test_a_command_with_a_limit_on_states(stem, status, command) -> None:
     assert ("error[no-step]" if status is None else status.name) in ran.both
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.usefixtures("here")
 @pytest.mark.parametrize("command", ["record", "audit"])
 def test_a_command_without_one(stem, status, command) -> None:
@@ -58,6 +60,7 @@ def test_the_api(stem, status) -> None:
         assert modelcheck.check(copied(stem), "main", states=FEW_STATES).status is status
 
 
+@pytest.mark.ci_cases(1)
 def test_pytest(stem, status, project: pytest.Pytester) -> None:
     ran = project.runpytest(f"{copied(stem)}::main", f"--modelcheck-states={FEW_STATES}")
     assert ran.ret == int(status is not Status.PASS)

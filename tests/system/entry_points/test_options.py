@@ -241,6 +241,7 @@ def test_an_option_of_check_reaches_the_runner_from_everywhere(
         assert of_plugin == expected, f"pass `{name}` on in `_runner` of pytest_plugin.py"
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("function", "worker", "position", "passed_apart"),
     [

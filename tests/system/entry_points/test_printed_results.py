@@ -62,6 +62,7 @@ def test_a_result_as_a_worker_sends_it(here: Path) -> None:
     assert printed_by(FROM_A_WORKER).startswith("PASS  small  holds: 2 states")
 
 
+@pytest.mark.nightly
 def test_a_result_in_a_failed_assertion(project: pytest.Pytester) -> None:
     project.makefile(".model", lamp=LAMP)
     run = project.runpytest_subprocess(project.makepyfile(UNDER_PYTEST))

@@ -74,20 +74,24 @@ def webhook(request, tmp_path):
     return adapter
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("path", ["/background", "/dependency"])
 def test_work_after_the_response_is_lost_in_a_kill(webhook, path):
     text = str(result_of(webhook(path), schedule=KILL))
     assert "lost: `credits`" in text and "paid(w1) had acknowledged the message" in text
 
 
+@pytest.mark.ci_cases(1)
 def test_work_before_the_response_survives_a_kill(webhook):
     modelcheck.drive(webhook("/repaired"), schedule=KILL)
 
 
+@pytest.mark.ci_cases(1)
 def test_an_adapter_that_does_not_report_the_response_is_undecided(webhook):
     assert gaps(webhook("/background", lambda app: app), schedule=KILL) == ["paid.response"]
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("requeue", [None, False, True])
 def test_a_celery_task_that_raises_is_lost_unless_it_is_requeued(
     postgres, provider, clients, requeue

@@ -75,6 +75,7 @@ def is_alive(process: psutil.Process) -> bool:
     return False
 
 
+@pytest.mark.ci_cases(1)
 @ENDINGS
 @pytest.mark.usefixtures("interruptible")
 def test_a_paused_process_ends_with_its_launcher(ending: signal.Signals | None) -> None:

@@ -149,6 +149,7 @@ def test_a_race_is_found_in_an_implicit_transaction_on_a_new_connection(drive):
     assert is_race(drive(Connecting))
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(("base", "status"), [(Racy, Status.FAIL), (Counter, Status.PASS)])
 def test_async_psycopg_is_paused_too(drive, base, status):
     class Awaiting(Counter):
@@ -178,6 +179,7 @@ def test_an_observation_may_wait_for_the_lock_of_the_paused_call(drive):
     assert any("silent" in each and "observe" in each for each in result.assumptions)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("adapter", [Counter, Locking, LockingObserver])
 def test_slow_calls_that_are_taken_to_be_blocked_cause_no_failure(drive, adapter, monkeypatch):
     with_impatient_waits(monkeypatch)

@@ -101,6 +101,7 @@ def test_a_new_sqlalchemy_engine_has_to_connect_in_setup(servers: Servers, conne
         assert gap.name == "handle.blocked" and "connect once there" in gap.help
 
 
+@pytest.mark.nightly
 @pytest.mark.filterwarnings("ignore:Using `httpx` with")
 def test_the_guides_adapter_for_an_async_pool_passes(postgres: Postgres) -> None:
     from examples.payment_webhook.async_pool import SCHEMA, AsyncWebhook
@@ -130,6 +131,7 @@ def test_a_connection_that_is_never_opened_again_is_no_failure(servers: Servers)
     assert [each.name for each in result.gaps] == ["handle.reconnect"]
 
 
+@pytest.mark.nightly
 def test_what_a_handler_does_after_a_kill_at_its_commit_is_no_failure(servers: Servers) -> None:
     class AlertsOnAnyError(Shop):
         def setup(self) -> None:
@@ -170,6 +172,7 @@ def test_the_repaired_example_needs_no_waiver_outside_linux() -> None:
     assert "PASS  Webhook  no failure" in output and "only through the proxy" in output
 
 
+@pytest.mark.nightly
 def test_the_guide_quotes_the_example() -> None:
     source = "".join(each.read_text("utf-8") for each in PAGE.parent.glob("*.py"))
     code = [text for *_, text in test_readme.blocks("python", [GUIDE])]

@@ -71,6 +71,7 @@ def test_the_race_is_found_with_its_statement_and_line(drive, stack: str, has_mo
     assert paused.stack[-1].function.startswith("book") and "(READ)" in str(result)
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("stack", nightly_after(1, STACKS))
 def test_the_repair_passes(drive, stack: str) -> None:
     result = drive(stack, locks=True)

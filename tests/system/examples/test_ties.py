@@ -93,6 +93,7 @@ def test_the_recorded_run_of_a_mistake_is_rejected(tie: Tie, mistake: str) -> No
     assert result.explained == EVENTS_BEFORE_MISTAKE[tie.folder.name][mistake], str(result)
 
 
+@pytest.mark.ci_cases(1)
 @each_tie
 def test_the_proof_is_about_one_effect_and_no_loss(tie: Tie) -> None:
     proof = opened_proof(tie.model, tie.proof)

@@ -45,6 +45,7 @@ def test_a_correct_design_that_uses_up_its_limit_is_undecided(engine: str) -> No
     assert "disabled" not in output  # `work` is, but only as a result
 
 
+@pytest.mark.ci_cases(1)
 @both_engines
 def test_a_used_up_limit_hides_no_longer_hang(engine: str) -> None:
     code, output = said(model("hidden_hang"), engine=engine)

@@ -49,6 +49,7 @@ def no_python(run: pytest.RunResult) -> None:
     assert not [line for line in run.outlines if "Traceback" in line or ".py:" in line]
 
 
+@pytest.mark.nightly
 def test_a_check_that_is_not_as_expected_fails_with_its_report(wrong: pytest.Pytester) -> None:
     run = wrong.runpytest()
     run.assert_outcomes(passed=2, failed=1)
@@ -67,6 +68,7 @@ def test_the_summary_says_what_came_instead(wrong: pytest.Pytester) -> None:
     )
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("style", ["long", "short", "line", "native", "no"])
 def test_every_style_of_traceback_is_without_one(wrong: pytest.Pytester, style: str) -> None:
     run = wrong.runpytest(f"--tb={style}")
@@ -166,6 +168,7 @@ def test_all_diagnostics_of_a_file_are_shown(project: pytest.Pytester) -> None:
     run.stdout.fnmatch_lines(["*`C`*", "*`E`*", "ERROR two.model - error[[]*]: * (and 1 more)"])
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     "data",
     [

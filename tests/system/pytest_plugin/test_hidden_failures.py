@@ -7,6 +7,7 @@ import pytest
 from tests.cases.passes.files import path_of
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("case", "test", "text"),
     [

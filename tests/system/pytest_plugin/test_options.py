@@ -163,6 +163,7 @@ def test_the_command_line_wins_over_the_configuration(lamp: pytest.Pytester) -> 
     lamp.runpytest(BRIGHT, "-o", "modelcheck_depth=").assert_outcomes(passed=1)
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize(
     "option",
     [

@@ -124,6 +124,7 @@ def test_of_two_files_the_good_one_is_checked(here: Path) -> None:
         assert "--> bad.model:" in ran.out
 
 
+@pytest.mark.nightly
 def test_of_a_directory_everything_is_told(here: Path) -> None:
     ran = run(here, "check", ".", "--states", "500")
     assert ran.code == 2
@@ -133,6 +134,7 @@ def test_of_a_directory_everything_is_told(here: Path) -> None:
             assert f"error[{id}]: " in ran.out
 
 
+@pytest.mark.ci_cases(1)
 @POSIX
 @pytest.mark.parametrize("path", ["/dev/null", "/dev/zero"])
 def test_a_device_is_not_a_file(here: Path, path: str) -> None:
@@ -299,6 +301,7 @@ def test_closed_streams_change_no_exit_code(here: Path, redirection: str) -> Non
     assert b"Traceback" not in done.stdout + done.stderr
 
 
+@pytest.mark.ci_cases(1)
 @POSIX
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="there is no full device")
 @pytest.mark.parametrize("arguments", ["check good.model", "--help"])
@@ -314,6 +317,7 @@ def test_a_full_disk_is_said(here: Path, arguments: str) -> None:
     assert done.stderr == b"cannot write the output: no space left on device\n"
 
 
+@pytest.mark.ci_cases(1)
 @POSIX
 @pytest.mark.parametrize("arguments", ["check good.model --format json", "check --help"])
 def test_a_report_that_is_cut_is_said_without_a_buffer_too(here: Path, arguments: str) -> None:

@@ -108,6 +108,7 @@ def assert_none_is_left(command: subprocess.Popen[str]) -> None:
         time.sleep(0.02)
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     "arguments",
     [

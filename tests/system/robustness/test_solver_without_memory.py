@@ -39,6 +39,7 @@ def test_the_solver_loads_or_raises_a_memory_error_however_little_is_left() -> N
     assert (done.returncode, done.stdout, done.stderr) == (0, b"", b"")
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("text", [BLOCKED, ALSO_UNSAFE], ids=["hang", "violation"])
 def test_a_solver_that_cannot_be_loaded_takes_no_failure_away(here: Path, text: str) -> None:
     (here / "a.model").write_text(text, "utf-8")
@@ -52,6 +53,7 @@ def test_a_solver_that_cannot_be_loaded_takes_no_failure_away(here: Path, text: 
     assert (done.returncode, done.stdout[:4], done.stderr) == (1, "FAIL", "")
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     "error", [MemoryError(), z3.Z3Exception(b"out of memory")], ids=["python", "z3"]
 )

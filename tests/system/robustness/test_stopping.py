@@ -108,6 +108,7 @@ def test_the_time_limit_ends_a_search_within_a_state(text: str, engine: str, no_
     assert_unfinished(plain_search(check_of(text), SHORT, engine, threads=2))
 
 
+@pytest.mark.ci_cases(1)
 @engines
 @pytest.mark.parametrize("where", ["the mapping", "the abstract model"])
 def test_the_time_limit_ends_a_refinement(where: str, engine: str, no_grace) -> None:
@@ -120,6 +121,7 @@ def test_the_time_limit_ends_a_refinement(where: str, engine: str, no_grace) -> 
     assert outcome["Abstract"].verdict is Verdict.UNDECIDED
 
 
+@pytest.mark.ci_cases(1)
 @engines
 def test_a_state_whose_choices_were_cut_short_is_no_deadlock(engine: str) -> None:
     outcome = plain_search(
@@ -136,6 +138,7 @@ def test_with_few_choices_that_state_is_a_deadlock(engine: str) -> None:
     assert plain_search(check, Limits(seconds=1000), engine)["deadlock"].verdict is Verdict.FAILS
 
 
+@pytest.mark.ci_cases(1)
 @engines
 def test_a_state_whose_invariant_was_cut_short_is_not_counted(engine: str, no_grace) -> None:
     check = check_of(IN_STATES["an invariant of a later state"])
@@ -144,6 +147,7 @@ def test_a_state_whose_invariant_was_cut_short_is_not_counted(engine: str, no_gr
     assert (outcome.stats.distinct, outcome.stats.depth, outcome.outside) == (2, 2, 0)
 
 
+@pytest.mark.ci_cases(1)
 @engines
 def test_a_violation_in_a_state_that_was_cut_short_is_reported(engine: str, no_grace) -> None:
     text = endless.protocol(f"invariant Low\n  s.x < 2\n\ninvariant Slow\n  s.x < 2 or {TRUE}")
@@ -152,6 +156,7 @@ def test_a_violation_in_a_state_that_was_cut_short_is_reported(engine: str, no_g
     assert outcome["Slow"].verdict is Verdict.UNDECIDED
 
 
+@pytest.mark.nightly
 def test_a_violation_is_reported_without_a_trace_that_takes_too_long(no_grace) -> None:
     outcome = plain_search(check_of(endless.SLOW_TRACE), stop_when=once_stored(2))
     found = outcome["Low"]
@@ -159,6 +164,7 @@ def test_a_violation_is_reported_without_a_trace_that_takes_too_long(no_grace) -
     assert found.reason == NoTimeForTrace()
 
 
+@pytest.mark.nightly
 def test_a_checkpoint_has_no_level_that_was_cut_short(tmp_path: Path) -> None:
     """If it had, the second search would read that level and call the model correct."""
     slow = f"action slow({CHOICES})\n  when s.x == 3\n  when {NEVER}\n  s.x := 0"
@@ -299,6 +305,7 @@ def test_a_violation_is_reported_without_an_explanation_that_takes_too_long(
     assert format_ == "text" or json.loads(result.out)
 
 
+@pytest.mark.nightly
 def test_a_record_is_kept_if_there_is_no_time_for_the_trace(no_grace) -> None:
     text = endless.SLOW_TRACE.replace("expect holds", "expect Low fails")
     assert command(text.replace("1..16", "1..2"), "record").code == 0

@@ -60,6 +60,7 @@ def equivalent_mutants() -> list[tuple[int, str]]:
     ]
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("most", [0, 1000])
 def test_only_mutants_with_the_same_steps_are_equivalent(monkeypatch, most):

@@ -19,6 +19,7 @@ def with_property(condition: str) -> str:
     return TANK.replace("check small", f"invariant Extra\n  {condition}\n\ncheck small")
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("condition", "expected"),
     [
@@ -129,6 +130,7 @@ def test_a_tautology_with_a_long_loop_is_not_examined(most, expected):
     assert is_tautology(model.property("Extra").parts, model) == expected
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "reason", "unused"),
@@ -149,6 +151,7 @@ def test_a_comment_accepts_a_finding_with_its_id_on_its_line(lines, reason, unus
     assert [each.id for each in audit.warnings] == ["unused-acceptance"] * unused
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("quoted", "left", "unused"),

@@ -58,6 +58,7 @@ def test_a_service_that_can_hang_fails(stops):
     assert "stuck without any fault after take(Write), release" in modelcheck.describe(audit)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "changes",
@@ -75,6 +76,7 @@ def test_a_service_that_does_not_hang_by_itself_has_no_such_finding(changes):
     assert HIDDEN not in findings(default(text, max_faults=0, larger=0))
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("raises", [False, True])
 @pytest.mark.parametrize(

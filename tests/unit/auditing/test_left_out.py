@@ -17,6 +17,7 @@ WITH_ALARM = TANK.replace("state\n", "param ALARM: bool = false\nstate\n").repla
 FILL = "  tank.level += 1\n"
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("changes", "line"),

@@ -18,6 +18,7 @@ def without(text: str, name: str) -> str:
     return changed(text, ("  expect holds", f"  without {name}\n  expect holds"))
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(("name", "line"), [("Full", 19), ("Filled", 16)])
 def test_a_property_that_every_check_leaves_out_is_one_finding(name, line):
     audit = default(without(LIVE, name))

@@ -153,6 +153,7 @@ AT_MOST_ONCE = "invariant AtMostOnce\n  forall j in Job: server.runs[j] <= 1\n"
 EVENTUALLY = "\nliveness Runs\n  forall j in Job: j in server.seen ~> server.runs[j] >= 1\n"
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "weak"),

@@ -89,6 +89,7 @@ def test_an_alternative_that_is_never_needed_is_reported(declaration, expected):
     assert ([each.primary.span.text for each in found], undecided) == (expected, [])
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_an_alternative_is_not_reported_if_another_check_needs_it():
     assert reported(JOB.format(property=FINISHES), "weak-property") == ["not worker.up"]

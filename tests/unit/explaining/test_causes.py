@@ -175,6 +175,7 @@ def test_each_other_cause_has_a_command_that_shows_it(tmp_path: Path) -> None:
     assert "other causes" not in out
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("top", [2, 3, 4, 5])
 def test_the_causes_are_the_minimal_sets_that_brute_force_finds(top: int) -> None:
     file, settings = load(TANK), Settings({"TOP": top})
@@ -220,6 +221,7 @@ def test_trace_leads_with_the_run_without_faults_even_if_it_is_expected(tmp_path
     assert run == unexpected_run.replace("strong", "known")
 
 
+@pytest.mark.nightly
 def test_workers_do_not_change_the_report(tmp_path: Path) -> None:
     (tmp_path / "other.model").write_text(TANK, encoding="utf-8")
     one, two = (ran(tmp_path, TANK, "check", "other.model", "-j", n).out for n in "12")

@@ -11,6 +11,7 @@ import modelcheck
 STARTERS = sorted((Path(modelcheck.__file__).parent / "frontends" / "starters").glob("*.model"))
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.parametrize("path", STARTERS, ids=lambda path: path.stem)
 def test_a_starter_loads_without_errors_or_warnings(path: Path) -> None:
     assert modelcheck.load(path).warnings == ()

@@ -98,6 +98,7 @@ def observed(text: str) -> object:
     return outcome.status, outcome.stats, results, causes
 
 
+@pytest.mark.ci_cases(5)
 @pytest.mark.parametrize("change", CHANGES)
 @pytest.mark.parametrize("model", MODELS)
 @pytest.mark.slow

@@ -157,6 +157,7 @@ def test_crashes_are_tried_although_the_file_switches_them_off() -> None:
     assert audit.runs[0].cause == "files crashes"
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("old", "new", "doubt"),
     [
@@ -261,6 +262,7 @@ def test_a_lesser_harm_of_a_mistake_does_not_hide_a_loss_that_also_needs_a_crash
     assert harms[0].property == "files.Kept"
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(("kind", "proposed"), [("mistake", []), ("incident", ["has_key = true"])])
 @pytest.mark.parametrize("harm", ["store.writes := 2", "store.left := if has_key then 1 else 0"])
 def test_a_monitored_threshold_demands_no_code(harm: str, kind: str, proposed: list[str]) -> None:
@@ -326,6 +328,7 @@ def test_a_symptom_of_crashes_hides_no_harm_and_lets_nothing_survive() -> None:
     assert found["files.lost_disk"].doubt is Doubt.HIDDEN
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("comment", "accepts"),
     [(": a cache", True), (" `files.copies`: a cache", True), (" `files.has_key`: no", False)],
@@ -346,6 +349,7 @@ def test_a_file_with_actions_of_its_own_gets_mutants_too() -> None:
     assert not modelcheck.audit(load(failing)).warnings
 
 
+@pytest.mark.nightly
 def test_the_command_has_traces_json_and_annotations(here: Path) -> None:
     (here / "store.model").write_text(store(), "utf-8")
     ran = run("audit", "store.model", "--format", "json", "--sarif", "a.sarif", cwd=here)

@@ -11,6 +11,7 @@ from tests.loading import load_once
 from .looping import growth_of
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("design", "goal", "counter"), [("split_vote", "Elects", "n1.term"), ("duel", "L", "g.top")]

@@ -57,6 +57,7 @@ def test_a_repair_holds_without_its_limits(pair):
     assert proof_of(check, searched(check)[1].name).is_proved
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize("pair", [*COUNTERS, "third_leader"])
 @pytest.mark.slow
 def test_the_trace_of_a_loop_is_enough_to_prove_it_again(pair):

@@ -156,6 +156,7 @@ RELATIVES = {
 }
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", RELATIVES)
 def test_a_condition_inside_a_value_is_tested(write_model, name: str) -> None:

@@ -266,6 +266,7 @@ def test_an_optional_step_without_an_effect_is_not_seen(counter: Write) -> None:
     assert driven(model, claiming(*steps, take_if_enabled("idle")))
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("seen", [{}, {"counter.value": "?"}, {"counter.lit": False}])
 def test_a_system_in_which_no_change_is_observed_is_undecided(counter: Write, seen: Any) -> None:

@@ -98,6 +98,7 @@ class LeadingStore(Store):
         return [must_take("restart")]
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("adapter", [Store, LeadingStore])
 def test_an_entry_that_a_restart_loses_is_not_taken_for_unknown(drive, adapter):

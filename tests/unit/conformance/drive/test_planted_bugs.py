@@ -64,6 +64,7 @@ def test_a_correct_implementation_passes_with_all_required_goals(model, adapter)
     assert result.refusals > 0
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_a_missing_check_is_shrunk_and_named_with_its_guard_and_its_broken_check() -> None:
     failure = failure_of(TWO_PHASE, Commit, "commits_on_any_yes")

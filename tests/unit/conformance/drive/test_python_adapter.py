@@ -185,6 +185,7 @@ def hangs_in_sqlite(self, c):
         db.execute(query)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("method", [hangs, hangs_async, hangs_and_catches_all, hangs_in_sqlite])
 def test_a_call_that_hangs_is_interrupted(lock: Path, method) -> None:

@@ -492,6 +492,7 @@ def test_a_time_limit_is_undecided(conform: Conform) -> None:
     assert (result.verdict, result.obstacles) == ("undecided", (Stop(StopReason.SECONDS, 0),))
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_work_is_linear_and_old_events_are_forgotten(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch

@@ -107,6 +107,7 @@ def test_an_abandoned_write_may_or_may_not_have_taken_effect(engine: str, update
     ).as_expected
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 def test_an_abandoned_write_may_take_effect_long_after(engine: str) -> None:
     text = """
@@ -128,6 +129,7 @@ action arrive
     assert outcome.as_expected and names(outcome, "cell").count("arrive") == 2
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 def test_who_has_nothing_open_may_be_abandoned_all_the_same(engine: str) -> None:
     leave = "fault leave(c in Client) at most 2\n  c.work := Idle\n  abandon c\n"
@@ -137,6 +139,7 @@ def test_who_has_nothing_open_may_be_abandoned_all_the_same(engine: str) -> None
 # --- misuse --------------------------------------------------------------------------------------
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("more", "clause", "steps"),

@@ -189,6 +189,7 @@ CHECKS = [
 ]
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("make", nightly_after(2, CHECKS))
 def test_both_say_the_same_of_states_and_steps(make) -> None:

@@ -246,6 +246,7 @@ def test_a_state_takes_no_more_words_than_its_bits_need(sizes, words):
         assert layout.pack(state).bit_count() == (layout.bits if fill else 0)
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 @settings(max_examples=25)
 @given(st.lists(st.integers(1, 90), min_size=1, max_size=12), st.randoms())

@@ -106,6 +106,7 @@ def test_an_invalid_budget_is_rejected(budgets: str, message: str) -> None:
         proved(lamp("for any N", f"faults {budgets}", "NeverCut by induction"))
 
 
+@pytest.mark.nightly
 def test_the_block_of_a_default_proof_repeats_the_callers_budgets() -> None:
     result = proved(LAMP, Settings(other_faults=False))
     assert result and proved(LAMP + default_proof.block(result))

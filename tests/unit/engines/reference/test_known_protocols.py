@@ -18,6 +18,7 @@ from .fenced_leader import fenced_leader
 from .two_phase import two_phase
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "managers, distinct, generated", [(2, 56, 154), (3, 288, 1146), (5, 8832, 58146)]

@@ -69,6 +69,7 @@ def test_the_command_prints_no_verdict_and_saves_a_reproducer(
     assert (saved / "counter.model").is_file()
 
 
+@pytest.mark.nightly
 def test_the_work_for_an_expensive_state_is_bounded() -> None:
     line = "forall a in 0..9999, b in 0..999: a + b + s.n >= 0"
     assert plain_search(load(MODEL.replace("s.n < 60", line))["c"])

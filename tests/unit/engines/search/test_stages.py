@@ -198,6 +198,7 @@ SLIPS_LATE = (
 )
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("limit", ["depth", "states"])
 def test_no_limit_turns_a_broken_condition_into_a_pass(limit: str) -> None:
     check = check_of(*SLIPS_LATE, "invariant Same\n  b.has_started implies b.result == a.result")

@@ -24,6 +24,7 @@ def nightly_unless_quick(path: Path) -> list[pytest.MarkDecorator]:
     return [] if path.stem in QUICK else [pytest.mark.nightly]
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "name"), proofs((p for p in SAFE if p.stem not in UNBOUNDED), nightly_unless_quick)

@@ -99,6 +99,7 @@ def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     assert stopped["stopped"] == "it was interrupted"
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "place", ["engines.proving.explanation.suggest_lemma", "frontends.commands.prove.run_proofs"]

@@ -47,6 +47,7 @@ def test_only_the_queries_of_an_edit_are_asked():
     assert asked(longer) == ("proved", {(START, "Helps", 1), ("first", "Helps", 1)})
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new"),
@@ -106,6 +107,7 @@ def filtered(text, *names):
     return ran.code, {(q["about"], q["name"], q["answer"]) for s in steps for q in s["queries"]}
 
 
+@pytest.mark.nightly
 def test_a_filter_asks_only_its_queries_and_assumes_the_lines_above():
     goal = {(START, "Goal", "proved"), ("second", "Goal", "proved")}
     assert filtered(IN_STEPS, "Goal") == (3, goal)

@@ -87,6 +87,7 @@ TRUE = {
 }
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("case", nightly_after(2, TRUE))
 def test_a_true_lemma_is_proved(case: str) -> None:

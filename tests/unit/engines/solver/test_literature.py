@@ -49,6 +49,7 @@ FIRST = ("hbase_region", "insert_registry", "locks_in_doubt", "lost_assignment",
 """Of the shipped protocols these give the most broken variants for the time."""
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", nightly_after(2, WITH_LEMMAS))
 def test_a_protocol_holds_in_its_check_and_is_proved_with_its_lemmas(name: str) -> None:

@@ -101,6 +101,7 @@ def test_a_line_about_neighbours_may_need_an_induction_along_the_sequence() -> N
     assert "the line at tokens.model:14 relates neighbours, and the solver does no induct" in shown
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("line", "relates_neighbours"),
     [
@@ -146,6 +147,7 @@ def test_a_count_that_only_compares_with_an_item_is_not_suspected() -> None:
     assert "may be why" not in report("v.mark >= 0", mark)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("goal", "is_suspected"),
     [

@@ -47,6 +47,7 @@ def running_solver():
     return psutil.Process(client.current_process()._child.pid)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("reason", [TIME_UP, OUT_OF_MEMORY, STALLED])
 def test_a_limit_ends_a_call_that_z3_cannot_interrupt(reason, monkeypatch):

@@ -52,6 +52,7 @@ def test_broken_variants_are_not_proved(path: Path) -> None:
         proof_checks.is_not_proved(load_once(path), each)
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_most_files_have_broken_variants() -> None:
     assert sum(bool(proof_checks.broken_variants(path)) for path in SAFE) > len(SAFE) / 2

@@ -96,6 +96,7 @@ def pigeons(holes: int) -> Query:
     return build_query(BaseCase(), "Pigeons", 0, [*inside, z3.Distinct(*places)])
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("work", [SHARED.work, 1], ids=["shared solver", "other attempts"])
 def test_a_renamed_file_gives_the_same_queries(work: int, monkeypatch: pytest.MonkeyPatch) -> None:

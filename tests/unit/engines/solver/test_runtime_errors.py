@@ -329,6 +329,7 @@ def test_a_violated_line_makes_even_a_vacuous_proof_violated(method: str) -> Non
     assert "may be vacuous" not in " ".join(describe(result).split())
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("sizes", [None, {"Node": 1, "MAX": 3}], ids=["no sizes", "it fits"])
 def test_an_initial_value_is_not_blamed_without_an_instance_that_rejects_it(
     sizes: dict[str, int] | None, monkeypatch: pytest.MonkeyPatch

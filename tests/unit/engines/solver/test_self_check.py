@@ -164,6 +164,7 @@ def test_a_false_lemma_about_a_proof_variable_is_noticed(monkeypatch: pytest.Mon
     assert_only_the_self_check_notices(text, "`Untouched` fails")
 
 
+@pytest.mark.nightly
 def test_initial_states_that_vanish_are_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
     """The goal is false only in large instances, so no search of small ones could tell."""
     text = FILE.format(guard="<", goal="invariant Goal\n  MAX < 50", method="induction")

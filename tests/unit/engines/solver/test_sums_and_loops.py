@@ -207,6 +207,7 @@ def test_the_false_variant_is_violated(name: str) -> None:
     assert result.verdict is ProofVerdict.VIOLATED
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("kept", ["rows", "seen"])
 def test_the_facts_about_sums_and_order_are_consistent(kept: str) -> None:

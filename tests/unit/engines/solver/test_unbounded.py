@@ -81,6 +81,7 @@ def test_a_true_goal_is_proved_without_bounds(name: str) -> None:
     assert proved(TRUE[name]).verdict is ProofVerdict.PROVED
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("most", nightly_after(6, [2, 3, 4, 15, 16, 1000, 1023, 1024]))
 def test_a_counter_passes_every_bound(most: int) -> None:

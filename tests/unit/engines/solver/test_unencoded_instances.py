@@ -61,6 +61,7 @@ def solver(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> N
         monkeypatch.setattr(queries, "ask", giving_up)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.usefixtures("solver")
 def test_sets_are_listed_at_every_size_if_they_have_no_exact_encoding() -> None:
     result = attempt()
@@ -69,6 +70,7 @@ def test_sets_are_listed_at_every_size_if_they_have_no_exact_encoding() -> None:
     assert (found.instance, found.conjunct) == ((("STAGES", "3"),), 1)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.usefixtures("solver")
 def test_the_report_says_if_no_instance_could_be_encoded(monkeypatch: pytest.MonkeyPatch) -> None:
     situation_of = Induction.situation_of

@@ -334,6 +334,7 @@ def test_there_is_one_for_a_map_of_maps() -> None:
         assert Evaluators().of(constant(type_, value))(Frame((), {})) == value
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "arguments"),

@@ -20,6 +20,7 @@ from modelcheck.language.loading import file, loader
 ROOT = Path(__file__).resolve().parents[4]
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "module",

@@ -95,6 +95,7 @@ def test_the_parser_is_built_once_for_each_grammar_and_version_of_lark(
     assert builds.after_a_new_start() == 3
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.skipif(os.name == "nt", reason="Windows has other permissions")
 @pytest.mark.parametrize("fault", ["cut", "writable", "writable folder", "no folder"])
 def test_the_parser_is_built_again_if_its_cache_is_unusable(

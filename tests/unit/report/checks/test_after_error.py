@@ -48,6 +48,7 @@ def output(
     return " ".join(run(*call).both.split())
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("engine", ["native", "reference"])
 @pytest.mark.parametrize(

@@ -85,6 +85,7 @@ def flow_of(result: dict) -> list[dict]:
     return [each["location"] for each in result["codeFlows"][0]["threadFlows"][0]["locations"]]
 
 
+@pytest.mark.ci_cases(4)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "call", "code", "tests", "rules"),

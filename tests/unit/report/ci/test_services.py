@@ -180,6 +180,7 @@ def break_in_a_branch() -> None:
     git(Path.cwd(), "update-ref", "refs/remotes/origin/main", "main")
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 @installing
 def test_the_workflow_annotates_draws_and_fills_its_cache(installs, hostile_pull_request):
@@ -195,6 +196,7 @@ def test_the_workflow_annotates_draws_and_fills_its_cache(installs, hostile_pull
     assert os.listdir(yaml.safe_load(WORKFLOW)["jobs"]["check"]["steps"][1]["with"]["path"])
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_the_action_names_the_edit_in_a_shallow_clone_of_the_merge(here, monkeypatch):
     origin = here / "origin"
@@ -213,6 +215,7 @@ def test_the_action_names_the_edit_in_a_shallow_clone_of_the_merge(here, monkeyp
     assert done.returncode == 1 and BLAME in done.stdout, done.stderr
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_the_action_passes_a_sampled_check_and_takes_a_seed():
     Path("lock.model").write_text(LOCK, "utf-8")
@@ -222,6 +225,7 @@ def test_the_action_passes_a_sampled_check_and_takes_a_seed():
     assert "1 sampled, 1 failed as expected" in summary and "seed 7" in summary
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_no_shell_reads_the_inputs_of_the_action():
     name = "-a $(touch x); `touch x` *.model"
@@ -259,6 +263,7 @@ def test_actionlint_accepts_the_workflow_and_the_action_that_it_calls():
         assert done.returncode == code, done.stdout
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 @installing
 def test_the_job_for_gitlab_names_the_edit_and_leaves_its_report(installs, hostile_pull_request):
@@ -272,6 +277,7 @@ def test_the_job_for_gitlab_names_the_edit_and_leaves_its_report(installs, hosti
     assert "cache" not in job
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 @installing
 def test_the_pipeline_for_jenkins_names_the_edit_and_leaves_its_report(
@@ -303,6 +309,7 @@ RECIPES = [
 ]
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("recipe", RECIPES)
 def test_a_deleted_lemma_fails_the_build(recipe):
     Path("models/counter.model").write_text(LACKS_LEMMA)
@@ -310,6 +317,7 @@ def test_a_deleted_lemma_fails_the_build(recipe):
     assert done.returncode == 1 and "PASS  small" in done.stdout and "FAIL  Any" in done.stdout
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_the_report_of_the_action_is_red_if_only_a_proof_fails():
     Path("models/counter.model").write_text(LACKS_LEMMA)
@@ -321,6 +329,7 @@ def test_the_report_of_the_action_is_red_if_only_a_proof_fails():
     assert data_of(report / links["Closed is not preserved by unlock"])["kind"] == "run"
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("recipe", RECIPES)
 def test_the_proofs_run_after_a_failed_check_and_do_not_hide_it(recipe):
     Path("models/vault.model").write_text(PROVED)
@@ -328,6 +337,7 @@ def test_the_proofs_run_after_a_failed_check_and_do_not_hide_it(recipe):
     assert done.returncode == 1 and "PASS  Any" in done.stdout, done.stderr
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("recipe", RECIPES)
 def test_a_repository_without_proofs_passes(recipe):
     Path("models/counter.model").write_text(VAULT)

@@ -144,6 +144,7 @@ def test_the_page_has_the_calls_and_knows_the_private_variables() -> None:
     assert "holds" not in offer["detail"]
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("command", [["trace"], ["why-not", "enter", "--at", "1"]])
 def test_the_commands_show_private_variables_only_with_the_option(command: list[str]) -> None:

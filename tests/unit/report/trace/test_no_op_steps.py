@@ -109,6 +109,7 @@ def assert_ends_in_a_fair_loop(outcome: Outcome) -> None:
     assert all(each.taken for each in evidence)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("engine", ENGINES)
 def test_a_blocked_trace_goes_on_into_its_loop_and_keeps_its_verdict(engine: str) -> None:
     outcome = searched(RETRY, engine)

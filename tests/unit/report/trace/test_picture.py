@@ -237,6 +237,7 @@ def test_every_trace_of_a_generated_model_is_drawn(seed):
 # --- what is drawn from it ---
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("steps", "rows"), [(40, 41), (41, 12), (1001, 12)])
 def test_a_long_quiet_stretch_is_folded(steps, rows):
@@ -276,6 +277,7 @@ def test_a_term_is_shown_where_it_changes():
     assert code == 2 and "--show store.fense" in out
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("theme", ["auto", "light", "dark"])
 def test_a_picture_is_written_in_its_theme(theme, tmp_path):

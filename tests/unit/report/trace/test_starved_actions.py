@@ -82,6 +82,7 @@ def notes_of(text: str) -> tuple[str, ...]:
     return explained(outcome.check.model, outcome["P"]).notes
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("starved", "expected"),
     [

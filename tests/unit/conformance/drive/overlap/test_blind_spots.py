@@ -48,6 +48,7 @@ class Delegating(Counter):
             self.value = value + 1
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("start", IN_A_TASK.values(), ids=IN_A_TASK)
 def test_a_race_in_a_task_of_the_call_is_found_and_its_fix_passes(drive, start):

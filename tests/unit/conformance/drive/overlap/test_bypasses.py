@@ -155,6 +155,7 @@ def test_an_sqlite_connection_from_before_the_test_is_a_gap(drive):
     assert gaps(result) == ["add.bypass"] and "from before the test" in result.gaps[0].description
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("asks_first", [False, True])
 def test_an_own_connection_does_not_hide_a_shared_one(drive, server, asks_first):
@@ -235,6 +236,7 @@ def test_sending_on_an_open_connection_is_a_gap(drive_alone, request, method, is
     assert "modelcheck.through" in result.gaps[0].help
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_outside_linux_an_open_connection_of_c_code_is_a_gap(drive_alone, server, outside_linux):
     with closing(socket.SocketType()) as connection:  # the class in C has no hooks

@@ -70,6 +70,7 @@ def test_an_atomic_request_passes(drive):
     assert result and has_overlapped(result)
 
 
+@pytest.mark.nightly
 def test_a_call_that_waits_for_a_lock_in_the_server_is_blocked(drive):
     result = drive("locking")
     assert result and has_overlapped(result)
@@ -84,6 +85,7 @@ def test_slow_calls_that_are_taken_to_be_blocked_cause_no_failure(drive, add, mo
     assert result.failure is None and has_overlapped(result)
 
 
+@pytest.mark.nightly
 def test_a_child_that_is_never_paused_passes_only_if_it_declares_its_calls_atomic(drive):
     assert drive("racy", proxies={}).status is Status.UNDECIDED
     result = drive("racy", proxies={}, atomic=True)
@@ -116,6 +118,7 @@ def test_an_interrupted_call_must_do_all_or_nothing(drive, add, interruption, st
     assert result.failure is None or result.failure.diagnostic is None
 
 
+@pytest.mark.nightly
 def test_a_call_may_abort_only_during_an_overlap_and_without_an_effect(drive):
     assert drive("aborting")
     assert is_race(drive("aborting_too_late"))
@@ -158,6 +161,7 @@ def test_an_unreachable_server_is_an_error(drive):
             drive("atomic", proxies={"db": address})
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("declared", "problem"),
     [

@@ -103,6 +103,7 @@ async def timeout(acquire):
             await hold(acquire, asyncio.Event().wait)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     "use",
     [operation_on_a_file, result_of_a_task, result_of_a_job, cancelled_task, failed_task, timeout],

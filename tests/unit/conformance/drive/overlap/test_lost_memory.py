@@ -206,6 +206,7 @@ def test_a_thread_local_of_the_event_loop_is_lost() -> None:
     assert failures(adapter, schedule=["handle(w1) [kill 2]"]) == ["handle/kill"]
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("is_async", [False, True])
 def test_a_context_variable_is_lost(is_async: bool) -> None:
     known: ContextVar[str] = ContextVar("known", default="")
@@ -353,6 +354,7 @@ def test_a_generator_cannot_be_reset_and_is_a_gap() -> None:
     assert gaps(Generates, schedule=KILL) == ["self.keys.memory"]
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("is_shared", [True, False])
 def test_a_lock_in_memory_does_not_keep_workers_apart(is_shared: bool) -> None:
@@ -370,6 +372,7 @@ def test_a_lock_in_memory_does_not_keep_workers_apart(is_shared: bool) -> None:
     assert [gap.name for gap in result.gaps] == (["handle.lock"] if is_shared else [])
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("place", ["state", "closure"])
 def test_a_key_inside_a_web_application_is_lost(place: str) -> None:
@@ -425,6 +428,7 @@ def test_the_object_that_records_an_effect_survives_and_is_an_assumption() -> No
     assert "the memory of mocks survives a kill (self.provider.keys)" in result.assumptions
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("is_random", [False, True])
 def test_a_private_method_of_the_adapter_that_records_an_effect_is_a_mock(is_random: bool) -> None:
     class Inline(WithKey):
@@ -466,6 +470,7 @@ def test_a_key_in_memory_is_lost_beside_a_mock() -> None:
     assert result_of(RandomKey, schedule=KILL).status is not Status.PASS
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("pauses_afterwards", [False, True])
 def test_a_function_that_pauses_before_its_effect_is_a_mock(pauses_afterwards: bool) -> None:
     keys = set()
@@ -494,6 +499,7 @@ def test_a_function_that_pauses_before_its_effect_is_a_mock(pauses_afterwards: b
     modelcheck.drive(Calls, schedule=KILL)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("pauses", [False, True])
 def test_a_store_that_is_not_observed_is_a_gap_unless_it_pauses(pauses: bool) -> None:
     pause = modelcheck.pause if pauses else lambda: None
@@ -548,6 +554,7 @@ def test_a_server_in_the_same_process_keeps_its_memory() -> None:
             server.shutdown()
 
 
+@pytest.mark.nightly
 def test_a_clock_that_an_atomic_operation_advances_does_not_go_back() -> None:
     class Ticks(WithKey):
         atomic = ("tick",)

@@ -171,6 +171,7 @@ def test_a_key_that_every_process_computes_passes(shop: Importer, name: str) -> 
     assert not modelcheck.drive(charging_with(shop(name)), schedule=KILL).gaps
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("is_between_pauses", [False, True])
 def test_a_hash_in_the_adapter_fails_and_the_report_names_its_line(is_between_pauses: bool) -> None:
     class Shop:
@@ -199,6 +200,7 @@ def test_a_hash_in_the_adapter_fails_and_the_report_names_its_line(is_between_pa
     assert [gap.name for gap in modelcheck.drive(Shop, waive=[waiver]).gaps] == [waiver]
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_the_gap_names_the_assignment_and_a_waiver_accepts_it(shop: Importer) -> None:
     module = shop("time")
@@ -219,6 +221,7 @@ def test_a_duplicate_has_another_hash_too(shop: Importer) -> None:
     assert failures(charging_with(shop("hash")), schedule=["handle(w1)", "handle(w2)"])
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     "host",
     ["socket.gethostname()", "platform.node()", "os.uname().nodename", "os.environ['POD_NAME']"],
@@ -302,6 +305,7 @@ modelcheck.drive(Shop)
     assert ran.returncode == 1 and 'waive=["self.key.memory"]' in ran.stderr
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("is_observed", [False, True])
 def test_the_hash_of_a_mock_causes_no_failure(is_observed: bool) -> None:
     @dataclass

@@ -67,6 +67,7 @@ def test_an_explicit_pause_shows_a_race_in_memory(drive):
     assert "pause('between read and write')" in result.failure.timeline[0].detail
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "new_lock",
@@ -190,6 +191,7 @@ def test_a_connection_still_waits_for_a_lock_after_its_first_statement(drive, tm
     assert drive(COUNTER, Pinging, tmp_path / "db", "begin immediate", "memory", schedule=schedule)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("journal", ["memory", "wal"])
 def test_a_deferred_transaction_fails_unless_the_adapter_lets_it_abort(drive, tmp_path, journal):
@@ -471,6 +473,7 @@ def test_a_map_can_be_observed_during_a_pause(drive, racy):
     assert is_race(result) if racy else result
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "operation",

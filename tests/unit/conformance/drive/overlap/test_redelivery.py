@@ -101,6 +101,7 @@ def test_a_repeated_effect_is_shown_alone_and_at_its_line(tmp_path: Path) -> Non
     assert "an effect is repeated" in (tmp_path / "run.svg").read_text("utf-8")
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_a_schedule_fails_again_and_passes_after_the_repair() -> None:
     (failure,) = result_of(MarksFirst).races
@@ -122,6 +123,7 @@ def test_a_pass_claims_only_the_schedules_that_were_tried() -> None:
     assert result and f"no failure in {result.tried.schedules} schedules" in str(result)
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_a_waiver_hides_no_other_effect() -> None:
     class Logs(MarksFirst):
@@ -137,6 +139,7 @@ def test_a_waiver_hides_no_other_effect() -> None:
     modelcheck.drive(Logs, waive=["log.repeated", "db.charges.lost"])
 
 
+@pytest.mark.nightly
 def test_a_message_that_was_never_stopped_is_not_exactly_once() -> None:
     class Atomic(MarksFirst):
         atomic = ("handle",)
@@ -188,6 +191,7 @@ def test_a_message_with_parallel_requests_is_not_told_to_be_atomic() -> None:
     assert gap.name == "handle.parallel" and "atomic" not in gap.help
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("is_in_thread", [False, True])
 def test_an_acknowledged_message_is_not_delivered_again(is_in_thread: bool) -> None:
     class AcksFirst(WithKey):
@@ -252,6 +256,7 @@ def test_a_budget_that_ends_is_undecided() -> None:
     assert result_of(WithKey, steps=12).status is Status.UNDECIDED
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_a_dead_worker_does_not_release_its_claim() -> None:
     class Expires(Claims):
@@ -400,6 +405,7 @@ def test_a_message_does_not_overtake_one_that_was_refused() -> None:
     assert "first deliveries that overlap" in " ".join(modelcheck.drive(Refunds).tried.not_tried)
 
 
+@pytest.mark.nightly
 def test_a_relay_meets_a_later_message() -> None:
     class EmptiesOutbox(WithKey):
         redelivered = "handle", "second"
@@ -433,6 +439,7 @@ def test_a_lease_expires_before_any_redelivery() -> None:
     assert failure.schedule == ("handle(w1) [pause 2] expire",)
 
 
+@pytest.mark.nightly
 def test_a_worker_is_overtaken_after_its_lease_has_expired(tmp_path: Path) -> None:
     fcntl = pytest.importorskip("fcntl")
 
@@ -500,6 +507,7 @@ def test_a_duplicate_gets_the_rounds_that_it_needs_to_show() -> None:
     assert failures(Delays) == ["handle/duplicate"]
 
 
+@pytest.mark.nightly
 def test_a_cancellation_runs_the_cleanup_that_a_kill_does_not() -> None:
     class Cancelled(WithKey):
         interrupts = {"handle": "cancellation"}
@@ -529,6 +537,7 @@ def test_a_declared_interruption_that_never_happens_is_a_gap() -> None:
     assert gaps(NeverAwaits) == ["handle.interrupts"]
 
 
+@pytest.mark.nightly
 def test_the_report_shows_the_background_call_that_repeats_an_effect() -> None:
     class Job(WithKey):
         atomic = ("expire",)
@@ -593,6 +602,7 @@ def test_an_async_handler_is_a_zombie_at_an_await() -> None:
 NUMBERS = count()
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("members", "phrase"),
     [

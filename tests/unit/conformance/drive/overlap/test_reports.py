@@ -41,6 +41,7 @@ def test_the_picture_and_json_have_the_overlapping_calls(drive, tmp_path):
     assert "self.db.execute" in failure["timeline"][0]["stack"][-1]["source"]
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("racy", ["claim", "rescue"])
 def test_a_schedule_fails_in_its_first_run_and_passes_after_the_fix(drive, racy):

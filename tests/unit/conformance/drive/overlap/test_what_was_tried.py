@@ -92,6 +92,7 @@ class AsyncLocked(InSqlite):
             self.db.execute("update t set n = n + 1")
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("adapter", [Locked, AsyncLocked])
 def test_a_lock_of_the_process_is_named_with_its_line(drive_alone, adapter):
     result = drive_alone(adapter)
@@ -149,6 +150,7 @@ def test_each_outcome_of_a_pair_is_reported_with_its_schedule(drive_alone):
     assert drive_alone(Shop, True, schedule=other.schedule).failure.waivers == (SOLD,)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("schedule", [None, ["buy(c1) [pause 1] buy(c2)"]])
 def test_a_waiver_hides_no_other_outcome(drive_alone, schedule):
     assert drive_alone(WiderShop, True, waive=VISITS, schedule=schedule).failure.waivers == (SOLD,)

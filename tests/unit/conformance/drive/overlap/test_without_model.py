@@ -114,6 +114,7 @@ def test_two_calls_that_both_have_an_effect_are_tried_early(drive_alone, monkeyp
     assert drive_alone(Leases).status is Status.FAIL
 
 
+@pytest.mark.nightly
 def test_a_failure_says_if_the_search_was_cut_short(drive_alone, monkeypatch):
     whole = drive_alone(WithCounter)
     assert "cut short" not in str(whole)
@@ -158,6 +159,7 @@ def test_an_accepted_interruption_counts_as_reached(drive_alone):
     assert open_gaps(drive_alone(Torn, waive="add/kill")) == {None}
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("decorator", [staticmethod, classmethod, lru_cache(maxsize=0)])
 def test_a_decorated_method_is_an_operation(drive_alone, decorator):
     counter = WithCounter()
@@ -174,6 +176,7 @@ class Box:
         self.content, self.itself = content, self
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     "wrap", [float, Decimal, lambda n: [n], lambda n: {"n": n}, lambda n: Box({Box(n)})]
 )
@@ -277,6 +280,7 @@ def test_an_async_adapter_needs_no_model_either(drive_alone):
         asyncio.run(modelcheck.drive_async(Awaiting))
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("fresh", [uuid.uuid4, count().__next__])
 def test_replies_that_differ_from_run_to_run_give_no_verdict(drive_alone, fresh):
     class Stamping(Settings):
@@ -288,6 +292,7 @@ def test_replies_that_differ_from_run_to_run_give_no_verdict(drive_alone, fresh)
     assert "write/write" in open_gaps(result) and "two serial runs" in " ".join(str(result).split())
 
 
+@pytest.mark.nightly
 def test_a_reply_with_few_random_values_is_no_race(drive_alone):
     class Tossing:
         def __init__(self, coin):

@@ -207,6 +207,7 @@ def test_a_state_with_more_successors_than_an_outbox_holds(monkeypatch: pytest.M
     assert compare(loader.load_source(Source("star.model", STAR))["all"], InProcess(3)).as_expected
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_limits_mean_what_they_do_on_one_machine() -> None:
     check = check_of("violated")
@@ -541,6 +542,7 @@ def test_progress_and_statistics_tell_of_the_machines() -> None:
     assert check_as_json(outcome)["stats"]["machines"]["sent"] == machines(outcome).sent
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_learned_bits_keep_most_steps_at_home(monkeypatch: pytest.MonkeyPatch) -> None:
     def sent() -> int:

@@ -21,6 +21,7 @@ def driver() -> ModuleType:
     return ray_driver
 
 
+@pytest.mark.nightly
 def test_an_actor_hands_its_worker_the_answers_and_nothing_else(driver: ModuleType) -> None:
     actor = driver.ModelcheckActor()
     answers: SimpleQueue[bytes] = actor._answers

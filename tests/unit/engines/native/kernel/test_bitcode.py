@@ -19,6 +19,7 @@ CLANG_FORMAT = "clang-format-22"
 needs_clang = pytest.mark.skipif(not shutil.which(build.CLANG), reason=f"needs {build.CLANG}")
 
 
+@pytest.mark.ci_cases(3)
 @pytest.mark.slow
 @needs_clang
 @pytest.mark.parametrize("part", build.PARTS)

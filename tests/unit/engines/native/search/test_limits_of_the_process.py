@@ -54,6 +54,7 @@ def test_a_small_budget_of_memory_ends_it_honestly() -> None:
     assert out.startswith("UNDECIDED  n9  stopped by memory: 50M; at least ")
 
 
+@pytest.mark.nightly
 def test_seconds_end_it_inside_a_level() -> None:
     code, out, err = run(*LARGE, "--seconds", "0.3", "-j", "1")
     assert (code, err) == (3, "")

@@ -60,6 +60,7 @@ def seen(explored: Explored) -> tuple[Any, ...]:
     return explored.counts, explored.first_hit, explored.complete, sets
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("repeats", [2, pytest.param(200, marks=pytest.mark.nightly)])
 @pytest.mark.parametrize(("path", "name"), TINY, ids=lambda value: Path(value).stem)

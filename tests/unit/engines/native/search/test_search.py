@@ -264,6 +264,7 @@ def test_a_limit_of_time_ends_it_in_the_middle_of_anything() -> None:
             assert found.exact.generated <= found.counts.generated
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("threads", [1, 2])
 def test_what_was_finished_before_time_was_up_is_exact(threads: int) -> None:
@@ -323,6 +324,7 @@ def test_too_little_memory_for_anything_is_said_so(memory: int) -> None:
     assert not found.complete
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("threads", [1, 2])
 def test_an_interruption_stops_the_threads(threads: int, interruptible: None) -> None:
@@ -403,6 +405,7 @@ def test_two_phase_commit_has_its_published_counts(
     assert found.bytes <= 24 * distinct + (8 << 20)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("tuning", ["default", "tags", "small"])
 def test_a_state_may_have_a_million_successors(tuning: str) -> None:

@@ -28,6 +28,7 @@ def steps_of(sampled: SimulationResult, name: str) -> int:
     return len(result.trace.steps)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_a_wide_action_and_an_unbounded_fault_do_not_hide_a_narrow_action(seed: int) -> None:
@@ -105,6 +106,7 @@ check c
 """
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(("ticks", "verdict"), [(99, Verdict.FAILS), (100, Verdict.UNDECIDED)])
 def test_a_clock_in_milliseconds_is_no_range_error_and_hides_none(
     ticks: int, verdict: Verdict
@@ -135,6 +137,7 @@ check c
 """
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("bound", [14, 15, 16])
 def test_a_written_capacity_is_told_from_an_inferred_one_of_the_same_size(bound: int) -> None:

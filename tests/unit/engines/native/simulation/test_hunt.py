@@ -101,6 +101,7 @@ def hunted(
     )
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("expect", "as_expected"),
@@ -131,6 +132,7 @@ def test_a_search_that_is_interrupted_or_out_of_memory_keeps_the_violation() -> 
     assert (full.verdict, full.limits[0].reason.name) == ("violated", "MEMORY")
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "name", "is_violated"),
@@ -197,6 +199,7 @@ def test_a_run_that_outgrows_an_inferred_bound_is_no_violation() -> None:
     assert hunted(texts.HEALTHY_LOG).verdict == "undecided"
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_a_violation_is_reported_although_a_value_keeps_growing() -> None:
     grows = "action grow\n  when box.x == 0\n  box.drops := 1000 * box.drops + 1"
@@ -210,6 +213,7 @@ def test_a_violation_is_reported_although_a_value_keeps_growing() -> None:
         hunted(text.replace("box.x < 20", "box.x < 31"), Limits())
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_a_search_on_a_cluster_has_the_violations_of_the_runs() -> None:
     on_cluster = SearchOptions(cluster=InProcess(2), hand_over=1, hunt=AT_ONCE)
@@ -252,6 +256,7 @@ def test_the_search_ends_once_the_runs_have_found_what_it_has_not(expect: str) -
     assert all(each.trace for each in outcome.results if each.verdict is Verdict.FAILS)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("expect", "settings"),
@@ -437,6 +442,7 @@ def check(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
     return run
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("format_", ["text", "json"])
 def test_a_search_that_finishes_prints_the_same_with_and_without_runs(check, format_: str) -> None:
@@ -448,6 +454,7 @@ def test_a_search_that_finishes_prints_the_same_with_and_without_runs(check, for
     assert "c: Low fails after 20 steps in a random run, perhaps not the shortest" in ran.err
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("expect", "code"), [("Low holds, Steady fails", 1), ("Low fails", 0)])
 def test_a_stopped_search_shows_how_to_reproduce_the_run(

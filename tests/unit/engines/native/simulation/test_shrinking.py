@@ -72,6 +72,7 @@ def violation(text: str, **options: object) -> PropertyResult:
     return run_simulation(texts.check_of(text), SimulationOptions(**options)).outcome["P"]
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     "claim",
     ["invariant P\n  v.n < 12", "stops when true\nliveness P\n  always eventually v.n < 12"],
@@ -98,6 +99,7 @@ def test_later_steps_get_other_arguments(monkeypatch: pytest.MonkeyPatch) -> Non
     assert [step.action.name for step in result.trace.steps] == ["vote"] * 12
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_a_run_of_kafka_loses_its_three_crashes_with_any_number_of_threads() -> None:
     # A scenario of 19 steps and two false suspicions is known.

@@ -87,6 +87,7 @@ def test_a_broken_variant_is_found_out(path: str, name: str, broken: str) -> Non
     assert_sound(check, *samples)
 
 
+@pytest.mark.nightly
 def test_every_expected_failure_of_a_file_is_found_or_left_open() -> None:
     for path in (corpus.TWO_PHASE, corpus.PAXOS, corpus.ALTERNATING_BIT):
         file = load(path)
@@ -180,6 +181,7 @@ ERRORS = [
 ]
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(("setting", "kind", "where"), ERRORS)
 def test_errors_and_deadlocks_are_met(setting: str, kind: str, where: str | None) -> None:
     check = texts.check_of(texts.ERRORS, **{setting: "true"})
@@ -310,6 +312,7 @@ def test_an_instance_that_nobody_could_exhaust() -> None:
     assert found.steps == 15
 
 
+@pytest.mark.nightly
 def test_a_state_with_a_million_successors() -> None:
     check = texts.check_of(texts.WIDE, MAX="999999")
     sampled = run_simulation(check, SimulationOptions(1, keep_going=True))

@@ -143,6 +143,7 @@ def test_the_query_at_which_the_search_stalls_is_named() -> None:
     assert (partial["open"]["name"], partial["open"]["line"]) == ("Unproved", 1)
 
 
+@pytest.mark.nightly
 def test_a_limit_leaves_proved_lemmas_and_unproved_ones_that_can_be_pasted() -> None:
     options = evolve(NO_SELF_CHECK, inference_work=140_000)
     (result,) = run_proofs(file_with(TICKETS), options=options)

@@ -207,6 +207,7 @@ proof AnySize
 """
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("price", [1, 2, 25])
 def test_a_law_can_relate_just_two_numbers(price: int) -> None:

@@ -30,6 +30,7 @@ from .files import NO_SELF_CHECK, TICKETS, alarm, file_with, is_found, line, sma
 from .test_clauses import some_clauses
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("keys", ["1..size(Node)", "0..(N + 1) * 2", "0..N - (N - 1) * 0"])
 def test_a_computed_bound_is_written_as_the_file_has_it(keys: str) -> None:
@@ -152,6 +153,7 @@ use Panel(Owner = bool) as desk
     assert text.startswith("lemma Found  # needs names from a module or another file: `Colour`\n")
 
 
+@pytest.mark.nightly
 def test_lemmas_that_are_inductive_do_not_yet_prove_a_rank() -> None:
     text = alarm("s.armed", more="liveness Armed\n  eventually s.armed")
     text = text.replace("invariant", "lemma")
