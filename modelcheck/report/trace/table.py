@@ -12,7 +12,8 @@ below the name of their step.
 A message is an arrow in the row that receives it. A table that is wider than the terminal wraps its
 cells; if that is too tall, or would split a name from its key or argument, the steps are a list.
 No cell is cut off. The cells show records with their field names, `Write(by=n1, token=1, value=1)`,
-unless cells would wrap for it; then a legend below the table has the names.
+unless cells would wrap for it; then a legend below the table has the names. A long list prints
+the fields of a repeated record once (see `repeats.py`).
 """
 
 from __future__ import annotations
@@ -32,6 +33,7 @@ from modelcheck.core.results.runs.explained import Deciding, ExplainedTrace
 from modelcheck.core.results.trace import Trace
 from modelcheck.report.trace.picture.build import picture_of
 from modelcheck.report.trace.picture.data import Column, Picture, Row
+from modelcheck.report.trace.repeats import with_numbered_records
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.text import WIDTH, plural, wrap, wrap_call, wrap_values
 
@@ -41,6 +43,7 @@ _TALLEST = 1.5  # times the lines of the list, beyond which a squeezed table is 
 _LONGEST_NAMED_LIST = 1.25  # times the lines of the list without field names
 _LONG_TRACE = 15  # steps
 _LONG_LIST = 20  # lines, which fill a screen together with the rest of a failure
+_NUMBERED_FROM = 10  # steps, from which a list prints the fields of a repeated record once
 _LINES_PER_STEP = 4  # what a long trace should take at most
 _MOST_REMARKS = 6
 
@@ -84,6 +87,7 @@ def table(
         only=only,
         relevant=_relevant_if_idle(model, trace),
         blocked=None if full or only else blocked,
+        numbers_records=not full and len(trace.steps) >= _NUMBERED_FROM,
     )
     best = _best_layout(partial(build, explained), lay_out)
     shorter = explained.without_proof_variables
@@ -165,6 +169,7 @@ def _laid_out(
     only: Collection[str],
     relevant: Collection[str] | None,
     blocked: int | None,
+    numbers_records: bool,
 ) -> _Layout:
     """Lay out a trace as a table if it fits `width`, and otherwise as a list."""
     picture = evolve(picture, deciding=deciding)
@@ -193,6 +198,11 @@ def _laid_out(
     notes = footnotes(picture, [lane for lane in idle if relevant is None or lane.name in relevant])
     is_long_list = tabled is None and sum(map(len, listed)) > _LONG_LIST
     abridged = _abridged(picture, blocked) if is_long_list and not gaps else {}
+    if tabled is None and numbers_records:
+        blocks = [
+            _listed(*row_parts, lanes, width - margin)
+            for row_parts in zip(_numbered(rows, lanes, abridged), labels, arrows, strict=True)
+        ]
     for row, (first, *more) in zip(rows, blocks, strict=True):
         if row.number in abridged:
             if names := abridged[row.number]:
@@ -289,6 +299,24 @@ def _calls(row: Row, width: int) -> list[str]:
 
 
 # --- as a list -----------------------------------------------------------------------
+
+
+def _numbered(rows: Sequence[Row], lanes: Sequence[Column], hidden: Collection[int]) -> list[Row]:
+    """Number the records that the changes repeat. Steps stay whole, as a scenario needs them.
+
+    hidden  the steps whose changes are not printed, and so cannot introduce a number
+    """
+    printed = dict.fromkeys(  # lanes with the same change share one text
+        (row.number, row.named[lane.name])
+        for row in rows
+        for lane in lanes
+        if lane.name in row.named and row.number not in hidden
+    )
+    texts = dict(zip(printed, with_numbered_records([text for _, text in printed]), strict=True))
+    return [
+        evolve(row, named={lane: texts.get((row.number, t), t) for lane, t in row.named.items()})
+        for row in rows
+    ]
 
 
 def _listed(
