@@ -96,10 +96,6 @@ class Semantics:
         self._actions = [_Steps(action, self) for action in model.actions]
         self._possible = [steps for steps in self._actions if not is_disabled(steps.action)]
         self._by_name = {steps.action.name: steps for steps in self._actions}
-        self._initial = [
-            self._first_values(variable, first)
-            for variable, first in zip(model.variables, model.initial, strict=True)
-        ]
         self._filters = [self.evaluators.of(term) for term in model.init]
 
     # --- states ---
@@ -219,6 +215,12 @@ class Semantics:
             return bool(self.evaluate(self.model.constraint, state))
         except Failed:
             return False
+
+    @cached_property
+    def _initial(self) -> list[list[Value]]:
+        # Only on demand: the search beyond a limit has its own states, and drops the equations.
+        declared = zip(self.model.variables, self.model.initial, strict=True)
+        return [self._first_values(variable, first) for variable, first in declared]
 
     def _first_values(self, variable: Variable, first: Initial) -> list[Value]:
         """Return the possible initial values of a variable (for one member), ascending."""

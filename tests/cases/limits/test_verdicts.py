@@ -43,6 +43,7 @@ def test_its_repair_passes_without_limits(name):
     ("name", "check"),
     [
         pytest.param("duelling_proposers", "c", marks=pytest.mark.nightly),
+        ("computed_initial_value", "small"),
         ("endless_takeovers", "c"),
         ("long_lease", "long"),
         ("long_lease_with_a_growing_set", "small"),
