@@ -119,7 +119,9 @@ class _NeighbourSearches:
         if len(faults) < 2:
             return ()
         budgets = {name: n for one in faults for name, n in one.change.budgets.items()}
-        found = self._search_within_limits(Settings(budgets=budgets), OneMore.OWN_BUDGET)
+        # It saves a compilation for each of them, and so may take as long as they would together.
+        together = evolve(self, variants=_with_work_times(len(faults), self.variants))
+        found = together._search_within_limits(Settings(budgets=budgets), OneMore.OWN_BUDGET)
         if found is None or found[0].verdict != "holds":  # a hang may be due to any of them
             return ()
         return faults if self.variants.with_hangs(found[0]).verdict == "holds" else ()
@@ -195,9 +197,7 @@ class _NeighbourSearches:
             variant = evolve(variant, expectations=expected)
             variants = self.variants
             if raised is OneMore.BOUND:  # it can only give a note, so it gets one short search
-                variants = variants.with_options(
-                    limits=evolve(variants.options.limits, least_work=0)
-                )
+                variants = _with_work_times(0, variants)
             outcome = variants.search(variant, growth * self.outcome.stats.distinct)
         except SpecError:
             return None
@@ -282,6 +282,12 @@ class _NeighbourSearches:
         other = evolve(self, check=self.check.file[name], settings=Settings())
         outcome = other._search(fewer, OneMore.OWN_BUDGET)
         return outcome is not None and bool(_real_violations(self.variants.with_hangs(outcome)))
+
+
+def _with_work_times(factor: int, variants: Variants) -> Variants:
+    """Return searches that may do this multiple of the work beyond their limit on states."""
+    limits = variants.options.limits
+    return variants.with_options(limits=evolve(limits, least_work=factor * limits.least_work))
 
 
 def _expecting_to_hold(outcome: Outcome) -> Outcome:
