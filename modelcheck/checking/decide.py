@@ -99,6 +99,8 @@ def decide(
             result = CheckResult.of(outcome)
     else:
         result = _with_kept_messages(check, options, monitor, label, deadline, advise)
+    if result.complete:
+        check.needed_sizes.add(check.extent, dict(result.sizes))
     if options.tries_neighbours and (faults := faults_in_doubt(result)):
         with _searching(monitor, f"{label} (faults)", seconds, deadline) as control:
             gaps = stopped_faults(result, faults, _variants(options, control))

@@ -11,7 +11,9 @@ from typing import Any
 
 import pytest
 
-from modelcheck.core.model.capacities import Inferred
+from modelcheck.checking.decide import decide
+from modelcheck.checking.options import CheckOptions
+from modelcheck.core.model.capacities import MODERATE, Inferred
 from modelcheck.core.model.model import Check
 from modelcheck.core.results.control import Control
 from modelcheck.engines.native.options import SearchOptions
@@ -81,6 +83,50 @@ def test_another_model_or_limit_starts_small(sizes: list[int]) -> None:
     assert not plain_search(check_of(), Limits(depth=3)).warnings
     plain_search(check_of(TEXT.replace("a < 20", "a < 2")))
     assert sizes == [4, 4]
+
+
+FAMILY = """\
+protocol Counter
+param TOP: int
+state
+  grid
+    a: int = 0
+action raise_it
+  limit grid.a < TOP
+  grid.a += 1
+invariant Natural
+  grid.a >= 0
+check small
+  TOP = 2
+  expect holds
+check medium
+  TOP = 600
+  expect holds
+check large
+  TOP = 700
+  expect holds
+"""
+
+
+def test_the_neighbours_and_larger_siblings_of_a_check_start_with_its_sizes(sizes):
+    file = loader.load_source(loader.decode("counter.model", FAMILY.encode()))
+    medium = decide(file["medium"], CheckOptions())
+    assert [neighbour.change.values for neighbour in medium.neighbours] == [{"TOP": 601}]
+    assert sizes[0] == 4 and sizes[-2:] == [1024, 1024]
+    sizes.clear()
+    large = plain_search(file["large"])
+    plain_search(file["small"])
+    assert sizes == [1024, 4]
+    with uncached():
+        alone = loader.load_source(loader.decode("counter.model", FAMILY.encode()))["large"]
+        assert not list(differences(large, plain_search(alone)))
+
+
+def test_a_size_above_the_moderate_one_is_not_passed_on():
+    check = check_of()
+    (bound,) = check.model.inferred
+    check.needed_sizes.add(check.extent, {bound: 4**12})
+    assert check.needed_sizes.guess_for(check.extent, [bound]).sizes == {bound: MODERATE["range"]}
 
 
 @pytest.mark.slow
