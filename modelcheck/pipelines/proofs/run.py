@@ -145,7 +145,8 @@ def _search(check: Check, options: ProofOptions, progress: Callable[[str], None]
     def advance(so_far: Snapshot) -> None:
         progress(f"checking, {so_far.distinct:,} states")
 
-    limited = SearchOptions(limits=Limits(states=_MOST_STATES), threads=options.threads)
+    limits = Limits(states=_MOST_STATES, memory=options.most_bytes)
+    limited = SearchOptions(limits=limits, threads=options.threads)
     outcome = search(check, limited, Control(options.deadline, advance))
     if INTERRUPTION in outcome.limits and not options.deadline.is_over():
         raise KeyboardInterrupt

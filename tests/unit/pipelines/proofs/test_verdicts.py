@@ -228,3 +228,12 @@ def test_without_a_correct_check_the_one_in_which_a_sink_holds_is_proved() -> No
     result = prove(write("resends = true", more=SECOND, checks=failing + mixed))
     assert proved(result) == OTHER
     assert result.verdict is not ProofVerdict.VIOLATED
+
+
+def test_the_search_before_the_proof_has_its_limit_on_memory(monkeypatch) -> None:
+    def search(_check, options, _control):
+        raise InterruptedError(options.limits.memory)
+
+    monkeypatch.setattr("modelcheck.pipelines.proofs.run.search", search)
+    with pytest.raises(InterruptedError, match="123456789"):
+        modelcheck.prove(write(), memory=123456789)
