@@ -104,16 +104,31 @@ runs:
         words+=(--format github --paths-only --)
         IFS=$'\r\n'
         paths=()
+        skipped=()
+        reason='no `proof` block; use `command: prove` for a pipeline or the default proof'
         for path in $FILES; do
           # A file without a `proof` block would get the default proof, which nobody has asked for.
           if [ -n "$COMMAND" ] || [ -d "$path" ] || grep -qsw '^proof' -- "$path" "$path.model"; then
             paths+=("$path")
           else
-            echo "skipped (no \`proof\` block; use \`command: prove\` for a pipeline or the default proof): $path"
+            echo "skipped ($reason): $path"
+            skipped+=("$path")
           fi
         done
+        if [ -n "$REPORT" ] && [ "${#skipped[@]}" -gt 0 ]; then
+          "$bin/python" -P "$GITHUB_ACTION_PATH/add_to_report.py" "$RUNNER_TEMP/modelcheck-report" skipped "$reason" "${skipped[@]}"
+        fi
         [ -n "$COMMAND" ] || [ "${#paths[@]}" -gt 0 ] || exit 0
         exec "$bin/modelcheck" prove "${words[@]}" "${paths[@]}"
+
+    # A command that rejects its options, or cannot start, has written nothing. The rest may be green.
+    - name: Keep the report of a failure red
+      if: ${{ failure() && inputs.report != '' }}
+      shell: bash
+      run: |
+        bin="$RUNNER_TEMP/modelcheck/bin"
+        [ -d "$bin" ] || bin="$RUNNER_TEMP/modelcheck/Scripts"
+        "$bin/python" -P "$GITHUB_ACTION_PATH/add_to_report.py" "$RUNNER_TEMP/modelcheck-report" failed
 
     # No verdict depends on the upload, which GitHub Enterprise Server does not support.
     - name: Upload the report

@@ -35,6 +35,7 @@ from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File
 from modelcheck.report.checks.result_notes import result_notes, variant_runs
 from modelcheck.report.reports import Report
+from modelcheck.support.diagnostics import Label
 from modelcheck.support.sealed import is_replaceable, remove_if_sealed, write_sealed
 from modelcheck.support.text import command_line, prose, visible_lines
 
@@ -43,6 +44,9 @@ _TRACES = "traces"
 
 _FIRST = ("failed", "error", "outdated", "undecided", "warning")
 """The statuses that come first in an index, in this order. The others follow by file."""
+
+_REPEATED = ("warning", "skipped", "note")
+"""The statuses of entries that several commands may add to one report, which lists them once."""
 
 
 def entry(
@@ -82,6 +86,17 @@ def report_entry(report: Report) -> Document:
         text=report.text() if report.details or report.assumed else "",
         pages=report.pages,
     ) | {"notes": [note for note in report.notes if note.strip() not in report.summary]}
+
+
+def skipped_entry(path: str, reason: str) -> Document:
+    """Build the entry for a file that a command has not examined."""
+    return entry(shipped.called(path), Path(path).name, "skipped", reason)
+
+
+def note_entry(note: Label) -> Document:
+    """Build the entry for a note on a whole file."""
+    path = note.span.source.path
+    return entry(shipped.called(path), Path(path).name, "note", note.text.removeprefix("note: "))
 
 
 def record_entry(recorded: Recorded, pages: Sequence[Document]) -> Document:
@@ -184,7 +199,7 @@ def rendered(
         headlines = [finding["message"] for finding in findings]  # for the filter
         # One of `written_entries` has its headlines already. As JSON data, it has no tuples.
         listed = {"headlines": headlines} | entry | {"pages": [], "links": links}
-        if listed["status"] != "warning" or listed not in linked:  # each command repeats these
+        if listed["status"] not in _REPEATED or listed not in linked:
             linked.append(listed)
     yield INDEX, index_document(title, linked)
 

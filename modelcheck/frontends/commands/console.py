@@ -12,6 +12,7 @@ import os
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
+from itertools import starmap
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeAlias
 
@@ -191,7 +192,7 @@ class Console:
             self.emit(Text(f"{visible(name)}:", blank_before=True))
 
     def skip(self, paths: Sequence[str], reason: str) -> None:
-        """Say that the command does not examine these files, in the text, JSON and JUnit."""
+        """Say that the command does not examine these files, in the text, JSON, JUnit and HTML."""
         if paths:
             note = f"skipped ({reason}): {', '.join(map(visible, paths))}"
             self.say_apart("\n".join(wrap(note, terminal_width(), "  ")))
@@ -223,11 +224,13 @@ class Console:
         self._write_html(folder, [Report("", "modelcheck", Status.UNDECIDED, "did not finish")])
 
     def _write_html(self, folder: Path, reports: Iterable[Report]) -> None:
-        from modelcheck.frontends.browse.static_report import report_entry, write_report
+        from modelcheck.frontends.browse import static_report
 
-        entries = [*self._kept_entries, *map(report_entry, reports)]
+        entries = [*self._kept_entries, *map(static_report.report_entry, reports)]
+        entries += (static_report.note_entry(event.note) for event in self.ledger.noted())
+        entries += starmap(static_report.skipped_entry, self.ledger.skipped().items())
         with rejecting_unwritable(folder):
-            write_report(folder, "modelcheck report", entries)
+            static_report.write_report(folder, "modelcheck report", entries)
 
     def _write_ci_files(self) -> None:
         from modelcheck.frontends.commands.ci_files import completed, written  # slow to load

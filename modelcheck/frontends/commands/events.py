@@ -94,7 +94,7 @@ class Skipped:
 
 @frozen
 class Noted:
-    """A note that GitHub shows as an annotation, although it is no error and no warning."""
+    """A note for GitHub's annotations and the HTML report, which is no error and no warning."""
 
     note: Label
 

@@ -142,7 +142,7 @@ class Ledger:
         return {event.path: event.reason for event in self._all(Skipped)}
 
     def noted(self) -> list[Noted]:
-        """Return the notes for GitHub."""
+        """Return the notes for GitHub and the HTML report."""
         return self._all(Noted)
 
     def replaceable_report(self, path: str, name: str) -> Report | None:

@@ -175,3 +175,12 @@ def test_the_run_without_faults_is_the_first_page_of_its_check(tmp_path: Path) -
     ]
     command = data_of(tmp_path / "report" / entry["links"][0][1])["command"]
     assert command == "modelcheck browse stock.model hopeful NeverOversold --faults none"
+
+
+def test_a_skipped_file_is_listed_once_with_the_reason(here: Path) -> None:
+    Path("stock.model").write_text(STOCK, "utf-8")
+    for _ in range(2):
+        run("prove", ".", "--waive", "no-proofs", "--html", "report", "--append-html")
+    (entry,) = data_of(Path("report/index.html"))["entries"]
+    assert (entry["file"], entry["status"]) == ("stock.model", "skipped")
+    assert entry["summary"].startswith("no `proof` block")

@@ -84,7 +84,7 @@ def repository(here: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 def shell(script: str, installs: bool, **variables: str) -> subprocess.CompletedProcess[str]:
     if not installs:
         # Python still looks for these modules, so one that the checkout has planted would run.
-        link = rf'\1 --help; mkdir -p \2; ln -sfn "{sys.prefix}/bin" \2/bin'
+        link = rf'\1 --help; mkdir -p \2; ln -sfn "{sys.prefix}"/{{bin,lib,pyvenv.cfg}} \2'
         script = re.sub(r"(.* -m venv)(?: --clear)? (.*)", link, script)
         script = re.sub(r"(.* -m pip) install .*", r"\1 --version || true", script)
     call = ["bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", script]
@@ -93,11 +93,11 @@ def shell(script: str, installs: bool, **variables: str) -> subprocess.Completed
 
 
 def is_due(step: dict, values: dict[str, str], has_failed: bool) -> bool:
-    """Evaluate the `if` of a step, which is a conjunction of comparisons and `!cancelled()`."""
+    """Evaluate the `if` of a step, which is a conjunction of comparisons and status checks."""
     conditions = step.get("if", "").strip("${} ").split(" && ")
-    if has_failed and "!cancelled()" not in conditions:
+    if "!cancelled()" not in conditions and has_failed != ("failure()" in conditions):
         return False
-    compared = (text.split(" ") for text in conditions if text not in ("", "!cancelled()"))
+    compared = (text.split(" ") for text in conditions if " " in text)
     return all(
         (values.get(name) == value.strip("'")) == (operator == "==")
         for name, operator, value in compared
@@ -327,6 +327,34 @@ def test_the_report_of_the_action_is_red_if_only_a_proof_fails():
     assert results == [("Any", "failed"), ("small", "passed")]
     links = dict(data_of(report / "index.html")["entries"][0]["links"])
     assert data_of(report / links["Closed is not preserved by unlock"])["kind"] == "run"
+
+
+@pytest.mark.slow
+@pytest.mark.ci_cases(1)
+@pytest.mark.parametrize(
+    "inputs",
+    [
+        {"options": "--secnods 5"},
+        {"options": "--seconds"},  # which takes `--html` for its value
+        {"command": "chekc", "options": ""},
+        {"command": "prove", "options": "--secnods 5"},
+    ],
+)
+def test_the_report_of_the_action_is_red_if_a_command_does_not_write_its_part(inputs):
+    Path("models/counter.model").write_text(PROVED if "command" in inputs else VAULT)
+    assert action(**inputs).returncode == 2
+    assert statuses(Path("../temp/modelcheck-report"))[0] == ("modelcheck", "error")
+
+
+@pytest.mark.nightly
+def test_the_report_of_the_action_lists_the_files_that_were_not_proved():
+    Path("plain.model").write_text(VAULT)
+    Path("models/counter.model").write_text(VAULT)
+    assert action(files="plain.model\nmodels").returncode == 0
+    entries = data_of(Path("../temp/modelcheck-report/index.html"))["entries"]
+    skipped = {e["file"]: e["summary"] for e in entries if e["status"] == "skipped"}
+    assert set(skipped) == {"plain.model", "models/counter.model"}
+    assert all("no `proof` block" in reason for reason in skipped.values())
 
 
 @pytest.mark.nightly
