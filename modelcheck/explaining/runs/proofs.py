@@ -31,9 +31,8 @@ def _explained_step(result: StepResult) -> StepResult:
     partial = result.partial
     if partial is None or partial.open is None or (step := partial.open.step) is None:
         return result
-    # Only its table is shown.
-    step = evolve(step, explanation=ExplainedRun(_shown_trace(step)))
-    return evolve(result, partial=evolve(partial, open=evolve(partial.open, step=step)))
+    goal = evolve(partial.open, step=_explained(step))
+    return evolve(result, partial=evolve(partial, open=goal))
 
 
 def _explained(counterexample: Counterexample) -> Counterexample:

@@ -354,7 +354,10 @@ def _indent(line: str) -> int:
 
 
 def matrix_document(
-    file: File, matrix: Matrix, start_item: Callable[[], None] = do_nothing
+    file: File,
+    matrix: Matrix,
+    start_item: Callable[[], None] = do_nothing,
+    warnings: Iterable[Diagnostic] = (),
 ) -> Document:
     """Build the data for the HTML page of a matrix.
 
@@ -362,6 +365,7 @@ def matrix_document(
     that would make it hold.
 
     start_item  restarts the time limit, which applies to the picture of each cell separately
+    warnings    those about the file; a live page gets them from the server instead
     """
     cells = []
     for cell, outcome in matrix.cells:
@@ -383,7 +387,7 @@ def matrix_document(
             for name, outcome in results
             if not outcome or result_notes(outcome)
         ],
-        "diagnostics": diagnostic_documents(file.warnings),
+        "diagnostics": diagnostic_documents(warnings),
         "axes": [asdict(axis) for axis in matrix.axes],
         "cells": cells,
     }

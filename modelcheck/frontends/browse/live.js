@@ -19,7 +19,13 @@ async function request(address, signal) {
 }
 
 let leaving = false; // true while the browser loads another page, which may cancel our requests
-onbeforeunload = () => void (leaving = true);
+onbeforeunload = () => {
+  leaving = true;
+  if (!loading) return;
+  // The browser would keep the request until the next page has come, which the server makes only after this one.
+  loading.abort();
+  live.stamp = ""; // if the user stays or comes back, `follow` asks again
+};
 // No event tells that the user has cancelled the loading. But to edit the file, they must leave the window.
 onblur = onpageshow = () => void (leaving = false);
 
@@ -123,23 +129,33 @@ function fileBar() {
     h("span", { id: "results", role: "status" }, results()));
 }
 
+const NAMED = { // the words for a status, and for one that the last save has brought
+  failed: ["fails", "now fails"],
+  error: ["has an error", "now has an error"],
+  undecided: ["is undecided", "is now undecided"],
+};
+
+// After a repair, a red "fails" would read as if the bug were still there.
+const resultChip = ({ name, status, summary, is_new, is_repaired }) =>
+  h(`button.chip.${is_repaired ? "fault" : TONES[status]}`, { title: summary, onclick: () => openCheck(name) },
+    h("b", name), is_repaired ? " holds, but expects a failure" : ` ${NAMED[status][is_new ? 1 : 0]}`);
+
+/** On the page of a check that passes, which may be the first that the user sees: the proofs that have not passed. */
+function unprovedNotice() {
+  if (!live?.checks || data.is_proof || !["passed", "sampled", "expected failure"].includes(data.status)) return [];
+  const proofs = live.checks.filter(({ name, status }) => name.startsWith("proof ") && (status in NAMED || status === "waiting"));
+  const state = (proof) => (proof.status === "waiting" ? `${proof.name} is still to run` : resultChip(proof));
+  return proofs.length && h("p.lead", "This check passes, but ", proofs.map((proof, i) => [i > 0 && ", ", state(proof)]));
+}
+
 /** How the file's checks have come out. Those that need attention are named, and lead to their pages. */
 function results() {
-  const NAMED = { // the words for a status, and for one that the last save has brought
-    failed: ["fails", "now fails"],
-    error: ["has an error", "now has an error"],
-    undecided: ["is undecided", "is now undecided"],
-  };
   const having = (status) => live.checks.filter((check) => check.status === status);
-  // After a repair, a red "fails" would read as if the bug were still there.
-  const named = ({ name, status, summary, is_new, is_repaired }) =>
-    h(`button.chip.${is_repaired ? "fault" : TONES[status]}`, { title: summary, onclick: () => openCheck(name) },
-      h("b", name), is_repaired ? " holds, but expects a failure" : ` ${NAMED[status][is_new ? 1 : 0]}`);
   const counted = [["passed", "passed"], ["sampled", "sampled"], ["expected failure", "failed as expected"], ["waiting", "still to run"], ["not run", "not run"]]
     .filter(([status]) => having(status).length)
     .map(([status, words]) => `${having(status).length} ${words}`);
   return [
-    Object.keys(NAMED).flatMap(having).map(named),
+    Object.keys(NAMED).flatMap(having).map(resultChip),
     warningsButton(),
     h("span.soft", counted.join(", ")),
     h("span.soft", { id: "read" }, `File read at ${live.read_at}`),
@@ -193,6 +209,7 @@ async function advance() {
     if (check) option.text = checkLabel(check);
   }
   fill(one("#results"), results());
+  if (one("#unproved")) fill(one("#unproved"), unprovedNotice());
 }
 
 const isPending = () => Boolean(data.kind === "index" ? data.pending : live.pending);

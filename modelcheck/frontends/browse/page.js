@@ -42,7 +42,7 @@ function openDialog(id, title, content) {
 }
 
 const TONES = {
-  failed: "bad", error: "bad", violation: "bad", "not inductive": "bad", outdated: "fault", undecided: "fault", warning: "fault",
+  failed: "bad", error: "bad", violation: "bad", "not inductive": "bad", outdated: "fault", undecided: "fault", "still open": "fault", warning: "fault",
   passed: "good", sampled: "accent", "expected failure": "accent",
 };
 const badge = (status) => h(`span.badge.${TONES[status] ?? "soft"}`, status);
@@ -159,6 +159,7 @@ function whatFailed() {
   return h(`section.card.${violated ? (isUndecided ? "undecided" : "violated") : ""}`, { id: "failure" },
     violated && h("h2", heading, stepLink(data.violated_at), line && sourceLink(line.file, line.line)),
     h("h1", { dir: "auto" }, headingText(message || titleWithCode())),
+    live && h("div", { id: "unproved" }, unprovedNotice()),
     notesComeFirst ? [h("div.subtitle", subtitle, noted), explained] : [subtitle, explained, noted],
     data.excerpt && h("pre", data.excerpt),
     violated && !data.deciding && data.remarks.slice(0, 2).map(([, text]) => h("p.stale", prose(text))),
@@ -380,7 +381,7 @@ function showRun({ isRefresh }) {
     header(h("button", { id: "explore", onclick: explore, hidden: Boolean(data.is_proof) }, "Explore"),
       hasSettings && h("button", { id: "settings", onclick: settings }, "Settings"), sharingButtons()),
     hasSettings && controls(),
-    h("div", { id: "summary" }, description(), whatFailed(), data.deciding && decidingCard(data.deciding), data.is_assumed && assumedCard()),
+    h("div", { id: "summary" }, description(), whatFailed(), data.deciding && decidingCard(data.deciding), data.is_assumed && assumedCard(), suggestedCard()),
     h("div", { id: "picture" }, h("div", { id: "trace" }, h(stepsOnlyDiffer() ? "div.run.differing" : "div.run", { id: "run" })), h("footer", { id: "legend" })),
     h("aside",
       removedRule(),

@@ -8,7 +8,7 @@ function proofLink(property, ...text) {
   return data.addresses ? h("a", { href: data.addresses[property] + location.search }, text) : text;
 }
 
-function lemmaTable({ columns, groups }) {
+function lemmaTable({ columns, groups, without_column }) {
   const cell = ({ status, reason, property } = {}) =>
     (status ? h(`td.${status}`, { title: reason }, property ? proofLink(property, status) : status) : h("td.soft", "–"));
   const row = ({ name, line, text, run, cells }) => h("tr",
@@ -23,12 +23,21 @@ function lemmaTable({ columns, groups }) {
       groups.map(group))),
     h("p.remark.soft", "A cell says whether the action preserves the line, if all goals and lemmas hold before it. "
       + "A dash means that the solver was not asked, as when the action cannot change the line."),
+    without_column.length && h("p.remark.soft", { id: "unasked" },
+      prose(`An action with only dashes has no column: ${without_column.map((name) => `\`${name}\``).join(", ")}.`)),
   ];
 }
+
+/** The lemmas that the prover suggests: on the overview all, and beside a counterexample that of its line. */
+const suggestedCard = () => data.suggestions?.length && h("section.card", { id: "suggested" },
+  data.suggestions.map(({ step, intro, text }) => [
+    h("h2", "Suggested lemma ", h("code", step)), h("p.note", prose(capitalised(intro))), h("pre", text),
+  ]));
 
 function showProof() {
   fill(one("main"), header(), h("h1", data.title), description(),
     h("pre", { id: "status" }, data.line),
+    suggestedCard(),
     data.runs.length && [
       h("h2", "Counterexamples"),
       h("ul", { id: "counterexamples" }, data.runs.map(([title, property]) => h("li", proofLink(property, prose(title))))),

@@ -2,13 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import partial
 
 from attrs import evolve
 
+from modelcheck.checking.options import CheckOptions
 from modelcheck.core.model.model import Check
 from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, conjunct_count
-from modelcheck.core.results.proof import Counterexample, ProofResult, QueryResult, StepResult
+from modelcheck.core.results.proof import (
+    Counterexample,
+    ProofResult,
+    ProofVerdict,
+    QueryResult,
+    StepResult,
+)
 from modelcheck.core.results.proof_runs import as_property_result, run_of
 from modelcheck.core.results.query_subject import InductiveStep, InitialValue, RankCondition
 from modelcheck.core.results.result import Status
@@ -22,11 +30,11 @@ from modelcheck.pipelines.proofs.result import PipelineProofResult
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.proofs import counterexamples, rank
 from modelcheck.report.proofs.open_queries import line_span
-from modelcheck.report.proofs.text import step_text
-from modelcheck.report.reports import Report
+from modelcheck.report.proofs.text import step_text, suggestion_intro
+from modelcheck.report.reports import Report, ReportOptions
 from modelcheck.report.trace.picture.build import drawn_picture_of
 from modelcheck.report.trace.picture.data import Finding, Picture
-from modelcheck.support.text import WIDTH, prose, visible
+from modelcheck.support.text import WIDTH, prose, visible, visible_lines
 
 PROOF = "proof "
 """Begins the name of a proof on a page and in an address. A pipeline's has that of its check."""
@@ -36,17 +44,28 @@ _CELLS = {"proved": "proved", "unknown": "open", "counterexample": "broken"}
 
 
 def with_proof_pages(
-    report: Report, file: File, result: ProofResult, command: Callable[[str, str], str]
+    report: Report, file: File, result: ProofResult, options: CheckOptions, layout: ReportOptions
 ) -> Report:
     """Add the overview of a proof to its report, and after it a page for each counterexample.
 
-    command  maps a name and a page's `property` to the `browse` command that opens that page
+    options  those that the `browse` command of each page repeats
     """
     name = PROOF + result.proof.name
+    command = partial(options.command, shipped.called(file.path), name, verb="browse")
+    documents = list[Document]()
+    with layout.guard(f"pages of {result.proof.name} of {file.path}"):
+        documents = _documents(report, file, result, command)
+    pages = (page | {"check": name, "is_proof": True} for page in documents)
+    return evolve(report, about=result.proof.doc or "", pages=tuple(pages))
+
+
+def _documents(
+    report: Report, file: File, result: ProofResult, command: Callable[[str], str]
+) -> list[Document]:
     if isinstance(result, PipelineProofResult):  # as in the text, the stages' lemmas are not shown
         table, runs = None, list[Document]()
         if result.outcome is not None and not result.outcome:
-            checked = with_pages(report, file, result.outcome, lambda key: command(name, key))
+            checked = with_pages(report, file, result.outcome, command)
             for run in checked.pages:  # one property may have several runs, with other faults
                 is_taken = any(run["property"] == other["property"] for other in runs)
                 runs.append(
@@ -58,7 +77,11 @@ def with_proof_pages(
         found = counterexamples.of_proof(result)
         table = _table(result, found)
         runs = [_counterexample_document(file, result, one) for one in found]
-        runs = [run | {"command": command(name, run["property"])} for run in runs]
+        runs += (
+            _counterexample_document(file, result, one) | {"status": "still open"}
+            for one in _open_steps(result, found)
+        )
+        runs = [run | {"command": command(run["property"])} for run in runs]
     # "proved" must not be the headline of a proof that has a gap.
     verdict = "undecided" if result.status is Status.UNDECIDED else result.verdict.value
     overview = {
@@ -71,10 +94,32 @@ def with_proof_pages(
         "line": report.line,
         "details": report.details,
         "table": table,
+        "suggestions": _suggestions(result.steps),
         "runs": [(run["title"], run["property"]) for run in runs],
     }
-    pages = (page | {"check": name, "is_proof": True} for page in (overview, *runs))
-    return evolve(report, about=result.proof.doc or "", pages=tuple(pages))
+    return [overview, *runs]
+
+
+def _open_steps(result: ProofResult, shown: Sequence[Counterexample]) -> list[Counterexample]:
+    """List the steps at which inference has given up, unless their query is `shown` already."""
+    partials = (step.partial for step in result.steps if step.verdict is ProofVerdict.UNKNOWN)
+    steps = (one.open.step for one in partials if one and one.open and one.open.step)
+    by_query = {counterexamples.query_of(step): step for step in steps}
+    taken = set(map(counterexamples.query_of, shown))
+    return [step for query, step in by_query.items() if query not in taken]
+
+
+def _suggestions(steps: Iterable[StepResult]) -> list[Document]:
+    """Describe the lemmas that are suggested for these proof steps."""
+    return [
+        {
+            "step": step_text(step.proof_step),
+            "intro": suggestion_intro(step.suggestion, step.proof_step),
+            "text": "\n".join(visible_lines(step.suggestion.text)),
+        }
+        for step in steps
+        if step.suggestion is not None
+    ]
 
 
 def _key(name: str, conjunct: int, action: str | None) -> str:
@@ -95,6 +140,7 @@ def _counterexample_document(file: File, result: ProofResult, found: Counterexam
         "settings": counterexamples.instance(found.instance),
         "violated_at": picture.last,
         "is_assumed": is_assumed,
+        "suggestions": _suggestions(s for s in result.steps if found in s.counterexamples),
         "excerpt": failed and rank.explained(found, failed, (), "", WIDTH),
         "scenario": None,  # the instance is that of no check
     }
@@ -134,7 +180,10 @@ def _table(result: ProofResult, found: Sequence[Counterexample]) -> Document:
     queries = [query for step in result.steps for query in step.queries]
     queries.sort(key=lambda query: isinstance(query.about, InductiveStep | RankCondition))
     unasked = (subject for step in result.steps for subject in step.unasked)
-    return {"columns": list(dict.fromkeys([*map(_column, queries), *unasked])), "groups": groups}
+    columns = list(dict.fromkeys([*map(_column, queries), *unasked]))
+    actions = dict.fromkeys(action.name for action in result.proof.model.actions)
+    missing = [action for action in actions if action not in columns]
+    return {"columns": columns, "groups": groups, "without_column": missing}
 
 
 def _column(query: QueryResult) -> str:

@@ -12,6 +12,8 @@ from collections.abc import Callable
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from queue import Empty, Queue, SimpleQueue
+from select import select
+from socket import socket
 from threading import Thread
 from typing import TypeAlias
 
@@ -35,7 +37,8 @@ class Server(ThreadingHTTPServer):
         self.token = secrets.token_urlsafe(24)
         self.address = f"http://{self.host}/{self.token}/"
         # A `SimpleQueue` may wait for ever if its timeout ends before the wait has begun.
-        self.requests: Queue[tuple[str, str, SimpleQueue[str | None]]] = Queue()
+        self.requests: Queue[tuple[str, str, socket, SimpleQueue[str | None]]] = Queue()
+        self._client: socket | None = None  # of the request that is being answered
 
     def serve(self, answer: Answer, is_over: Callable[[], bool]) -> None:
         """Answer HTTP requests with `answer` until `is_over()` is true, then stop listening."""
@@ -43,7 +46,9 @@ class Server(ThreadingHTTPServer):
         try:
             while not is_over():
                 with contextlib.suppress(Empty):
-                    route, query, reply = self.requests.get(timeout=_BETWEEN_LOOKS_SECONDS)
+                    route, query, self._client, reply = self.requests.get(
+                        timeout=_BETWEEN_LOOKS_SECONDS
+                    )
                     reply.put(answer(route, query))
         finally:
             self.shutdown()
@@ -52,7 +57,12 @@ class Server(ThreadingHTTPServer):
     def waiting_routes(self) -> list[str]:
         """Return the routes of the requests that wait until the current one is answered."""
         with self.requests.mutex:
-            return [route for route, _, _ in self.requests.queue]
+            return [route for route, *_ in self.requests.queue]
+
+    def is_abandoned(self) -> bool:
+        """Return true if the browser has closed the connection of the current request."""
+        # A browser sends nothing after its request, so only the end of the stream can be read.
+        return self._client is not None and bool(select([self._client], [], [], 0)[0])
 
 
 class _Handler(BaseHTTPRequestHandler):
@@ -72,7 +82,7 @@ class _Handler(BaseHTTPRequestHandler):
             self.send_error(HTTPStatus.FORBIDDEN, _WRONG_ADDRESS, _OLD_LINK)
             return
         reply: SimpleQueue[str | None] = SimpleQueue()
-        self.server.requests.put((route, query, reply))
+        self.server.requests.put((route, query, self.connection, reply))
         if (text := reply.get()) is None:
             self.send_error(HTTPStatus.NOT_FOUND)
             return

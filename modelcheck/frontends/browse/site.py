@@ -158,6 +158,7 @@ class Website:
             if route == "matrix":
                 version.file.require_checks()
                 document = self._matrix(version)
+                live |= self._results(name, version)
             else:
                 shown = [text for text in every.get("show", ()) if text.strip()]
                 check = parameters.get("check") or _first_to_show(version.file) or names[0]

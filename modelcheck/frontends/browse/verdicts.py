@@ -148,6 +148,8 @@ class Verdicts:
 
     def note(self, name: str, version: Version, outcome: Outcome) -> None:
         """Remember the outcome of a check that had the file's own settings."""
+        if self._should_stop():
+            return
         results = self._of_version(name, version)
         results.checks[outcome.check.name] = _result(outcome)
         results.outcomes[outcome.check.name] = outcome

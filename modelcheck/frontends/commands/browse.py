@@ -16,7 +16,6 @@ from attrs import Factory, evolve
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.model.model import Check
 from modelcheck.core.model.settings import Settings
-from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.start import Start
 from modelcheck.explaining.advisers import Topic
@@ -25,11 +24,14 @@ from modelcheck.frontends.browse.page import page
 from modelcheck.frontends.browse.proof_pages import with_proof_pages
 from modelcheck.frontends.browse.server import Server
 from modelcheck.frontends.browse.site import POLLED, Website
-from modelcheck.frontends.commands.check_reporter import TerminalReporter, terminal_runner
+from modelcheck.frontends.commands.check_reporter import (
+    TerminalReporter,
+    terminal_runner,
+    warnings_for_a_page,
+)
 from modelcheck.frontends.commands.console import Console
 from modelcheck.frontends.commands.interruption import interruption
 from modelcheck.frontends.running.records import names_records, read_record, record_paths
-from modelcheck.frontends.running.result import FileResult
 from modelcheck.frontends.running.runner import Runner
 from modelcheck.frontends.running.start import start_of
 from modelcheck.language.loading import shipped
@@ -147,12 +149,23 @@ class Browsing:
         interruption.start_item(_SECONDS if self.out.seconds is None else self.out.seconds)
 
     def _answer(self, site: Website, server: Server, route: str, query: str) -> str | None:
-        if route != "results":
-            return self._page(site, route, query)
-        outdated = _Outdated(server, partial(site.answer, "stamp", query))
-        with suppress(KeyboardInterrupt), interruption.also(outdated.is_true):
-            return self._page(site, route, query)
-        return "{}"  # the page asks again, unless Ctrl-C has ended the server
+        stamp = site.answer("stamp", query) if route == "results" else None
+
+        def is_needless() -> bool:
+            if route != "results":
+                return server.is_abandoned()
+            # Work that runs unasked gives way to a page, and to a save of its file.
+            is_wanted = any(other not in POLLED for other in server.waiting_routes())
+            return is_wanted or site.answer("stamp", query) != stamp
+
+        needless = _Watched(is_needless)
+        try:
+            with interruption.also(needless.is_true):
+                return self._page(site, route, query)
+        except KeyboardInterrupt:
+            if route != "results" and not needless.was_true:
+                raise
+        return "{}"  # a page that is still open asks again, unless Ctrl-C has ended the server
 
     def _page(self, site: Website, route: str, query: str) -> str | None:
         self._start_item()
@@ -167,17 +180,13 @@ class Browsing:
         browsing = evolve(self, options=options)
         outcome = browsing._search(check, stop_at_failure=True)
         topics = Topic.LEADING_RUN | Topic.SYMPTOMS | Topic.FURTHER_SEARCHES
-        return browsing._adviser().explain(outcome, topics)
+        options = options.with_search(limits=self._limits())  # for its further searches
+        return Runner(options, TerminalReporter(options, self.out)).explain(outcome, topics)
 
     def _examine(self, file: File, outcomes: Sequence[Outcome]) -> Sequence[Diagnostic]:
         # The results of a file are those with its own settings.
-        runner = evolve(self, options=evolve(self.options, settings=Settings()))._adviser()
-        return runner.finish_file(file, [CheckResult.of(outcome) for outcome in outcomes]).warnings
-
-    def _adviser(self) -> Runner:
-        """Return a runner for the advice after a search. Its further searches have time limits."""
-        options = self.options.with_search(limits=self._limits())
-        return Runner(options, _SilentReporter(options, self.out))
+        options = evolve(self.options, settings=Settings()).with_search(limits=self._limits())
+        return warnings_for_a_page(file, outcomes, options, self.out)
 
     def _limits(self) -> Limits:
         limits = self.options.limits
@@ -203,9 +212,9 @@ class Browsing:
         options = evolve(self.options, settings=settings)
         called = shipped.called(file.path)
         again = command_line(["modelcheck", "prove", called, *names, *options.words])
-        report = proof_report(result, ReportOptions(pages=True), file.path, None, again)
-        browse = partial(options.command, called, verb="browse")
-        return with_proof_pages(report, file, result, browse)
+        layout = ReportOptions(pages=True)
+        report = proof_report(result, layout, file.path, None, again)
+        return with_proof_pages(report, file, result, options, layout)
 
     def _search(self, check: Check, *, stop_at_failure: bool = False) -> Outcome:
         interruption.leave()
@@ -221,30 +230,20 @@ class Browsing:
         )
 
 
-class _SilentReporter(TerminalReporter):
-    """Leaves the notes and warnings about a file to the page."""
+class _Watched:
+    """A reason to stop the work for a request. It is looked at now and then, and stays true."""
 
-    def file_finished(self, result: FileResult) -> None:
-        pass
-
-
-class _Outdated:
-    """Tells a check that runs unasked when to give way: to a page, or to a save of its file."""
-
-    def __init__(self, server: Server, stamp: Callable[[], str | None]) -> None:
-        self._server = server
-        self._stamp = stamp
-        self._first = stamp()
+    def __init__(self, reason: Callable[[], bool]) -> None:
+        self._reason = reason
         self._next_look = 0.0
-        self._is_true = False
+        self.was_true = False
 
     def is_true(self) -> bool:
-        """Return true from the moment at which the check must stop."""
-        if not self._is_true and monotonic() >= self._next_look:
+        """Return true from the moment at which the work must stop."""
+        if not self.was_true and monotonic() >= self._next_look:
             self._next_look = monotonic() + _BETWEEN_LOOKS_SECONDS
-            is_wanted = any(route not in POLLED for route in self._server.waiting_routes())
-            self._is_true = is_wanted or self._stamp() != self._first
-        return self._is_true
+            self.was_true = self._reason()
+        return self.was_true
 
 
 def _listening(port: int) -> Server:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from functools import partial
 
@@ -197,6 +197,21 @@ def terminal_runner(options: CheckOptions, out: Console) -> Runner:
     """
     options = options.with_search(keep_going=False, stop_at_failure=False)
     return Runner(options, TerminalReporter(options, out))
+
+
+class _SilentReporter(TerminalReporter):
+    """Leaves the notes and warnings about a file to a page."""
+
+    def file_finished(self, result: FileResult) -> None:
+        pass
+
+
+def warnings_for_a_page(
+    file: File, outcomes: Sequence[Outcome], options: CheckOptions, out: Console
+) -> Sequence[Diagnostic]:
+    """Return what `check` would warn of after these outcomes, without printing it."""
+    runner = Runner(options, _SilentReporter(options, out))
+    return runner.finish_file(file, [CheckResult.of(outcome) for outcome in outcomes]).warnings
 
 
 def _with_trace_command(

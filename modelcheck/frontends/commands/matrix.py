@@ -32,7 +32,7 @@ from modelcheck.explaining.runs.results import explain_result
 from modelcheck.frontends.browse.documents import matrix_document
 from modelcheck.frontends.browse.page import page
 from modelcheck.frontends.commands.check import check_tasks
-from modelcheck.frontends.commands.check_reporter import terminal_runner
+from modelcheck.frontends.commands.check_reporter import terminal_runner, warnings_for_a_page
 from modelcheck.frontends.commands.console import Console, write_file
 from modelcheck.frontends.commands.events import FileData, Listed, Remark
 from modelcheck.frontends.commands.interruption import interruption
@@ -61,6 +61,7 @@ from modelcheck.report.status import XFAIL, Columns, result_line
 from modelcheck.report.trace import violation
 from modelcheck.support.callbacks import no_items
 from modelcheck.support.deadline import Deadline
+from modelcheck.support.diagnostics import Diagnostic
 from modelcheck.support.lazy_attrs import define, frozen
 from modelcheck.support.text import visible
 
@@ -121,6 +122,7 @@ class MatrixSearch:
         ]
         searched: list[_SearchedCell] = []
         others: list[Outcome] = []
+        warnings: Sequence[Diagnostic] = file.warnings
         try:
             self._run(places, searched.extend)
             # Without any cell the command has already failed, and there is no table to show.
@@ -128,11 +130,17 @@ class MatrixSearch:
                 names = self._outside_table(file, searched)
                 checks = check_tasks(file, names, partial(self._search_other, file), self.out)
                 self._run(checks, others.append)
+            if searched and self.html:
+                named = [one.outcome for one in searched if one.cell.named]
+                warnings = warnings_for_a_page(file, [*named, *others], self.options, self.out)
         finally:
             if searched:
                 cells = [(searched_cell.cell, searched_cell.outcome) for searched_cell in searched]
-                matrix = Matrix.of(axes, cells, others, self.waivers)
-                self._show(file, name, evolve(matrix, lost=tuple(lost)), searched)
+                matrix = evolve(Matrix.of(axes, cells, others, self.waivers), lost=tuple(lost))
+                if self.html:
+                    document = matrix_document(file, matrix, self.out.start_item, warnings)
+                    write_file(self.html, page(document))
+                self._show(file, name, matrix, searched)
 
     def _run[T](self, tasks: Sequence[Task[T]], on_result: Callable[[T], object]) -> None:
         """Run tasks in parallel, and pass on their results in order."""
@@ -257,8 +265,6 @@ class MatrixSearch:
     def _show(
         self, file: File, name: str, matrix: Matrix, searched: Sequence[_SearchedCell]
     ) -> None:
-        if self.html:
-            write_file(self.html, page(matrix_document(file, matrix, self.out.start_item)))
         if self.out.as_json:
             self.out.emit(FileData(file.path, {"matrix": tables.record(matrix)}))
         self._record_results(file, name, matrix)

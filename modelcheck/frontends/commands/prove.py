@@ -197,9 +197,7 @@ class Proving:
             if layout.pages:
                 from modelcheck.frontends.browse.proof_pages import with_proof_pages  # slow to load
 
-                with layout.guard(f"pages of {proof_result.proof.name} of {file.path}"):
-                    browse = partial(self.options.command, shipped.called(file.path), verb="browse")
-                    report = with_proof_pages(report, file, proof_result, browse)
+                report = with_proof_pages(report, file, proof_result, self.options, layout)
             if early is None:
                 self.out.add(report)
                 return

@@ -21,6 +21,7 @@ from modelcheck.core.results.proof import (
     RejectedInstance,
     Searched,
     StepResult,
+    Suggestion,
 )
 from modelcheck.core.results.runs.excerpt import Mark
 from modelcheck.report.caveats import caveat_lines
@@ -314,13 +315,7 @@ def _advice(proof_result: ProofResult, width: int) -> Iterator[str]:
             )
             yield "\n".join(wrap(text, width))
         if result.suggestion is not None:
-            intro = "this lemma is true and rules out an assumed state, but may not be enough:"
-            if result.suggestion.proves:
-                intro = "add this lemma and name it after `using` to prove the line:"
-            if result.suggestion.proves and is_about_errors(result.proof_step):
-                intro = "prove this lemma `by induction` in a last line to rule out runtime errors:"
-            if result.suggestion.conditional:
-                intro = f"if the unproved lines above hold, {intro}"
+            intro = suggestion_intro(result.suggestion, result.proof_step)
             yield partial_proof.with_source(intro, result.suggestion.text, width)
     if proof_result.only:  # the rest is advice on a whole proof
         return
@@ -329,6 +324,16 @@ def _advice(proof_result: ProofResult, width: int) -> Iterator[str]:
     yield from default_proof.advice(proof_result, width)
     if proof_result.verdict is ProofVerdict.UNKNOWN and any(map(_gave_up, proof_result.steps)):
         yield "\n".join(wrap(_WRITE_LEMMAS, width, "  "))
+
+
+def suggestion_intro(suggestion: Suggestion, step: ProofStep) -> str:
+    """Say what a suggested lemma achieves for a proof step, and how to use it."""
+    intro = "this lemma is true and rules out an assumed state, but may not be enough:"
+    if suggestion.proves:
+        intro = "add this lemma and name it after `using` to prove the line:"
+    if suggestion.proves and is_about_errors(step):
+        intro = "prove this lemma `by induction` in a last line to rule out runtime errors:"
+    return f"if the unproved lines above hold, {intro}" if suggestion.conditional else intro
 
 
 def _gave_up(result: StepResult) -> bool:

@@ -3,14 +3,24 @@
 from __future__ import annotations
 
 import re
+from contextlib import closing
+from http.client import HTTPConnection
 from pathlib import Path
+from threading import Event, Thread
+from time import sleep
 
 import pytest
 
+from modelcheck.frontends.browse.server import Server
+from modelcheck.frontends.commands.interruption import interruption
+from modelcheck.frontends.running import proofs
+from modelcheck.frontends.running.runner import Runner
 from tests.command import run
+from tests.unit.engines.proving.lemmas.test_failure import BLOCK, THIRDS
 
 from .serving import edit, serving, starter
 from .stock import HOPEFUL, data_of, statuses
+from .test_report import IS_ON_SCREEN
 
 TOKENS = """\
 protocol Tokens
@@ -66,7 +76,7 @@ def pages_of(folder: Path, text: str, *options: str) -> list[dict]:
     """Prove a model, and return the pages of the first entry of its report."""
     (folder / "it.model").write_text(text, "utf-8")
     ran = run("prove", "it.model", "--html", "report", "-j", "1", *options, cwd=folder)
-    assert ran.code in (0, 1), ran.both
+    assert ran.code in (0, 1, 3), ran.both
     entries = data_of(folder / "report" / "index.html")["entries"]
     entry = next(entry for entry in entries if entry["status"] != "warning")
     return [data_of(folder / "report" / address) for _, address in entry["links"]]
@@ -82,6 +92,87 @@ def test_a_counterexample_to_induction_has_a_page_to_which_its_cell_leads(tmp_pa
     assert step["title"].startswith("Granted is not preserved by write(")
     assert step["is_assumed"] and not step["finding"]["message"]
     assert [line["line"] for line in step["finding"]["lines"]] == [18]
+    (suggestion,) = step["suggestions"]
+    assert overview["suggestions"] == [suggestion] and suggestion["text"].startswith("lemma ")
+
+
+@pytest.mark.nightly
+def test_the_open_step_of_a_failed_inference_has_a_page(tab, tmp_path):
+    overview, step = pages_of(tmp_path, THIRDS + BLOCK)
+    assert (overview["status"], step["status"]) == ("undecided", "still open")
+    tab.goto((tmp_path / "report" / "traces" / overview["addresses"][""]).as_uri())
+    tab.click("#counterexamples a:has-text('Quiet is not preserved by ring')")
+    assert tab.locator("#assumed tr:has-text('s.time') td").all_text_contents()[1] == "20"
+
+
+@pytest.mark.nightly
+def test_the_lemma_is_on_the_first_screen_and_an_action_without_a_column_is_named(tab, tmp_path):
+    lamp = TOKENS.replace("  store\n", "  store\n    lit: bool = false\n")
+    overview, step = pages_of(tmp_path, lamp + "action blink\n  store.lit := not store.lit\n")
+    tab.set_viewport_size({"width": 1280, "height": 640})
+    for key in (step["property"], ""):
+        tab.goto((tmp_path / "report" / "traces" / overview["addresses"][key]).as_uri())
+        assert "token" in tab.inner_text("#suggested pre")
+        assert tab.locator("#suggested pre").evaluate(IS_ON_SCREEN)
+    assert "blink" in tab.inner_text("#unasked") and "write" not in tab.inner_text("#unasked")
+
+
+@pytest.mark.parametrize("route", ["run?file=it.model&check=Any", "run?file=it.model&check=small"])
+def test_the_work_for_a_page_ends_when_its_tab_leaves_it(here, monkeypatch, route):
+    """The work waits until it is asked to stop. What it then returns is no result."""
+    Path("it.model").write_text(TOKENS, "utf-8")
+    began, ended = Event(), Event()
+    pages = []
+
+    def waiting(work):
+        def wait(*arguments, **options):
+            if not began.is_set():
+                began.set()
+                for _ in range(500):
+                    if interruption.is_requested():
+                        break
+                    sleep(0.01)
+                pages.append(interruption.is_requested())
+            return work(*arguments, **options)
+
+        return wait
+
+    def visit(server: Server) -> None:
+        try:
+            with closing(HTTPConnection(server.host)) as leaving:
+                leaving.request("GET", f"/{server.token}/{route}")
+                began.wait()
+            with closing(HTTPConnection(server.host)) as staying:
+                staying.request("GET", f"/{server.token}/")
+                pages.append(data_of(staying.getresponse().read().decode()))
+        finally:
+            ended.set()
+
+    def serve(server: Server, answer, _is_over, serve=Server.serve) -> None:
+        Thread(target=visit, args=(server,)).start()
+        serve(server, answer, ended.is_set)
+
+    monkeypatch.setattr(Server, "serve", serve)
+    monkeypatch.setattr(proofs, "run_proofs", waiting(proofs.run_proofs))
+    monkeypatch.setattr(Runner, "decide", waiting(Runner.decide))
+    assert run("browse", "it.model", "small", "--no-open").code == 0
+    has_stopped, index = pages
+    assert has_stopped
+    assert {e["status"] for e in index["entries"] if e["file"] == "it.model"} == {"waiting"}
+
+
+@pytest.mark.nightly
+def test_a_page_that_is_left_gives_up_its_request(tab, tmp_path):
+    (tmp_path / "it.model").write_text(TOKENS, "utf-8")
+    with serving(tmp_path, "it.model", "-j", "1") as address:
+        tab.goto(address)
+        tab.route("**/run?*proof*", lambda _: None)  # a proof that does not end
+        tab.select_option("#menu-Check", "proof Any")
+        with tab.expect_event("requestfailed", lambda request: "proof" in request.url):
+            tab.evaluate("dispatchEvent(new Event('beforeunload'))")
+        tab.unroute("**/run?*proof*")
+        tab.evaluate("dispatchEvent(new Event('blur'))")  # the user has stayed after all
+        tab.wait_for_selector("h1:text-is('Any: not inductive')")
 
 
 @pytest.mark.nightly
@@ -135,7 +226,9 @@ def test_a_proof_turns_green_when_its_lemma_is_saved(tab, tmp_path):
     model.write_text(TOKENS, "utf-8")
     with serving(tmp_path, model.name, "-j", "1") as address:
         tab.goto(address)
-        tab.click("#results .chip.bad:has-text('proof Any fails')")
+        tab.wait_for_selector("#results .chip.bad:has-text('proof Any fails')")
+        assert tab.inner_text("header .badge") == "passed"
+        tab.click("#unproved :text('This check passes, but') button:has-text('proof Any fails')")
         tab.click("#lemmas .broken a")
         tab.wait_for_selector("#assumed")
         assert not tab.is_visible("#steps")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator
+from itertools import chain
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
@@ -166,6 +167,32 @@ def test_the_pages_of_each_kind_of_result_say_what_the_terminal_does(text: str, 
 def test_the_pages_of_every_case_say_what_the_terminal_does(model, tmp_path, monkeypatch):
     monkeypatch.chdir(model.parent)
     compare(Path(model.name), tmp_path)
+
+
+@pytest.mark.ci_cases(1)
+@pytest.mark.parametrize(
+    ("options", "said"),
+    [
+        ((), ["Guest = 3", "`never`", "limit not g.sits"]),
+        (("--states", "1"), ["stopped by states: 1"]),
+    ],
+    ids=["finished", "stopped"],
+)
+def test_the_page_of_a_matrix_has_the_notes_and_warnings_of_the_checks(here, options, said):
+    text = SEATS.replace("sort Guest", "sort Guest\naxis WIDE: bool")
+    text = text.replace("  g.sits := true", "  limit not g.sits\n  g.sits := true")
+    Path("it.model").write_text(text.replace("Guest = 2", "Guest = 2, WIDE = true"), "utf-8")
+    _, notes = printed(run("matrix", "it.model", "--html", "it.html", "-j", "1", *options).out)
+    _, of_check = printed(run("check", "it.model", "-j", "1", *options).out)
+    assert_shown([*said, *chain(*notes.values()), *of_check[""]], data_of(Path("it.html")))
+
+
+@pytest.mark.nightly
+def test_a_live_matrix_gets_the_warnings_about_its_file(tab, tmp_path):
+    (tmp_path / "it.model").write_text(COUNTER + "action never\n  when counter.n > 8\n", "utf-8")
+    with serving(tmp_path, "it.model", "good") as address:
+        tab.goto(f"{address.partition('run?')[0]}matrix?file=it.model")
+        tab.wait_for_selector("#warned[title*='never']")
 
 
 def test_sarif_and_the_report_have_the_run_of_a_failing_neighbour(here: Path):

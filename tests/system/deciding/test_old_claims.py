@@ -10,6 +10,7 @@ import pytest
 import modelcheck
 from modelcheck.explaining import old_claims
 from tests.command import run
+from tests.system.browse.stock import data_of
 
 from .repository import branched, commit, git
 
@@ -208,7 +209,9 @@ def test_claims_that_no_longer_load_get_one_note_and_the_others_are_tried(here: 
     others = "invariant InRange\n  hall.free <= 1\nreachable Full\n  hall.free == 0\n"
     renaming = ("free", "vacant")
     path = branched(here, SEATS + others, changed(SEATS + others, renaming))
-    out = checked("--format", "github")
+    out = checked("--format", "github", "--html", "report")
+    (note,) = (e for e in data_of(Path("report/index.html"))["entries"] if e["status"] == "note")
+    assert note["file"] == "m.model" and "`InRange`, `Full`" in note["summary"]
     assert out.count("\nnote:") == 1 and "`InRange`, `Full`" in out and "warning" not in out
     assert "\n::notice title=modelcheck,file=m.model,line=1," in out
     commit(path, changed(SEATS + others, OVERBOOKS, renaming, (INVARIANT, "")))
@@ -297,9 +300,12 @@ def test_every_front_end_warns_and_passes(project: pytest.Pytester) -> None:
     assert WARNING not in checked("--name", "one"), "the removed check was not asked for"
     result = modelcheck.check(path, base="main", engine="reference")
     assert result and WARNING in str(result)
-    options = ("--modelcheck-base=main", "--modelcheck-vacuity=off")
+    options = ("--modelcheck-base=main", "--modelcheck-vacuity=off", "--modelcheck-html=report")
     tested = project.runpytest("m.model", *options, "-Werror::pytest.PytestWarning")
     assert tested.ret == 0 and tested.stdout.str().count(WARNING) == 1
+    headline = tested.stdout.str().partition(WARNING)[2].split()[1:4]
+    (entry,) = data_of(project.path / "report" / "index.html")["entries"]
+    assert " ".join(headline) in " ".join(entry["notes"])
 
 
 @pytest.mark.parametrize(
