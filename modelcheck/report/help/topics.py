@@ -85,6 +85,7 @@ TOPICS: Final = (
         "What do I do when a check does not finish?",
         "finish, unfinished, slow, hang, memory, explosion, too large, too many states",
     ),
+    Topic("undecided", "Why is my check UNDECIDED?", "inconclusive", "how-to/undecided.md"),
     Topic("tla", "How do I translate from TLA+?", "tlaplus, tlc, unchanged"),
     Topic("promela", "How do I translate from Promela?", "spin, chan, proctype"),
     Topic("p", "How do I translate from P?", "plang"),

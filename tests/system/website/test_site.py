@@ -108,6 +108,7 @@ FIRST_HITS = {
     "capacity": "docs/reference/language.html",
     "timeout": "docs/how-to/patterns.html",
     "how to run in CI": "docs/how-to/ci.html",
+    "UNDECIDED": "docs/how-to/undecided.html",
     "keeps-growing": "modelcheck/report/help/explain/keeps-growing.html",
 }
 """Terms that people search for, each with the page that explains it."""

@@ -35,6 +35,7 @@ def explain(phrase: str, code: int = 0) -> str:
         ("leases", "lease"),
         ("bound", "bounds"),
         ("it does not finish", "does-not-finish"),
+        ("UNDECIDED", "undecided"),
         ("TLA+", "tla"),
         ("GitHub Actions", "ci"),
     ],
@@ -63,7 +64,7 @@ def test_every_term_of_the_glossary_leads_somewhere() -> None:
         assert "](" not in explain(term), term
 
 
-@pytest.mark.parametrize("term", ["Lanes", "blocks", "livelock", "deciding step", "UNDECIDED"])
+@pytest.mark.parametrize("term", ["Lanes", "blocks", "livelock", "deciding step"])
 def test_a_word_of_a_report_finds_its_definition(term: str) -> None:
     assert explain(term).startswith(f"# {term.lower().removesuffix('s')}")
 
