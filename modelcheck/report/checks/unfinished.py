@@ -35,6 +35,7 @@ from modelcheck.core.results.expectations import check_expectations, expected_fa
 from modelcheck.core.results.outcome import Outcome, Verdict, whole_graph_properties
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.core.results.selection import relevant_results, unexpected_violations
+from modelcheck.core.results.spread import VariableSpread
 from modelcheck.report.checks import summary
 from modelcheck.report.checks.words import expectation, few, finding
 from modelcheck.report.status import INDENT
@@ -84,20 +85,17 @@ def spread_lines(outcome: Outcome, *, in_full: bool) -> list[str]:
     states, variables = measured.spread
     heading = f"most distinct values in a sample of {states:,} states:"
     if in_full:
-        lines = [heading, *(f"  {variable.values:>6,}  {variable.name}" for variable in variables)]
+        lines = [heading, *(f"  {v.values:>6,}  {v.name}{_growth(v)}" for v in variables)]
     else:
         most = [variable for variable in variables[:_MOST_VARIABLES] if variable.values > 1]
-        lines = [
-            f"{heading} {', '.join(f'`{variable.name}` {variable.values:,}' for variable in most)}"
-        ]
-    for variable in variables:
-        if variable.grown_to is not None:
-            grown = f"has grown at every depth, to {variable.grown_to:,} in the sample"
-            lines += [
-                f"note: `{variable.name}` has no bound, and {grown};",
-                "  if it can grow for ever, no time or memory is enough: add a `limit` for it",
-            ]
+        counts = (f"`{variable.name}` {variable.values:,}{_growth(variable)}" for variable in most)
+        lines = [f"{heading} {', '.join(counts)}"]
     return [INDENT + visible(line) for line in lines]
+
+
+def _growth(variable: VariableSpread) -> str:
+    # This gives no advice: a sample cannot tell whether a guard ends the growth later.
+    return "" if variable.grown_to is None else " (still growing)"
 
 
 def sampling_lines(outcome: Outcome) -> list[str]:
@@ -113,10 +111,7 @@ def sampling_lines(outcome: Outcome) -> list[str]:
         decided = ", ".join(few([finding(result) for result in results])) or "nothing"
         lines.append(f"decided: {decided}; not decided: {', '.join(few(_undecided(outcome)))}")
     if (line := _sampled_expectation(outcome)) is not None:
-        lines += [
-            "help: to test this size with random runs, replace the check's `expect` line by",
-            f"  expect {expectation(line)}",
-        ]
+        lines.append(f"help: to test this size with random runs, use `expect {expectation(line)}`")
     return [INDENT + visible(line) for line in lines]
 
 
@@ -217,17 +212,12 @@ def _holding_clause(names: Sequence[str]) -> str:
 
 
 def _kept_messages_lines(first: Outcome, kept: KeptMessages) -> list[str]:
+    if not (kept.holding or kept.excludes_errors):
+        return []
     removals = dict.fromkeys(_removal(removal, first.check) for removal in kept.removals)
     changes = ", ".join([*removals, *(f"`faults {name} = 0`" for name in kept.losses)])
     variant = f"messages are never removed ({changes})"
     states = plural(kept.outcome.stats.distinct, "state")
-    if not kept.holding and kept.outcome.limits:
-        return [f"a search in which {variant} did not finish either: at least {states}"]
-    if not (kept.holding or kept.excludes_errors):
-        why = "its failures may need duplicates"
-        if not any(result.kind in ("invariant", "step") for result in first.results):
-            why = "it cannot rule out a deadlock or a runtime error"
-        return [f"a search in which {variant} decided nothing: {why}"]
     # The variant's own deadlocks were not looked for, so "even if" would claim too much of them.
     link = "even if" if kept.holding else "by a search in which"
     lines = [f"{_holding_clause(kept.holding)}, {link} {variant}: {states}"]

@@ -157,7 +157,7 @@ def test_the_report_has_the_largest_variables_and_stats_has_all(monkeypatch):
     command = ("check", str(ELECTION), "--depth", "8")
     brief = run(*command).out
     assert "most distinct values in a sample" in brief and "`net.votes`" in brief
-    assert "no bound" not in brief and "history.leaders" not in brief
+    assert "growing" not in brief and "history.leaders" not in brief
     assert "history.leaders" in run(*command, "--stats").out
     (entry,) = json.loads(run(*command, "--format", "json").out)["files"][0]["checks"]
     assert len(entry["sample"]["variables"]) == 6

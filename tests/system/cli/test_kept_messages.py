@@ -235,9 +235,9 @@ def test_both_settings_of_a_network_are_named_and_make_a_check_that_passes() -> 
     assert "holds: 243 states" in run("check", "m.model", *options).out
 
 
-def test_a_second_search_that_is_too_large_says_so() -> None:
+def test_a_second_search_that_is_too_large_is_not_mentioned() -> None:
     out = undecided(OVER_NETWORK, 50)
-    assert "did not finish either" in out and "at this size" not in out
+    assert "never removed" not in out and "at this size" not in out
     assert "help: try `modelcheck prove`" in out
 
 
@@ -247,7 +247,7 @@ def test_a_violation_that_needs_a_duplicate_is_not_reported() -> None:
     )
     text = text.replace("forall m in receiver.got: m <=", "receiver.total <=")
     out = undecided(text, 100)
-    assert "OnlySent" not in out and "decided nothing" in out
+    assert "OnlySent" not in out and "help: try `modelcheck prove`" in out
 
 
 def test_a_property_that_holds_although_it_should_fail_is_not_called_a_pass() -> None:

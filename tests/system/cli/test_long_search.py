@@ -229,7 +229,7 @@ def test_an_attempt_that_decides_nothing_advises_a_proof(monkeypatch: pytest.Mon
     interrupt_after(monkeypatch, kept_messages, "search_with_kept_messages")
     ran = check(OVER_NETWORK.replace("<= 5", "<= 1"), "--engine", "reference")
     assert "try `modelcheck prove`" in ran.err
-    assert "decided nothing" in ran.out and ran.out.count("help: try `modelcheck prove`") == 1
+    assert "at this size" not in ran.out and ran.out.count("help: try `modelcheck prove`") == 1
 
 
 @pytest.mark.parametrize("limit", [(), ("--states", "100"), ("--depth", "11")], ids=str)
@@ -317,8 +317,9 @@ def test_a_later_search_without_a_result_keeps_the_earlier_one(
         "search_with_kept_messages",
         lambda *arguments, **named: next(searches)(*arguments, **named),
     )
-    ran = check(OVER_NETWORK, "--engine", "reference", "--states", "300")
-    assert next(searches, None) is None and "did not finish either" in ran.out
+    ran = check(OVER_NETWORK, "--engine", "reference", "--states", "300", "--format", "json")
+    (entry,) = json.loads(ran.out)["files"][0]["checks"]
+    assert next(searches, None) is None and entry["kept_messages"] is not None
 
 
 def test_a_pass_that_repeats_its_own_search_is_not_from_the_cache(

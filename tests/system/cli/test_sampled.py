@@ -234,7 +234,7 @@ def test_an_unfinished_search_offers_a_line_that_passes(here: Path, expected: st
     assert ran.code == 3
     if expected == "holds":
         assert "decided: Held is reached after 1 step; not decided: OneHolder, Counts" in ran.out
-    line = re.search(r"(?m)^ +(expect .*)", ran.out)[1]
+    line = re.search(r"with random runs, use `(expect .*)`", ran.out)[1]
     assert check(here, text.replace(f"expect {expected}", line)).code == 0
 
 
