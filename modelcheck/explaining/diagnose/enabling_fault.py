@@ -1,7 +1,10 @@
-"""Finds the write of a fault without which a later step of a counterexample would be disabled.
+"""Finds what a fault makes a process forget, so that it votes again, say, or pays twice.
 
 One write at a time is undone, and the later steps are taken again. If one of them is disabled, and
 the remaining steps do not violate the property without it, then the violation needs that write.
+
+That is true of nearly every fault in a shortest trace, such as a suspicion that starts an election.
+It points at a mistake only if the fault takes back a write, and the process then repeats it.
 """
 
 from __future__ import annotations
@@ -61,13 +64,33 @@ def _enabling_writes(
         before, after = trace.states[number - 1 : number + 1]
         for lane, slot in slots:
             # Where a process stands says nothing that the next row does not.
-            if slot.value(before) == slot.value(after) or slot.variable.is_process:
+            if not _is_taken_back(trace, number, slot) or slot.variable.is_process:
                 continue
             members = None if slot.member is None else [slot.member]
             undone = reset(after, slot.variable.position, members, slot.value(before))
             enabled = _needed_step(semantics, result, trace, number, undone)
-            if enabled is not None and enabled <= last:
+            if enabled and enabled <= last and _acts_again(trace, number, slot, enabled):
                 yield EnablingWrite(number, lane, slot, enabled)
+
+
+def _is_taken_back(trace: Trace, fault: int, slot: Slot) -> bool:
+    """Return true if a fault gives a variable a value that it has had before."""
+    *earlier, before, after = map(slot.value, trace.states[: fault + 1])
+    return after != before and after in earlier
+
+
+def _acts_again(trace: Trace, fault: int, slot: Slot, enabled: int) -> bool:
+    """Return true if a step repeats the forgotten action, with another result or as the harm."""
+    step = trace.steps[enabled - 1]
+    # A variable that a service holds for several members, such as a lock, is meant to change hands.
+    if enabled == len(trace.states) or (slot.member is None and step.process.member is not None):
+        return False
+    values = [slot.value(state) for state in trace.states]
+    written = max(number for number in range(1, fault) if values[number] != values[number - 1])
+    if trace.steps[written - 1].action.name != step.action.name:
+        return False
+    new = values[enabled]
+    return new != values[enabled - 1] and (new != values[written] or enabled == len(trace.steps))
 
 
 def _needed_step(

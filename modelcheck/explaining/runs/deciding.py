@@ -115,7 +115,7 @@ def _details(found: Dependence, model: Model, trace: Trace, names: Sequence[str]
         steps = "" if len(alike) == len(found.steps) else _steps([step.number for step in alike])
         if doc := _doc_in_stage(found, alike[0], model, trace):
             yield f"{steps.capitalize()}: {doc}" if steps else doc
-        else:
+        elif found.setting.kind != "edit" or text != _obstacle(None):  # else, a new action
             sentence = f"{opening}in {steps}, {text}." if steps else f"{opening}{text}."
             yield sentence[0].upper() + sentence[1:]
             opening = ""

@@ -31,7 +31,4 @@ def _claim(loop: EndlessLoop, trace: Trace) -> str:
 def _repair(loop: EndlessLoop) -> str:
     # A bound on the retries makes any such check pass, so it must not look like the repair.
     stops = f"{listing(loop.limited, 'or')} stops" if loop.limited else "it stops at the limit"
-    return (
-        f"repair the design, since a bound would only hide this run. If the real system ensures "
-        f"that {stops}, declare that as an `assumption`; see `modelcheck explain at-limit`"
-    )
+    return f"repair the design rather than bound it, or add an `assumption` that {stops}"

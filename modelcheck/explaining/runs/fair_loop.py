@@ -98,10 +98,7 @@ def _assumption(trace: Trace, causes: Iterable[Disabling | None]) -> str:
     """Say what strong fairness would assume of the actions that disable the starved ones."""
     names = (f"`{trace.steps[cause.number - 1].action.name}`" for cause in causes if cause)
     rivals = listed(dict.fromkeys(names)) or "other steps"
-    return (
-        f"`strongly fair` would assume that {rivals} cannot always come first; "
-        "if the real system does not ensure that, it might hide this hang"
-    )
+    return f"`strongly fair` may hide this: it assumes that {rivals} cannot always come first"
 
 
 def _name(loop_fairness: LoopFairness) -> str:

@@ -82,7 +82,7 @@ def violation_problem(
     picture = None if result.trace is None else picture_of_finding(check, result, summarised=False)
     deciding = None if picture is None else picture.deciding
     about_steps = () if deciding is None else (deciding.headline, deciding.detail)
-    opening = (*about_steps, *note.lines)
+    opening = (*filter(None, about_steps), *note.lines)
     lines = [
         f"{subject.name}: {headline}",
         *opening,

@@ -136,7 +136,7 @@ def origin(result: PropertyResult) -> list[str]:
         return []
     where = f"found in run {found_in.run + 1}, after {plural(found_in.steps, 'step')}"
     if result.steps < found_in.steps:
-        return [f"{where}; the trace was then shortened, but may not be the shortest"]
+        return [f"{where}; shortened, but may not be the shortest"]
     return [f"{where}; a shorter trace may exist"] if found_in.steps else [where]
 
 

@@ -97,7 +97,7 @@ def table(
     if deciding is None:
         return "\n".join(best.lines)
     headline = [f"> {line}" for line in wrap(deciding.headline, width - 2)]
-    detail = [f"  {line}" for line in wrap(deciding.detail, width - 2)]
+    detail = [f"  {line}" for line in wrap(deciding.detail, width - 2) if line]
     return "\n".join([*headline, *detail, "", *best.lines])
 
 

@@ -37,8 +37,7 @@ def test_the_step_that_resets_a_timer_is_named_and_strong_fairness_is_not_advise
     assert notes_in(output) == [
         f"`time_out` is {STARVED}, because `probe` keeps disabling it: "
         "after step 3, `standby.heard` is true",
-        "`strongly fair` would assume that `probe` cannot always come first; "
-        "if the real system does not ensure that, it might hide this hang",
+        "`strongly fair` may hide this: it assumes that `probe` cannot always come first",
     ]
 
 
@@ -57,7 +56,7 @@ def test_an_instance_that_is_never_enabled_is_not_blamed_if_another_would_do(
 
 def test_a_step_whose_work_others_do_is_not_called_starved(engine: str, tmp_path: Path) -> None:
     code, output = checked(text_of("gossip_never_catches_up"), engine, tmp_path)
-    assert code == 1 and "ensures that `increment` stops" in output
+    assert code == 1 and "`assumption` that `increment` stops" in output
     assert STARVED not in output and "strongly fair" not in output
 
 

@@ -71,7 +71,7 @@ def test_the_table_goes_beyond_the_limit_and_the_notes_offer_both_repairs(model)
     out = flat(run("check", "fencing.model", *REFERENCE).out)
     assert f"2 fence epoch=2, is_open=false loop back to the initial state, {SHIFT}" in out
     assert f"without the limits, steps 1 to 2 repeat forever, {SHIFT}" in out
-    assert "ensures that `register` or `fence` stops, declare that as an `assumption`" in out
+    assert "add an `assumption` that `register` or `fence` stops" in out
     assert "`strongly fair`" in out
 
 

@@ -55,7 +55,7 @@ def test_the_bug_fails_and_its_repair_passes(name, goal, shift, action, engine):
     assert ran.code == 1
     assert "PASS repaired" in out and f"FAIL bug expected to hold, but {goal} livelocks" in out
     assert "repeat forever, with" in out and shift in out
-    assert f"ensures that `{action}` stops, declare that as an `assumption`" in out
+    assert f"add an `assumption` that `{action}` stops" in out
 
 
 @pytest.mark.slow

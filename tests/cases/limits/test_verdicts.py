@@ -55,7 +55,7 @@ def test_its_repair_passes_without_limits(name):
 def test_an_endless_retry_fails_and_is_not_advised_to_stop(name, check):
     code, out = checked(name, check, "--engine", "reference")
     assert code == 1 and "livelocks" in out and "repeat forever" in out
-    assert "declare that as an `assumption`" in out and "write `when`" not in out
+    assert "add an `assumption` that" in out and "write `when`" not in out
 
 
 @pytest.mark.parametrize("name", ["abort_of_the_last_checkpoint", "limit_stops_two_actions"])

@@ -57,9 +57,8 @@ def test_a_stricter_property_blames_no_step(here: Path) -> None:
 
 def test_a_new_action_is_blamed(here: Path) -> None:
     new = STOCK.replace("stops", "## For free.\naction gift\n  shelf.shipped := 2\nstops")
-    assert "`gift`, is possible only since your edit (m.model:14)" in str(
-        said(edited(here, new=new))
-    )
+    sentences = str(said(edited(here, new=new))).strip()
+    assert sentences.endswith("`gift`, is possible only since your edit (m.model:14).")
 
 
 GUARD = "    in_stock: when shelf.free > 0\n"

@@ -198,7 +198,8 @@ class Picture:
         """Return the sentences that come first: the property's message, then the marked steps."""
         message = [self.finding.message] if self.finding and self.finding.message else []
         deciding = self.deciding
-        return message if deciding is None else [*message, deciding.headline, deciding.detail]
+        about_steps = () if deciding is None else (deciding.headline, deciding.detail)
+        return [*message, *filter(None, about_steps)]
 
     def involved(self) -> list[Column]:
         """Return the lanes worth drawing: the active ones, except channels shown as arrows."""
@@ -226,20 +227,16 @@ class Picture:
         return listed and f"unchanged: {listed}"
 
     def remarks(self) -> list[tuple[tuple[int, ...], str]]:
-        """Describe the stale reads, each with the steps in which the value is read and used."""
-        return [
-            ((row.number, read.used), self._stale_read(row, read, self.rows[read.used]))
-            for row in self.rows
-            for read in row.reads
-            if read.used
-        ]
-
-    @staticmethod
-    def _stale_read(row: Row, read: Reading, use: Row) -> str:
-        action = (
-            f"{row.actor} wrote" if use.actor == row.actor else f"{row.actor}'s message arrived"
-        )
-        return (
-            f"Stale read: {row.actor} read `{read.lane}.{read.variable}` in step {row.number}, "
-            f"and it changed in step {read.changed}, before {action} in step {use.number}."
-        )
+        """Describe the last stale read of each variable, with the steps that read and use it."""
+        remarks: dict[str, tuple[tuple[int, ...], str]] = {}
+        for row in self.rows:
+            for read in row.reads:
+                if not read.used:
+                    continue
+                name = f"{read.lane}.{read.variable}"
+                text = (
+                    f"Stale read: step {read.used} uses `{name}` as {row.actor} read it in step "
+                    f"{row.number}; step {read.changed} changed it."
+                )
+                remarks[name] = (row.number, read.used), text
+        return sorted(remarks.values())

@@ -60,8 +60,8 @@ check main
 """
 
 
-def notes(steps: str, most: int = 1) -> tuple[str, ...]:
-    model = load(PAYMENT.replace("MOST", str(most)))["main"].model
+def notes(steps: str, most: int = 1, watched: str = "bank.paid") -> tuple[str, ...]:
+    model = load(PAYMENT.replace("bank.paid <= MOST", f"{watched} <= {most}"))["main"].model
     stepper = ManualStepper(model)
     trace: Trace = stepper.follow(next(stepper.semantics.initial_states())[0], steps.split())
     result = stepper.finding(trace)
@@ -86,6 +86,11 @@ def test_the_write_that_does_the_harm_is_named_and_not_the_one_that_a_restart_ta
 )
 def test_a_fault_that_the_violation_does_not_need_is_not_blamed(steps):
     assert notes(steps) == ()
+
+
+def test_a_fault_that_only_starts_something_gets_no_note():
+    """The violation needs the alarm, but nothing was forgotten."""
+    assert notes("alarm audit", watched="bank.audits", most=0) == ()
 
 
 def test_a_step_that_only_a_limit_would_stop_is_not_called_disabled():

@@ -164,8 +164,8 @@ def test_a_lost_update_shows_both_reads_and_the_write_that_changes_nothing() -> 
     first, second = (number for number, row in enumerate(rows) if row.startswith("write"))
     assert rows[second].endswith("hits=1 (again)")
     (remark,) = (line for line in lines_of(HITS, "AllCounted") if line.startswith("Stale read"))
-    assert f"it changed in step {first}," in remark
-    assert remark.endswith(f"wrote in step {second}.")
+    assert remark.startswith(f"Stale read: step {second} uses")
+    assert remark.endswith(f"step {first} changed it.")
 
 
 def test_only_the_full_table_says_where_a_process_goes_next() -> None:

@@ -73,8 +73,7 @@ def test_a_stale_read_names_its_variable():
     assert picture.remarks() == [
         (
             (6, 9),
-            "Stale read: n2 read `store.value` in step 6, and it changed in step 8, "
-            "before n2's message arrived in step 9.",
+            "Stale read: step 9 uses `store.value` as n2 read it in step 6; step 8 changed it.",
         )
     ]
 

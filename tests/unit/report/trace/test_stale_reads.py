@@ -89,9 +89,14 @@ def remarks(steps: str) -> list[str]:
 def test_a_write_that_depends_on_the_old_value_is_named(steps: str, changed: int) -> None:
     last = steps.count(";") + 1
     assert remarks(steps) == [
-        f"Stale read: w1 read `lock.epoch` in step 1, and it changed in step {changed}, "
-        f"before w1 wrote in step {last}."
+        f"Stale read: step {last} uses `lock.epoch` as w1 read it in step 1; "
+        f"step {changed} changed it."
     ]
+
+
+def test_only_the_last_stale_read_of_a_variable_is_named() -> None:
+    (remark,) = remarks("look; raise; copy; peek; raise; log")
+    assert remark.startswith("Stale read: step 6 uses `lock.epoch`")
 
 
 @pytest.mark.parametrize(
