@@ -12,9 +12,9 @@ from attrs import evolve
 
 from modelcheck.checking.options import CheckOptions
 from modelcheck.checking.variants.variants import Variants
-from modelcheck.core.model.model import has_only_scenarios
+from modelcheck.core.model.model import has_only_scenarios, is_lemma
 from modelcheck.core.results.caveats import Gap
-from modelcheck.core.results.outcome import Outcome
+from modelcheck.core.results.outcome import Outcome, declared
 from modelcheck.explaining.lint.triviality import triviality_warnings
 from modelcheck.explaining.lint.vacuity import file_warnings
 from modelcheck.explaining.never_stops import never_stops
@@ -45,6 +45,9 @@ def vacuity_of(
     found = file_warnings(outcomes, error=as_errors)
     certain = triviality_warnings(outcomes, file.rule_guards, found)
     found = [warning for warning in found if warning.id != "vacuous" or not acceptance_for(warning)]
+    if not as_errors:  # the proof of a lemma is for any size, and mostly needs its conditions
+        lemmas = [name for name, prop in declared(outcomes).items() if is_lemma(prop)]
+        found = [w for w in found if not (w.id == "condition-not-needed" and w.subject in lemmas)]
     variants = Variants(options.search, deadline)
     if as_errors:
         certain += never_stops(file, outcomes, variants)

@@ -46,6 +46,11 @@ def always_disabled(
             continue  # a protocol need not use all actions of a module
         if _is_spare_library_action(name, outcomes[0].check, enabled):
             continue
+        if action and action.fault and all(_has_no_budget(name, o) for o in outcomes):
+            headline = f"no check gives the fault `{name}` a budget"
+            warning = warning_at("always-disabled", headline, [action.span], subject=name)
+            warnings.append((at_use(warning, outcomes[0].check.model, name), True))
+            continue
         # A search with kept messages has no count for a fault that loses them.
         whole = [
             outcome.complete and name in dict(outcome.stats.enabled) for outcome in could_enable
@@ -67,6 +72,11 @@ def always_disabled(
         advice = _CHECK_THE_USE if certain else _GO_ON
         warnings.append((at_use(warning, outcomes[0].check.model, name, advice), certain))
     return warnings
+
+
+def _has_no_budget(name: str, outcome: Outcome) -> bool:
+    action = _action(outcome, name)
+    return action is None or action.at_most == 0
 
 
 def _is_spare_library_action(name: str, check: Check, enabled: Mapping[str, int]) -> bool:

@@ -219,10 +219,7 @@ def _without_faults(faults: Sequence[Action]) -> list[Diagnostic]:
             "without-faults",
             "no check lets a fault happen",
             (action.span for action in faults),
-            notes=(
-                "every fault has a budget of 0 in every check",
-                "the properties may hold only because no fault happens",
-            ),
+            notes=("the properties may hold only because no fault happens",),
             help=("add a check in which faults happen, or remove them from the file",),
         )
     ]

@@ -1,4 +1,4 @@
-"""Formats warnings so that they leave the screen to a failure."""
+"""Formats warnings briefly, so that they leave the screen to the verdicts."""
 
 from __future__ import annotations
 
@@ -17,7 +17,8 @@ def grouped(
 ) -> Iterator[tuple[Diagnostic, str]]:
     """Yield each diagnostic with its text: the warnings by kind, then the errors in their order.
 
-    A warning leaves out the notes and helps that an earlier one of its kind has shown.
+    A warning leaves out the notes and helps that an earlier one of its kind has shown. It quotes
+    the source only to mark several places, or the condition that makes a property vacuous.
 
     after_failure  true if the text follows a failed check of its file; a warning then takes a line
     """
@@ -27,23 +28,24 @@ def grouped(
         group = errors if diagnostic.severity is Severity.ERROR else by_kind[diagnostic.id]
         group.append(diagnostic)
     for warnings in by_kind.values():
-        if after_failure:
-            yield from ((warning, _in_one_line(warning)) for warning in warnings)
-            continue
         shown: set[str] = set()
         for warning in warnings:
             notes = tuple(note for note in warning.notes if note not in shown)
             helps = tuple(help for help in warning.help if help not in shown)
             shown.update(notes, helps)
-            yield warning, snippet.diagnostic(evolve(warning, notes=notes, help=helps), width)
+            brief = evolve(warning, notes=notes, help=helps)
+            if after_failure:
+                brief = _with_place_in_headline(evolve(warning, labels=(), notes=(), help=()))
+            elif not warning.labels and warning.id != "vacuous":
+                brief = _with_place_in_headline(brief)
+            yield warning, snippet.diagnostic(brief, width)
     for error in errors:
         yield error, snippet.diagnostic(error, width)
 
 
-def _in_one_line(warning: Diagnostic) -> str:
-    """Format only the headline of a warning, and its place."""
-    headline = snippet.diagnostic(evolve(warning, primary=None, labels=(), notes=(), help=()))
+def _with_place_in_headline(warning: Diagnostic) -> Diagnostic:
     if warning.primary is None:
-        return headline
+        return warning
     span = warning.primary.span
-    return f"{headline} ({visible(span.source.path)}:{span.line})"
+    place = f"{visible(span.source.path)}:{span.line}"
+    return evolve(warning, headline=f"{warning.headline} ({place})", primary=None)

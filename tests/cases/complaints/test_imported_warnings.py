@@ -39,7 +39,8 @@ FOR_THE_AUTHOR = {"fairness-per-choice", "always-disabled", "condition-not-neede
 def warnings(folder: Path, name: str) -> dict[str, str]:
     """The first place of each warning, by its id."""
     ran = run("check", name, cwd=folder)
-    return dict(re.findall(r"^warning\[(.*?)\].*\n *--> (.*):\d+", ran.out + ran.err, re.M))
+    place = r"^warning\[(.*?)\].*?(?: \(|\n *--> )(\w+\.model:\d+)"
+    return dict(re.findall(place, ran.out + ran.err, re.M))
 
 
 @pytest.mark.parametrize("is_own", [False, True])

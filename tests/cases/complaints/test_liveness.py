@@ -93,7 +93,7 @@ def test_c06_missing_fairness_is_said_before_the_search(tmp_path: Path) -> None:
     assert code == 1
     first, rest = out.split("\n", 1)
     assert first.startswith("warning[no-fairness]: no action is fair")
-    assert first.endswith("so `Leaves` must hold even if a run stops at any point")
+    assert "so `Leaves` must hold even if a run stops at any point (" in first
     assert "mark an action `fair` if" in rest.partition("violated ")[0]
     assert "no-fairness" not in told(tmp_path, UNFAIR.replace("holds", "Leaves livelocks"))[1]
     assert "no-fairness" not in told(tmp_path, THREE)[1]

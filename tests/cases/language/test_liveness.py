@@ -265,6 +265,32 @@ def test_a_warning_says_when_fairness_ranges_over_subsets(fair: str, warns: bool
     assert ids == (["fairness-per-choice"] if warns else [])
 
 
+@pytest.mark.parametrize(
+    "head, body, warns",
+    [
+        ("fair action a(k in 1..2)", "s.at[k] := true", False),  # k is a process
+        ("fair action a(k in 1..2)", "s.x := k", True),
+        ("fair action a(k in 1..s.x)", "s.at[k] := true", True),
+        ("fair action a(k in 1..2)", "when s.x == 0; s.x := k", False),
+        ("fair action a(k in 1..2)", "when s.y == none; s.y := k", False),
+        ("fair action a(k in 1..2)", "when not s.done; s.done := true; s.x := k", False),
+        ("fair action a(k in 1..2)", "when s.done; s.done := false; s.x := k", False),
+        ("fair action a(k in 1..2)", "when s.role == Old; s.role := New; s.x := k", False),
+        ("fair action a(k in 1..2)", "when s.role == Old; s.role := Old; s.x := k", True),
+        ("fair action a(k in 1..2)", "when s.x != k; s.x := k", True),
+        ("strongly fair action a(k in 1..2)", "when s.x == 0; s.x := k", True),
+    ],
+)
+def test_fairness_per_value_gets_no_warning_if_it_favours_no_choice(head, body, warns) -> None:
+    state = "x: 0..2 = 0; y: Two? = none; done: bool = false; role: Role = Old"
+    variables = f"{state}; at: map Two to bool = false".replace("; ", "\n    ")
+    lines = body.replace("; ", "\n  ")
+    text = (
+        f"type Two = 1..2\ntype Role = Old | New\nstate\n  s\n    {variables}\n{head}\n  {lines}\n"
+    )
+    assert ("fairness-per-choice" in [each.id for each in small_protocol(text).warnings]) is warns
+
+
 def test_an_unbounded_crash_can_keep_a_fair_action_from_happening_for_ever() -> None:
     text = """
 state

@@ -181,6 +181,8 @@ def test_what_takes_a_search_is_at_the_same_place_after_a_run(
     assert notes if id in NOTES else id in [code for code, _, _ in found]
     assert {code for code, _, _ in found} == {code for code, _, _ in wanted}
     assert {each for each in wanted if each[1]} <= set(found)
+    brief = re.findall(r"^warning\[([\w-]+)\].*:(\d+)\)$", explained, re.MULTILINE)
+    assert set(brief) <= {(code, line) for code, line, _ in found}
 
 
 def test_columns_count_utf16_units_whatever_ends_a_line(editor: Editor, tmp_path: Path) -> None:

@@ -114,7 +114,7 @@ def test_a_warning_of_the_file_is_a_warning_of_the_run(lamp: pytest.Pytester) ->
     run = lamp.runpytest()
     run.assert_outcomes(passed=2, warnings=1)
     run.stdout.fnmatch_lines(
-        ["*SpecificationWarning: warning[[]fairness-per-choice]: *", "*--> lamp.model:*"]
+        ["*SpecificationWarning: warning[[]fairness-per-choice]: * (lamp.model:*)"]
     )
     strict = lamp.runpytest("-W", "error")
     strict.assert_outcomes(errors=1)

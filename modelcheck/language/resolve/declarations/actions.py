@@ -150,7 +150,7 @@ class ActionBuilder:
         # `faults crash = any` replaces the declared budget, so the fault need not stop.
         has_declared_budget = declared.at_most is not None and name not in self.budgets
         is_open = self.terms.general and has_declared_budget and budget is None
-        fairness = fairness_of(declared, binders, self.terms.collector)
+        fairness = fairness_of(declared, binders, body, self.terms.collector)
         member_position, group = self._acting_member(binders, body)
         return Action(
             name,

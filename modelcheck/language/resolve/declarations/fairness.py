@@ -10,26 +10,33 @@ off for ever. `fair per n` has `per == (0,)`: each node sends something, but may
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 
 from attrs import evolve
 
+from modelcheck.core.analysis.dependencies import variables_read
+from modelcheck.core.model import statements as stmt
 from modelcheck.core.model import terms as core
 from modelcheck.core.model.model import Action, Fairness
 from modelcheck.core.model.types import identity
+from modelcheck.core.model.visit import conjuncts, names_read, walk
 from modelcheck.language.parse import tree
+from modelcheck.language.resolve.declarations.repeated_updates import reads_place
 from modelcheck.support.diagnostics import Collector, Label, Severity, hint
 
 
 def fairness_of(
-    declared: tree.Action, binders: tuple[core.Binder, ...], collector: Collector
+    declared: tree.Action,
+    binders: tuple[core.Binder, ...],
+    body: Sequence[stmt.Statement],
+    collector: Collector,
 ) -> Fairness | None:
     """Return the fairness that an action's own declaration asks for; None if it is not fair."""
     fairness = declared.fairness
     if fairness is None:
         return None
     if fairness.per is None:
-        _warn_of_wide_fairness(collector, declared, binders)
+        _warn_of_wide_fairness(collector, declared, binders, body)
         return Fairness(fairness.strong, tuple(range(len(binders))))
     return Fairness(fairness.strong, _positions(fairness, declared.name.name, binders, collector))
 
@@ -149,25 +156,60 @@ def _positions(
 
 
 def _warn_of_wide_fairness(
-    collector: Collector, declared: tree.Action, binders: tuple[core.Binder, ...]
+    collector: Collector,
+    declared: tree.Action,
+    binders: tuple[core.Binder, ...],
+    body: Sequence[stmt.Statement],
 ) -> None:
+    assert declared.fairness is not None
     for written, binder in zip(declared.binders, binders, strict=True):
-        if isinstance(binder.domain, core.Subsets | core.Interval):
-            what = "a subset" if isinstance(binder.domain, core.Subsets) else "an index"
-            others = [b.name for b in binders if b is not binder]
-            collector.error(
-                "fairness-per-choice",
-                f"fairness applies separately to each value of `{binder.name}`, which is {what}",
-                written.span,
-                notes=(
-                    "this assumes that every single value is eventually chosen, which a real "
-                    "scheduler does not guarantee",
-                ),
-                help=(
-                    f"name only the parameters that need fairness: `fair per {', '.join(others)} "
-                    "action`"
-                    if others
-                    else f"make the action fair as a whole: `fair one of {declared.name.name}`",
-                ),
-                severity=Severity.WARNING,
-            )
+        if not isinstance(binder.domain, core.Subsets | core.Interval) or _is_member(binder, body):
+            continue
+        # Weak fairness asks nothing for a value that is disabled whenever another is chosen.
+        if not declared.fairness.strong and _disables_itself(body, binder.name):
+            continue
+        others = ", ".join(b.name for b in binders if b is not binder)
+        narrower = f"fair per {others} action" if others else f"fair one of {declared.name.name}"
+        collector.error(
+            "fairness-per-choice",
+            f"`fair` assumes that every single value of `{binder.name}` is eventually chosen",
+            written.span,
+            help=(f"if any value will do, write `{narrower}`",),
+            severity=Severity.WARNING,
+        )
+
+
+def _is_member(binder: core.Binder, body: Sequence[stmt.Statement]) -> bool:
+    """Return true for `w in 1..N` in an action that writes `pc[w]`: it is a process, no choice."""
+    if not isinstance(binder.domain, core.Interval) or variables_read(binder.domain):
+        return False
+    updates = (
+        node
+        for node in walk(tuple(body), terms=False)
+        if isinstance(node, stmt.Assign | stmt.Change)
+    )
+    return any(binder.name in names_read((u.place.index, u.place.path)) for u in updates)
+
+
+def _disables_itself(body: Sequence[stmt.Statement], choice: str) -> bool:
+    """Return true if the action needs a place to have one value, and then assigns another."""
+    guards = (line.condition for line in body if isinstance(line, stmt.Guard))
+    tests = [test for test in conjuncts(*guards) if choice not in names_read(test)]
+    updates = [line for line in body if isinstance(line, stmt.Assign)]
+    return any(_falsifies(update, test) for update in updates for test in tests)
+
+
+def _falsifies(update: stmt.Assign, test: core.Term) -> bool:
+    match test, update.value:
+        case (core.IsVariant(subject, needed), core.Make(variant=made)) if made != needed:
+            return reads_place(subject, update.place)
+        case (core.Equal(subject, needed), value) if value != needed:
+            return reads_place(subject, update.place)
+        case (
+            (core.Not(core.IsPresent(subject)), core.Present())
+            | (core.Not(subject), core.Truth(True))
+            | (subject, core.Truth(False))
+        ):
+            return reads_place(subject, update.place)
+        case _:
+            return False

@@ -39,7 +39,6 @@ def warn_of_never_reset_state(protocol: Protocol) -> None:
             "never-lost",
             f"no `lose` resets {names} of {owners}",
             variables[0].span,
-            notes=("without a `lose`, a volatile variable behaves as if it were durable",),
             help=(f"add {statement} to its crash; if nothing is to be lost, remove `volatile`",),
             severity=Severity.WARNING,
         )
@@ -73,7 +72,6 @@ def warn_of_unmade_variants(protocol: Protocol) -> None:
                 "never-made",
                 f"this tests for `{name}`, but nothing makes that variant",
                 span,
-                notes=("no action and no initial value constructs this variant",),
                 help=(f"a line that sends or assigns `{name}` may be missing",),
                 severity=Severity.WARNING,
             )

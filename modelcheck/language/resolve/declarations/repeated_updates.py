@@ -1,7 +1,8 @@
 """Finds the reads that repeat an update, as `x + 1` does below `x += 1`.
 
 The author of such a line computes the new value from the old one, and so knows that the line reads
-the old one. Expressions are compared as they are written.
+the old one. So does one who asks what the update removes or whether it adds anything. Expressions
+are compared as they are written.
 """
 
 from __future__ import annotations
@@ -13,11 +14,30 @@ from modelcheck.core.model.visit import walk
 
 
 def repeats_update(read: object, line: object, update: object) -> bool:
-    """Return true if a read in a line is part of an expression for the new value of an update."""
+    """Return true if a read in a line is part of an expression for an update's value or change."""
     if not isinstance(update, stmt.Assign | stmt.Change):
         return False
-    new_values = (node for node in walk(line, called=False) if _is_new_value(node, update))
-    return any(node is read for node in walk(tuple(new_values), called=False))
+    nodes = walk(line, called=False)
+    repeats = (n for n in nodes if _is_new_value(n, update) or _is_about_change(n, update))
+    return any(node is read for node in walk(tuple(repeats), called=False))
+
+
+def _is_about_change(node: object, update: stmt.Assign | stmt.Change) -> bool:
+    match update, node:
+        case stmt.Assign(place, core.Rest(queue)), core.End("first", taken):
+            return reads_place(queue, place) and taken == queue
+        case (
+            stmt.Change(place=place, operator="+=", value=core.SetOf((added,))),
+            core.In(element, whole),
+        ):  # of the new value, this would always be true
+            return reads_place(whole, place) and element == added
+        case (
+            stmt.Change(place=place, operator="+="),
+            core.Arithmetic("+", core.Size(whole), core.Number(1)),
+        ):
+            return reads_place(whole, place)
+        case _:
+            return False
 
 
 def _is_new_value(node: object, update: stmt.Assign | stmt.Change) -> bool:
@@ -32,7 +52,7 @@ def _is_new_value(node: object, update: stmt.Assign | stmt.Change) -> bool:
             operands = [(left, appended)]
         case _:
             return False
-    return any(_reads(old, update.place) and change == update.value for old, change in operands)
+    return any(reads_place(old, update.place) and by == update.value for old, by in operands)
 
 
 def _is_computed(value: core.Term) -> bool:
@@ -50,7 +70,7 @@ def _is_computed(value: core.Term) -> bool:
             return not isinstance(value.type, Bool)
 
 
-def _reads(term: core.Term, place: stmt.Place) -> bool:
+def reads_place(term: core.Term, place: stmt.Place) -> bool:
     """Return true if an expression is the value of exactly this place."""
     for step in reversed(place.path):
         match term:

@@ -10,8 +10,8 @@ Where a line may touch a place that a line above it writes, these cases are erro
 - One of the two accesses is made by another module or an `on lose` block, and running them in
   order could give another result (`dependent-calls`; `_depends_on` has the exact rule).
 
-Any other line that reads the place gets `read-below-write` as a warning, unless it repeats the
-update (`repeated_updates.py`). The lines that a proof file adds stand apart, and are exempt.
+Any other line that reads the place gets `read-below-write` as a warning, unless it shows that
+it means the old value (`repeated_updates.py`). The lines that a proof file adds are exempt.
 
 The second rule also applies between the iterations of a `for` block. Throughout, `keys` holds what
 is known about the local names, such as `a != b`, by which `a.x` and `b.x` are different places.
@@ -231,7 +231,7 @@ class _SequentialChecker:
                 is_above = number < len(above)
                 if access.kind is Kind.READ and is_above:
                     if is_sequential:
-                        self._report_read(access, at, line, Severity.ERROR)
+                        self._reject_read(access, at, line)
                         return
                     if self.warns and not old_read and not _means_old_value(access, code, above):
                         old_read = access, at
@@ -241,7 +241,7 @@ class _SequentialChecker:
                 if self.warns and access.kind is Kind.RESET and write.kind is not Kind.RESET:
                     self._warn_of_surviving_write(write, at, line)
         if old_read and not self._has_warned_of(line):
-            self._report_read(*old_read, line, Severity.WARNING)
+            self._warn_of_read(*old_read, line)
 
     def _has_warned_of(self, line: Span) -> bool:
         """A line of a template is checked for each of its instances, but needs one warning."""
@@ -252,7 +252,16 @@ class _SequentialChecker:
         )
         return Label(one_line(line)) in earlier
 
-    def _report_read(self, read: Access, written: Span, line: Span, severity: Severity) -> None:
+    def _warn_of_read(self, read: Access, written: Span, line: Span) -> None:
+        self.collector.error(
+            "read-below-write",
+            f"this reads `{read.variable.full_name}` from before the write in line {written.line}",
+            one_line(line),
+            help=("for the new value, use `let next = ...`; for the old, move this line up",),
+            severity=Severity.WARNING,
+        )
+
+    def _reject_read(self, read: Access, written: Span, line: Span) -> None:
         self.collector.error(
             "read-below-write",
             f"this line reads `{read.variable.full_name}`, which a line above it may have written",
@@ -265,7 +274,6 @@ class _SequentialChecker:
                 "for the old value, move this line above the write, or bind the value there with "
                 "`let`",
             ),
-            severity=severity,
         )
 
     def _reject_call(self, access: Access, line: Span, written: Span, *, is_above: bool) -> None:

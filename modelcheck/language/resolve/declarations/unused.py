@@ -47,13 +47,11 @@ def warn_of_unused(protocol: Protocol) -> None:
     read = _read(protocol)
     for variable in _own_variables(protocol):
         if variable not in read:
-            note, help = _advice(variable)
             protocol.terms.collector.error(
                 "never-read",
                 f"`{written(variable)}.{variable.name}` is never read",
                 variable.span,
-                notes=(note,),
-                help=(help,),
+                help=(_advice(variable),),
                 severity=Severity.WARNING,
             )
 
@@ -86,7 +84,6 @@ def warn_of_unwritten(protocol: Protocol) -> None:
                 "never-written",
                 f"`{written(variable)}.{variable.name}` is read, but never changes",
                 variable.span,
-                notes=("no action gives it a value other than its initial one",),
                 help=("an update may be missing; for a constant, use a `let` or a `param`",),
                 severity=Severity.WARNING,
             )
@@ -97,23 +94,13 @@ def _is_lemma_of_module(prop: Property) -> bool:
     return isinstance(prop, Invariant) and prop.lemma and "." in prop.name
 
 
-def _advice(variable: Variable) -> tuple[str, str]:
-    """The note and the help for a variable that nothing reads. They name only what may read it."""
+def _advice(variable: Variable) -> str:
+    """The help for a variable that nothing reads. It names only what may read it."""
     if variable.for_proofs:
-        return (
-            "no lemma and no other `proof` variable depends on it; traces still show it",
-            "a lemma that reads it may be missing; otherwise remove it and its updates",
-        )
+        return "a lemma that reads it may be missing; otherwise remove it and its updates"
     if variable.ghost:
-        return (
-            "no property and no other ghost variable depends on it",
-            "read it in a property, or declare it `proof`: traces then show it, and it adds no "
-            "states",
-        )
-    return (
-        "no guard, no property and no other variable depends on it",
-        "a guard or a property that reads it may be missing; otherwise remove it and its updates",
-    )
+        return "read it in a property, or declare it `proof`: traces show it, and it adds no states"
+    return "a guard or a property that reads it may be missing; otherwise remove it and its updates"
 
 
 # --- names ---------------------------------------------------------------------------

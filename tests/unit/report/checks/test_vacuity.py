@@ -344,6 +344,25 @@ def test_an_error_is_as_a_verdict_that_is_not_as_expected(here: Path) -> None:
     ]
 
 
+def test_a_fault_without_a_budget_is_not_said_to_lack_an_update(here: Path) -> None:
+    Path("m.model").write_text(
+        "protocol P\nstate\n  n\n    up: bool = true\naction restart\n  n.up := true\n"
+        "fault crash\n  n.up := false\nfault stall\n  n.up := false\nstops when n.up\n"
+        "check c\n  faults only crash = 1\n  expect holds\n"
+    )
+    out = call("m.model")[1]
+    assert "no check gives the fault `stall` a budget (m.model:9)" in out and "help" not in out
+
+
+def test_only_a_strict_run_questions_the_condition_of_a_lemma(here: Path) -> None:
+    Path("m.model").write_text(
+        "protocol P\nstate\n  box\n    x: 0..4 = 0\naction go\n  box.x := 3 - box.x\n"
+        "lemma L\n  box.x == 3 implies box.x < 4\ncheck c\n  expect holds\n"
+    )
+    assert "condition-not-needed" not in call("m.model")[1]
+    assert "condition-not-needed" in call("m.model", "--vacuity", "error")[1]
+
+
 def test_off_says_nothing(here: Path) -> None:
     code, out = call("counter.model", "--vacuity", "off")
     assert code == 0 and "vacuous" not in out and "always-disabled" not in out

@@ -10,9 +10,10 @@ import pytest
 from attrs import evolve, frozen
 
 import modelcheck
+from modelcheck.frontends.running.warning_text import grouped
 from modelcheck.language.loading.loader import load_file
-from modelcheck.report import snippet
 from modelcheck.support.diagnostics import Diagnostic
+from modelcheck.support.text import WIDTH
 
 ROOT = Path(__file__).resolve().parents[4]
 PAGES = ROOT / "modelcheck" / "report" / "help" / "explain"
@@ -112,9 +113,8 @@ class InductionResult:
     @property
     def text(self) -> str:
         """As the tool prints it."""
-        return "".join(f"{snippet.diagnostic(each)}\n\n" for each in self.diagnostics).removesuffix(
-            "\n"
-        )
+        texts = (text for each in self.diagnostics for _, text in grouped([each], WIDTH))
+        return "".join(f"{text}\n\n" for text in texts).removesuffix("\n")
 
 
 def judge(path: str = MAIN) -> InductionResult:

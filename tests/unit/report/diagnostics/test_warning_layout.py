@@ -65,7 +65,7 @@ def test_warnings_share_their_help_and_leave_the_last_screen_to_the_failure(here
     out = run("check", "ballot.model", "--engine", "reference").out
     above, _, below = out.partition("FAIL  three")
     assert above.count("warning[read-below-write]") == 2
-    assert above.count("note: an action is one step") == above.count("help: for the new") == 1
+    assert above.count("help: for the new") == 1 and "(ballot.model:28)\n" in above
     assert len(below.splitlines()) < 40
     late = "warning[tautology]: `Typed` is true for every state that the types allow"
     assert f"\n{late} (ballot.model:35)\n" in below and "-->" not in below.partition(late)[2]
@@ -74,11 +74,11 @@ def test_warnings_share_their_help_and_leave_the_last_screen_to_the_failure(here
 def test_json_has_every_warning_in_full(here: Path) -> None:
     (here / "ballot.model").write_text(WITH_MORE_WARNINGS, "utf-8")
     out = run("check", "ballot.model", "--engine", "reference", "--format", "json").out
-    assert out.count("an action is one step") == 2
+    assert out.count("for the new value") == 2
 
 
 def test_the_api_shows_warnings_above_the_failure() -> None:
     text = str(modelcheck.check(load(WITH_MORE_WARNINGS), engine="reference"))
-    assert text.count("note: an action is one step") == 1
+    assert text.count("help: for the new") == 1
     assert text.rindex("warning[read-below-write]") < text.index("FAIL  three")
     assert text.rstrip().endswith("types allow (example.model:35)")
