@@ -150,6 +150,9 @@ class TerminalReporter(RunReporter):
     def wanted(self) -> Wanted:
         return self.out.report_options.wanted
 
+    def has_total_limit(self) -> bool:
+        return interruption.is_limited
+
     def should_stop(self) -> bool:
         return interruption.is_requested()
 

@@ -44,13 +44,15 @@ class _SignalledKeyboardInterrupt(KeyboardInterrupt):
 class StopSignals:
     """The signals that this process was sent, and the time limits of the command.
 
-    deadline  of the whole command, from `--total-seconds`
+    deadline    of the whole command, from `--total-seconds`
+    is_limited  whether the command has that limit. A worker knows this, but has no `deadline`
     """
 
     def __init__(self, clock: Clock = time.monotonic) -> None:
         self._clock = clock
         self._first: int | None = None
         self.deadline = Deadline()
+        self.is_limited = False
         self._item_deadline = Deadline()
         self._held = False
         self._has_raised = False
@@ -165,6 +167,7 @@ class StopSignals:
     @contextmanager
     def within(self, seconds: float | None) -> Iterator[None]:
         """Interrupt the `with` block after `seconds` as a signal would, then raise TimeUp."""
+        self.is_limited = seconds is not None
         if seconds is not None:
             self.deadline = Deadline(seconds, clock=self._clock)
             if hasattr(signal, "SIGALRM") and signal.getsignal(signal.SIGALRM) == self._wake:
@@ -180,6 +183,7 @@ class StopSignals:
             raise TimeUp(name) from None
         finally:
             self.deadline = Deadline()
+            self.is_limited = False
             self._item_deadline = Deadline()
 
     @contextmanager

@@ -42,3 +42,7 @@ class RunReporter(AdviceMonitor):
     def wanted(self) -> Wanted:
         """Return which runs of a check must be explained before its `verdict`."""
         return Wanted.UNEXPECTED
+
+    def has_total_limit(self) -> bool:
+        """Return true if all checks share a time limit, which does not pause for advice."""
+        return False

@@ -115,11 +115,13 @@ def test_the_same_in_the_api(greedy_adviser: list[float]) -> None:
     assert sum(greedy_adviser) >= 1000
 
 
-def test_the_time_limit_of_the_command_ends_the_adviser_and_the_search(
-    greedy_adviser: list[float],
+@pytest.mark.parametrize(("limit", "code"), [((), 0), (("--states", "100"), 3)], ids=str)
+def test_the_trial_takes_nothing_from_the_time_limit_of_the_command(
+    limit: tuple[str, ...], code: int, greedy_adviser: list[float]
 ) -> None:
-    ran = check(TWO_CRASHES, "--total-seconds", "1000")
-    assert ran.code == 3 and "PASS" not in ran.out and sum(greedy_adviser) < 2000
+    later = "check later\n  Node = 2\n  expect Majority fails\n"
+    ran = check(TWO_CRASHES + later, "--total-seconds", "1000", *limit)
+    assert ran.code == code and "XFAIL" in ran.out and not greedy_adviser
 
 
 @pytest.mark.parametrize(("limit", "code"), [((), 0), (("--states", "100"), 3)], ids=str)
