@@ -19,7 +19,7 @@ from modelcheck.support.lazy_attrs import frozen
 
 
 @frozen
-class Control:
+class NegativeControl:
     """A check that expects failures. It does not pass with a mutant that lacks one of them.
 
     target       its `claims` are the names of these failures
@@ -30,7 +30,7 @@ class Control:
     is_monotone: bool
 
 
-def controls_of(outcomes: Sequence[Outcome]) -> list[Control]:
+def controls_of(outcomes: Sequence[Outcome]) -> list[NegativeControl]:
     """Return the controls among some checks, in ascending order of size."""
     controls = []
     for outcome in sorted(outcomes, key=lambda outcome: outcome.stats.distinct):
@@ -41,7 +41,8 @@ def controls_of(outcomes: Sequence[Outcome]) -> list[Control]:
             target = MutationTarget(
                 outcome.check.name, names, states=states, stored=stored_states(outcome)
             )
-            controls.append(Control(target, all(r.kind in ("invariant", "step") for r in expected)))
+            is_monotone = all(r.kind in ("invariant", "step") for r in expected)
+            controls.append(NegativeControl(target, is_monotone))
     return controls
 
 

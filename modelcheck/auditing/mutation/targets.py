@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from modelcheck.auditing.mutation.controls import Control, controls_of
+from modelcheck.auditing.mutation.controls import NegativeControl, controls_of
 from modelcheck.auditing.mutation.trials import MutationTarget
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.support.lazy_attrs import frozen
@@ -28,7 +28,7 @@ class Targets:
 
     main: Sequence[MutationTarget]
     large: Sequence[MutationTarget]
-    controls: Sequence[Control]
+    controls: Sequence[NegativeControl]
     lemmas: frozenset[str]
 
     @classmethod
