@@ -58,6 +58,7 @@ def first_taken(
     """Search for the shortest run that ends with a step of the action. Raises SpecError."""
     step_check = _check_for_step(check, action, wanted)
     options = SearchOptions(limits=limits, threads=threads, symmetry=False, stop_at_failure=False)
+    control = (control or Control()).part(seconds=limits.seconds)
     try:
         with rejecting_uncompiled():
             run = NativeRun(step_check, options, control)

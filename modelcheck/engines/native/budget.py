@@ -16,8 +16,6 @@ import psutil
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.stopping import OutOfTime, poll
 
-__all__ = ["Budget", "OutOfMemory", "OutOfTime", "current_budget"]
-
 _BLOCKS_BETWEEN_CHECKS = 5_000
 """Basic blocks generated between two checks of the budget: about a tenth of a second's work."""
 

@@ -67,7 +67,7 @@ from modelcheck.core.results.reasons import (
 from modelcheck.core.results.spread import LEAST_STATES_TO_SAMPLE, Spread
 from modelcheck.core.results.trace import Trace
 from modelcheck.engines.native import record
-from modelcheck.engines.native.budget import Budget, OutOfMemory, OutOfTime
+from modelcheck.engines.native.budget import Budget, OutOfMemory
 from modelcheck.engines.native.histories import histories_of
 from modelcheck.engines.native.lower.events import Events
 from modelcheck.engines.native.lower.properties import MOST_CONJUNCTS
@@ -94,7 +94,7 @@ from modelcheck.engines.native.shape import KernelShape, Tuning
 from modelcheck.engines.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
 from modelcheck.engines.native.tier_up import stop_optimising
 from modelcheck.support.limits import INTERRUPTION, Stop, StopReason
-from modelcheck.support.stopping import TRACE_GRACE_SECONDS, StopCondition, stopping_when
+from modelcheck.support.stopping import TRACE_GRACE_SECONDS, OutOfTime, StopCondition, stopping_when
 
 MOST_STEPS = 200_000
 """The length of the longest trace that is built. A longer one would take minutes, and go unread."""
@@ -128,7 +128,7 @@ class NativeRun:
 
     The constructor compiles the model and runs the search.
 
-    control    covers the search, and the passes and traces that follow it
+    control    covers the search, and the passes and traces that follow it. It has the time limit
     trace_cut  the limit that left no time for some trace, as in `Outcome.limits`; else empty
     exceeded   the inferred bounds that were too small; if there are any, no result is of use
 
@@ -152,16 +152,21 @@ class NativeRun:
             until=self.options.until,
             stop_at_failure=self.options.stop_at_failure,
         )
-        whole = (control or Control()).part(seconds=self.options.limits.seconds)
-        self.control = whole.child(self.rule.with_findings)
+        control = control or Control()
+        self.control = control.child(self.rule.with_findings)
         # Only the search itself has side work, which must not stop the passes or the traces.
-        searching = whole.part(self.rule.with_findings)
+        searching = control.part(self.rule.with_findings)
         self.trace_cut: tuple[Stop, ...] = ()
-        self.prepared = self._prepare(self.options.tuning, symmetry)
+        try:
+            with stopping_when(self.control.deadline.is_over):
+                self.prepared = self._prepare(self.options.tuning, symmetry)
+                initial = self.combinations()
+        except OutOfTime:
+            raise NotCompiled(self.control.deadline.reason) from None
         self.events: Events = self.prepared.lowered.events
         self._steppers = dict[bool, Stepper]()  # copies of this run share them
         with ExitStack() as self._opened:
-            self.explored = self._explore(searching)
+            self.explored = self._explore(initial, searching)
             # A trace repeats a part of the search. That part is large only on disk or a cluster.
             grace = TRACE_GRACE_SECONDS + self.explored.seconds
             self._tracing = StopCondition(self._is_tracing_over, grace)
@@ -184,18 +189,13 @@ class NativeRun:
                 self._opened = self._opened.pop_all()
 
     def _prepare(self, tuning: Tuning | None, symmetry: Symmetry) -> Prepared:
-        """Compile the search within the limits. Raises NotCompiled."""
+        """Compile the search within the limits. Raises OutOfTime, NotCompiled."""
         memory = memory_allowed(self.options.limits)
         try:
-            with (
-                Budget(self.control.deadline, memory).applied(),
-                stopping_when(self.control.deadline.is_over),
-            ):
+            with Budget(self.control.deadline, memory).applied():
                 return self.compiled(
                     ("search", tuning, symmetry), lambda model: prepare(model, tuning, symmetry)
                 )
-        except OutOfTime:
-            raise NotCompiled(self.control.deadline.reason) from None
         except OutOfMemory:
             raise NotCompiled(Stop(StopReason.MEMORY, memory)) from None
 
@@ -215,15 +215,10 @@ class NativeRun:
         # Shared code is that of a more general model, in which one variable selects this one.
         return found if shared is None else shared.narrowed(found, lowered.layout, self.model)
 
-    def _explore(self, control: Control) -> Explored:
+    def _explore(self, initial: Combinations, control: Control) -> Explored:
         """Run the search in memory, on disk or on a cluster. `_opened` closes what it opens."""
         prepared = self.prepared
         checkpoint = None
-        try:
-            with stopping_when(self.control.deadline.is_over):
-                initial = self.combinations()
-        except OutOfTime:
-            raise NotCompiled(self.control.deadline.reason) from None
         if self.options.checkpoint is not None:
             log_other_versions(self.options.checkpoint, self.model.name, version_digest())
             folder = self.options.checkpoint / f"{self.model.name}-{prepared.digest}"

@@ -20,7 +20,7 @@ from threading import Thread, get_ident
 from typing import NamedTuple
 
 from modelcheck.engines.native.background_compile import compile_ir, optimise_ir
-from modelcheck.engines.native.budget import Budget, OutOfTime
+from modelcheck.engines.native.budget import Budget
 from modelcheck.engines.native.compiler import LIGHT
 from modelcheck.engines.native.ir import Module
 from modelcheck.engines.native.jit import Native, cache_key
@@ -31,6 +31,7 @@ from modelcheck.engines.native.memory import available_memory
 from modelcheck.engines.native.shape import KernelShape
 from modelcheck.support.cache import cached, is_cached
 from modelcheck.support.callbacks import do_nothing
+from modelcheck.support.stopping import OutOfTime
 
 FOR_LONG_SEARCHES = 2
 """The LLVM optimisation level. In measurements, level 3 compiled longer and ran no faster."""

@@ -5,19 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from modelcheck.core.model.model import Check, Model
-from modelcheck.core.results.conclude import broken_off, conclude, why_incomplete
+from modelcheck.core.results.conclude import conclude, why_incomplete
 from modelcheck.core.results.control import STATES_OF_A_FAILED_CHECK, Control, StoppingRule
 from modelcheck.core.results.outcome import Outcome
-from modelcheck.core.results.progress import (
-    NOTHING,
-)
 from modelcheck.engines.reference.search import Exploration, explore
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.reference.verdicts import Case, find_in_time
 from modelcheck.support.limits import Limits
-from modelcheck.support.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
-
-__all__ = ["Limits", "check"]
+from modelcheck.support.stopping import TRACE_GRACE_SECONDS, stopping_when
 
 
 def check(
@@ -32,6 +27,7 @@ def check(
 ) -> Outcome:
     """Run a check with the reference engine, and return its outcome.
 
+    control     has the time limit. OutOfTime is raised if it ends the evaluation of constants
     keep_going  search everything, even when all that the check lists is decided
     until       if given, search until each of these properties or errors was seen violated
     stop_at_failure  end a large search at a violation that the check does not expect
@@ -43,14 +39,10 @@ def check(
         is_decided = rule.is_over(run.safety.steps)
         return is_decided or (rule.has_failed() and run.distinct >= STATES_OF_A_FAILED_CHECK)
 
-    limits = limits or Limits()
-    control = (control or Control()).part(rule.with_findings, seconds=limits.seconds)
+    control = (control or Control()).part(rule.with_findings)
     deadline = control.deadline
-    try:
-        with stopping_when(deadline.is_over):
-            run = explore(interpreter(check.model), limits, is_over, control)
-    except OutOfTime:  # while constants and initial values were evaluated
-        return broken_off(check, NOTHING, deadline.reason)
+    with stopping_when(deadline.is_over):
+        run = explore(interpreter(check.model), limits or Limits(), is_over, control)
     reason = control.decided or rule.refined(why_incomplete(run.complete, run.limits))
     with stopping_when(deadline.is_over, TRACE_GRACE_SECONDS):
         results, cut = find_in_time(Case(run, reason), deadline)

@@ -21,7 +21,6 @@ from modelcheck.core.results.outcome import Stats
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.engines.reference.safety import Safety
 from modelcheck.engines.reference.semantics import Semantics
-from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import define
 from modelcheck.support.limits import Limits, Stop, StopReason
 from modelcheck.support.memory_watch import MemoryWatch
@@ -86,7 +85,7 @@ def explore(
     """Search the reachable states breadth first within the limits, checking safety properties.
 
     decided   called after every level; the search stops if it returns true
-    control   has the time limit; by default `limits.seconds` from now
+    control   has the time limit, so `limits.seconds` is not used
     runs      if given, the search begins as these runs do, and checks and expands only their states
 
     A limit may end it in the middle of a state. That state has only some of its edges, and is not
@@ -95,7 +94,7 @@ def explore(
     safety = Safety(semantics)
     found = Exploration(semantics, StateGraph(), safety, enabled=[0] * len(semantics.model.actions))
     found.at_limits = [0] * semantics.model.limit_counts
-    control = control or Control(Deadline(limits.seconds))
+    control = control or Control()
     search = _ReferenceSearch(found, limits, decided, control, runs)
     try:
         with stopping_when(search.is_stopped):

@@ -67,7 +67,7 @@ _log = logging.getLogger("modelcheck")
 class Hunt:
     """The random runs beside one search: see `beside`.
 
-    `_so_far` is the search's latest progress report.
+    `_so_far` is the latest progress report, of the search or of a pass that follows it.
 
     deadline  that of the search
     found     the violations so far, all confirmed by the reference engine
@@ -123,7 +123,6 @@ class Hunt:
 
     def start_if_due(self, so_far: Snapshot) -> None:
         """Start the runs if the search is long enough."""
-        self._so_far = so_far
         if self._thread is None and so_far.seconds >= self._hunting.after and self._may_run(0.0):
             self._thread = Thread(target=self._hunt, name="hunt")
             with suppress(RuntimeError):  # the system has no thread left

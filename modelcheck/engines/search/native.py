@@ -65,8 +65,8 @@ def rejecting_uncompiled() -> Iterator[None]:
 
 @rejecting_uncompiled()
 def native(check: Check, options: SearchOptions, control: Control | None = None) -> Outcome:
-    """Search a check with the native engine, and return the outcome. Raises SpecError."""
-    control = (control or Control()).part(seconds=options.limits.seconds)  # for both searches
+    """Search a check with the native engine, within the time of `control`. Raises SpecError."""
+    control = control or Control()
     try:
         return _freed(_search(check, options, control))
     except OrderMatters, Unsupported:  # perhaps only symmetry reduction is unsupported

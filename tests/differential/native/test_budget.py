@@ -11,13 +11,14 @@ from modelcheck.core.analysis import shared_calls
 from modelcheck.core.model.model import Check
 from modelcheck.core.results.outcome import Verdict
 from modelcheck.engines.native import background_compile, budget
-from modelcheck.engines.native.budget import Budget, OutOfMemory, OutOfTime
+from modelcheck.engines.native.budget import Budget, OutOfMemory
 from modelcheck.engines.native.lower import outlining
 from modelcheck.explaining.nearest_enabled import first_taken
 from modelcheck.language.loading import loader
 from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.limits import Limits
+from modelcheck.support.stopping import OutOfTime
 from tests.searching import plain_search
 
 LONG = "".join(f"define i64 @f{n}(i64 %a) {{\n  ret i64 %a\n}}\n" for n in range(100_000))

@@ -27,7 +27,7 @@ from modelcheck.core.model.model import AlwaysPossible, Liveness, Refinement
 from modelcheck.core.results.estimate import Estimate
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.core.results.reasons import NeedsOneMachine, Reason, Stopped
-from modelcheck.engines.native.budget import OutOfMemory, OutOfTime
+from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.cluster.exchange import Exchange, Lost, NoCluster
 from modelcheck.engines.native.cluster.owners import ALL_BITS, by_all_bits, learned
 from modelcheck.engines.native.cluster.partition import ClusterPartition, Code
@@ -45,7 +45,7 @@ from modelcheck.engines.native.search.searcher import Counts
 from modelcheck.engines.native.search.tally import NEVER
 from modelcheck.support.callbacks import never
 from modelcheck.support.limits import Stop, StopReason
-from modelcheck.support.stopping import current_condition, stopping_when
+from modelcheck.support.stopping import OutOfTime, current_condition, stopping_when
 
 MOST_LOSSES = 10
 """The number of machine losses, with no level finished in between, that ends the search."""

@@ -46,7 +46,7 @@ from modelcheck.core.results.reasons import (
 )
 from modelcheck.core.results.trace import Trace
 from modelcheck.engines.native import record
-from modelcheck.engines.native.budget import Budget, OutOfMemory, OutOfTime
+from modelcheck.engines.native.budget import Budget, OutOfMemory
 from modelcheck.engines.native.engine import NativeRun
 from modelcheck.engines.native.graph.claims import BoundObligation, Choices, claims_of
 from modelcheck.engines.native.graph.liveness import FairRuns, Obligations
@@ -65,7 +65,7 @@ from modelcheck.engines.native.search.store import RebuildStopped
 from modelcheck.engines.native.search.trace import Backtracker
 from modelcheck.engines.native.tier_up import stop_optimising
 from modelcheck.support.limits import INTERRUPTION, Stop, StopReason
-from modelcheck.support.stopping import stopping_when
+from modelcheck.support.stopping import OutOfTime, stopping_when
 
 _LEAST_SECONDS = 0.3
 """The time that these checks still get after the search has used up the time limit."""

@@ -8,8 +8,8 @@ from attrs import evolve, field
 
 from modelcheck.core.results.control import Control
 from modelcheck.core.results.progress import Snapshot
-from modelcheck.engines.native.budget import OutOfTime
 from modelcheck.support.lazy_attrs import define
+from modelcheck.support.stopping import OutOfTime
 
 
 @define(eq=False)

@@ -9,7 +9,6 @@ from functools import partial
 from itertools import cycle
 from typing import Protocol
 
-from modelcheck.engines.native.budget import OutOfTime
 from modelcheck.engines.native.kernel.abi import C, KernelStatus, Struct, struct
 from modelcheck.engines.native.memory import Region
 from modelcheck.engines.native.passes.monitor import PassMonitor
@@ -18,6 +17,7 @@ from modelcheck.engines.native.search.store import Store
 from modelcheck.engines.native.shape import KernelShape
 from modelcheck.engines.native.threads import ThreadPool, stoppable
 from modelcheck.engines.native.tier_up import TieredCode
+from modelcheck.support.stopping import OutOfTime
 
 CHUNK = 1 << 14
 _CHUNKS_OF_A_THREAD = 8

@@ -35,7 +35,10 @@ from modelcheck.core.model.terms import (
 )
 from modelcheck.core.model.types import INT, Map, Range, Seq, Set, Sort, Type, Union
 from modelcheck.core.model.variables import Owner, Variable
-from modelcheck.engines.reference.engine import Limits, check
+from modelcheck.core.results.control import Control
+from modelcheck.engines.reference.engine import check
+from modelcheck.support.deadline import Deadline
+from modelcheck.support.limits import Limits
 
 NODE = Sort("Node", 2, "n")
 
@@ -228,4 +231,4 @@ class Building:
 def run(model: Model, *expected: Expectation, keep_going: bool = False, **limits: Any) -> Any:
     """The outcome of a check of the model; without expectations, that it holds."""
     wanted = Check("c", model, expected or (ExpectHolds(),))
-    return check(wanted, Limits(**limits), keep_going)
+    return check(wanted, Limits(**limits), keep_going, Control(Deadline(limits.get("seconds"))))

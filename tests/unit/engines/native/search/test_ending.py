@@ -10,12 +10,12 @@ from modelcheck.core.results import control
 from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome, Verdict
 from modelcheck.core.results.progress import Snapshot
-from modelcheck.engines.native.budget import OutOfTime
 from modelcheck.engines.native.graph.liveness import FairRuns, Obligations
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.report.reasons import reason_text
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.limits import INTERRUPTION, Limits
+from modelcheck.support.stopping import OutOfTime
 from tests.fuzz.generate.loading import resolve_files
 from tests.searching import plain_search
 

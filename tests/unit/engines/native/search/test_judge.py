@@ -10,8 +10,9 @@ from attrs import evolve
 
 import modelcheck
 from modelcheck.core.model.model import AlwaysPossible, Check, Liveness, Reachable, Refinement
+from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
-from modelcheck.engines.native.budget import OutOfMemory, OutOfTime
+from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.passes import passes, predicates
 from modelcheck.engines.native.passes.monitor import PassMonitor
@@ -19,7 +20,9 @@ from modelcheck.engines.native.shape import Tuning
 from modelcheck.engines.reference import engine
 from modelcheck.engines.search import native as search
 from modelcheck.report.reasons import reason_text
+from modelcheck.support.deadline import Deadline
 from modelcheck.support.limits import Limits
+from modelcheck.support.stopping import OutOfTime
 from tests import corpus
 from tests.fuzz.generate import generate
 from tests.fuzz.generate.loading import fixed, resolve_files
@@ -351,7 +354,7 @@ def test_generated_models_agree(small: None, block: int) -> None:
 
 
 def open_reasons(check: Check, limits: Limits) -> list[str]:
-    outcome = search.native(check, SearchOptions(limits=limits))
+    outcome = search.native(check, SearchOptions(limits=limits), Control(Deadline(limits.seconds)))
     assert outcome.complete
     found = [f for f in outcome.results if f.kind in ("refines", "always possible")]
     assert found
