@@ -80,12 +80,12 @@ def _succeeding(main: Callable[[], object], expected: int = 0) -> float:
 
 def _commands(*lines: str) -> Callable[[], float]:
     """Return a function that runs command lines, and times the last."""
-    return lambda: [_succeeding(partial(cli.main, line.split())) for line in lines][-1]
+    return lambda: [_succeeding(partial(cli.entry_point, line.split())) for line in lines][-1]
 
 
 def _audit() -> float:
     """Exit code 1 stands for the findings that this model has."""
-    return _succeeding(lambda: cli.main(["audit", _MODEL, "-j", "1"]), expected=1)
+    return _succeeding(lambda: cli.entry_point(["audit", _MODEL, "-j", "1"]), expected=1)
 
 
 def _api() -> float:

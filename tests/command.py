@@ -51,7 +51,7 @@ def run(*arguments: str, input: str | None = None, cwd: Path = Path(), **environ
     variables = {"FORCE_COLOR": None, "NO_COLOR": None, **environment}
     with chdir(cwd), CliRunner().isolation(input, variables) as streams:
         with patch.object(cli, "report_bug", _raise), pytest.raises(SystemExit) as exited:
-            cli.main(list(arguments))
+            cli.entry_point(list(arguments))
         sys.stdout.flush()
         sys.stderr.flush()
         out, err, both = (stream.getvalue().decode("utf-8") for stream in streams)

@@ -12,7 +12,7 @@ from tests.command import Ran
 _PROGRAM = """
 import ctypes, math, os, sys
 from modelcheck.engines.native import options
-from modelcheck.frontends.cli import main
+from modelcheck.frontends.cli import entry_point
 
 if sys.platform == "linux":  # PR_SET_PDEATHSIG: a failed test must not leave an endless search
     ctypes.CDLL(None).prctl(1, 9)
@@ -26,7 +26,7 @@ small_model = schedule._SMALL_MODEL_CHARACTERS
 schedule._SMALL_MODEL_CHARACTERS = 0
 os.register_at_fork(after_in_parent=lambda: open("forked", "w").close())
 {before}
-main()
+entry_point()
 """
 
 

@@ -28,7 +28,7 @@ def on_terminal(*arguments: str, columns: int = 80) -> tuple[int, str]:
             redirect_stderr(io.StringIO()),
             pytest.raises(SystemExit) as exited,
         ):
-            cli.main(list(arguments))
+            cli.entry_point(list(arguments))
     assert isinstance(exited.value.code, int)
     return exited.value.code, screen.getvalue()
 

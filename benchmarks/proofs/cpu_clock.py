@@ -18,8 +18,8 @@ def install() -> None:
 if __name__ == "__main__":
     install()
     # The command's own deadline is made on import, and must get the new clock too.
-    from modelcheck.frontends.cli import main
+    from modelcheck.frontends.cli import entry_point
     from modelcheck.frontends.commands.interruption import interruption
 
     interruption._clock = processor_time
-    main()
+    entry_point()

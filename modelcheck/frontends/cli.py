@@ -37,16 +37,13 @@ from modelcheck.frontends.commands.terminal import (
 from modelcheck.support.version import installed_version
 
 
-def main(arguments: list[str] | None = None) -> None:
+def entry_point(arguments: list[str] | None = None) -> None:
     """Run the command line and raise SystemExit."""
     ensure_streams()
     # Syntax trees and expressions have no cycles, and the imports alone make 200,000 objects.
     gc.set_threshold(500_000, 2, 100)
     atexit.register(gc.freeze)  # skips the useless garbage collection at exit
     sys.exit(_run(arguments))
-
-
-entry_point = main  # the name that the installed script imports
 
 
 def _run(arguments: list[str] | None) -> int:

@@ -24,7 +24,7 @@ def folder(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
 
 
 def check(*arguments: str, before: str = "", seed: int = 0) -> tuple[int, str, str]:
-    program = f"{before}\nfrom modelcheck.frontends.cli import main\nmain()"
+    program = f"{before}\nfrom modelcheck.frontends.cli import entry_point\nentry_point()"
     done = subprocess.run(
         [sys.executable, "-c", program, "check", *arguments],
         capture_output=True,

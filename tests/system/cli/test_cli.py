@@ -411,7 +411,7 @@ def test_a_bug_of_ours_is_called_one(here: Path) -> None:
         "import modelcheck.checking.search as search, modelcheck.frontends.cli as cli\n"
         "def check(*_, **__): raise KeyError('oops')\n"
         "search.search = check\n"
-        "cli.main(['check', 'counter.model', 'small'])"
+        "cli.entry_point(['check', 'counter.model', 'small'])"
     )
     environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
     plain = subprocess.run(

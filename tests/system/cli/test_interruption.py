@@ -189,8 +189,8 @@ def hook(*given, **named):
     {then}
     return whole(*given, **named)
 module.{place} = hook
-from modelcheck.frontends.cli import main
-main(sys.argv[1:])
+from modelcheck.frontends.cli import entry_point
+entry_point(sys.argv[1:])
 """
 
 
@@ -304,7 +304,7 @@ def test_the_time_ends_what_asks_nobody_and_a_surprise_still_counts(here: Path) 
         "from modelcheck.frontends.commands.console import Console\n"
         "from modelcheck.frontends.commands.events import ExitCode\n"
         "Console.empty_ci_files = lambda out: (out.emit(ExitCode(1)), time.sleep(1000))\n"
-        "cli.main(['short.model', '--total-seconds', '1'])"
+        "cli.entry_point(['short.model', '--total-seconds', '1'])"
     )
     process = started(here, "-c", script)
     _, err = process.communicate(timeout=120)
@@ -317,7 +317,7 @@ def test_the_exit_code_is_kept_if_the_time_ends_inside_exec(here: Path) -> None:
         "import time; from modelcheck.frontends import cli\n"
         "from modelcheck.frontends.commands.console import Console\n"
         "Console.empty_ci_files = lambda out: exec('time.sleep(1000)')\n"
-        "cli.main(['short.model', '--total-seconds', '0'])",
+        "cli.entry_point(['short.model', '--total-seconds', '0'])",
         "utf-8",
     )
     process = started(here, "-m", "late")

@@ -16,7 +16,7 @@ from unittest.mock import Mock
 import pytest
 
 from modelcheck.frontends import cli
-from modelcheck.frontends.cli import main
+from modelcheck.frontends.cli import entry_point
 from modelcheck.frontends.commands import watch
 from modelcheck.language.loading import import_paths
 from tests.unit.engines.solver.tokens import PROOF, TOKENS
@@ -210,7 +210,7 @@ def test_a_save_is_noticed_where_the_clock_of_the_disk_is_coarse(tmp_path: Path)
 @pytest.mark.parametrize("call", [["nowhere.model"], ["fencing/fenced_leader", "--format", "json"]])
 def test_a_wrong_call_ends_at_once(call: list[str]) -> None:
     with pytest.raises(SystemExit, match="2"):
-        main(["check", "--watch", *call])
+        entry_point(["check", "--watch", *call])
 
 
 @pytest.mark.nightly

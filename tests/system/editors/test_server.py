@@ -447,7 +447,7 @@ def test_a_signal_ends_the_server_while_its_input_is_open(to_main_thread: bool) 
 def test_without_pygls_the_command_says_what_to_install() -> None:
     code = (
         "import sys; sys.modules['pygls'] = None\n"
-        "from modelcheck.frontends.cli import main; main(['lsp'])"
+        "from modelcheck.frontends.cli import entry_point; entry_point(['lsp'])"
     )
     done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=False)
     assert (done.returncode, done.stdout) == (2, "")

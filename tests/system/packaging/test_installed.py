@@ -375,10 +375,10 @@ def test_asking_for_the_version_loads_nothing_heavy(
 ) -> None:
     code = dedent(
         f"""\
-        from modelcheck.frontends.cli import main
+        from modelcheck.frontends.cli import entry_point
         sys.argv = ["modelcheck", *{arguments!r}]
         try:
-            main()
+            entry_point()
         except SystemExit:
             pass
         """
@@ -410,9 +410,9 @@ def test_the_tool_runs_without_the_modules_that_only_posix_has(
         import psutil  # has its own ways on every system
         for name in {POSIX_ONLY!r}:
             sys.modules[name] = None
-        from modelcheck.frontends.cli import main
+        from modelcheck.frontends.cli import entry_point
         sys.argv = ["modelcheck", "check", "fencing/fenced_leader"]
-        main()
+        entry_point()
         """
     )
     status, out, err = execute([str(from_wheel.python), "-c", code], cwd=tmp_path)

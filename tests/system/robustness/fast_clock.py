@@ -21,6 +21,6 @@ if __name__ == "__main__":
     time.perf_counter = _sped_up(time.perf_counter)
 
     # Some modules take the clock when they are imported, so this comes last.
-    from modelcheck.frontends.cli import main
+    from modelcheck.frontends.cli import entry_point
 
-    main()
+    entry_point()

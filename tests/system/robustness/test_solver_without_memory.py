@@ -47,7 +47,7 @@ def test_a_solver_that_cannot_be_loaded_takes_no_failure_away(here: Path, text: 
         "from modelcheck.support import address_space\n"
         "import modelcheck.engines.native.memory, modelcheck.frontends.cli as cli\n"
         "address_space.left_in_address_space = lambda: 0\n"
-        "cli.main(['check', 'a.model'])"
+        "cli.entry_point(['check', 'a.model'])"
     )
     done = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True)
     assert (done.returncode, done.stdout[:4], done.stderr) == (1, "FAIL", "")

@@ -329,7 +329,7 @@ def call(self, function, *arguments):
     return real(self, function, *arguments)
 
 timer, Cancellation.call = threading.Timer(0, bool), call
-cli.main(sys.argv[2:])
+cli.entry_point(sys.argv[2:])
 """
 
 

@@ -116,9 +116,9 @@ def test_scarce_addresses_end_it_honestly(threads: str) -> None:
 @pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
 def test_an_audit_forks_no_workers_where_addresses_are_limited() -> None:
     text = (
-        "import os, sys; from modelcheck.frontends.cli import main\n"
+        "import os, sys; from modelcheck.frontends.cli import entry_point\n"
         "os.register_at_fork(after_in_parent=lambda: os.write(2, b'forked'))\n"
-        "sys.exit(main())"
+        "sys.exit(entry_point())"
     )
     audit = [sys.executable, "-c", text, "audit", str(TWO_PHASE), "n4", "-j", "2"]
     expected, _, err = run(*audit)
@@ -141,7 +141,7 @@ def test_where_addresses_are_limited_a_thread_takes_little_more_than_its_stack()
 
 _FAILS_WITH_SOME_ADDRESSES_LEFT = """
 import pkgutil, resource, sys, psutil
-from modelcheck.frontends.cli import main
+from modelcheck.frontends.cli import entry_point
 from modelcheck.engines.native import engine
 
 def fail(*_):
@@ -152,7 +152,7 @@ def fail(*_):
 left = int(sys.argv.pop()) << 20
 kind = pkgutil.resolve_name(sys.argv.pop())
 engine.prepare = fail
-sys.exit(main())
+sys.exit(entry_point())
 """
 
 
