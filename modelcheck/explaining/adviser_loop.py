@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import time
-from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext, suppress
 from enum import Enum, auto
@@ -12,7 +10,7 @@ from attrs import Factory
 
 from modelcheck.checking.decide import SearchMonitor
 from modelcheck.support.deadline import Deadline
-from modelcheck.support.lazy_attrs import define, frozen
+from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.stopping import (
     NOTE_GRACE_SECONDS,
     TRACE_GRACE_SECONDS,
@@ -63,7 +61,7 @@ class Timing(Enum):
 class Adviser[Read, Value]:
     """A function from verdicts to a value of its own.
 
-    name        in error messages and in `USAGE`
+    name        in error messages
     advise      gets the verdicts and its deadline; returns None if it has nothing to say
     applies     a quick test whether to call it at all; None to call it always
     can_object  true if its value can take a pass away. Running out of time is then an error
@@ -92,22 +90,6 @@ class AdviceContext:
     monitor: AdviceMonitor = Factory(AdviceMonitor)
 
 
-@define
-class Usage:
-    """How often an adviser was called and had something to say, and its processor seconds.
-
-    The seconds include those of the advisers that explain its own searches.
-    """
-
-    calls: int = 0
-    results: int = 0
-    seconds: float = 0.0
-
-
-USAGE = defaultdict[str, Usage](Usage)
-"""By the name of the adviser, for this process. The benchmarks read it."""
-
-
 def run_advisers[Subject, Value](
     advisers: Iterable[Adviser[Subject, Value]],
     subject: Subject,
@@ -128,10 +110,8 @@ def run_advisers[Subject, Value](
             if adviser.applies is not None and not adviser.applies(subject):
                 continue
             deadline = _guard_time(guards, adviser, context)
-            usage = guards.enter_context(_counted(adviser.name))
             if (value := adviser.advise(subject, deadline)) is not None:
                 subject = join(subject, value)
-                usage.results += 1
     return subject
 
 
@@ -160,14 +140,3 @@ def _guard_time[Subject, Value](
     if adviser.timing is Timing.SEARCHING:
         return guards.enter_context(monitor.finding_causes(context.name, time_limit))
     return deadline
-
-
-@contextmanager
-def _counted(name: str) -> Iterator[Usage]:
-    usage = USAGE[name]
-    usage.calls += 1
-    began = time.process_time()
-    try:
-        yield usage
-    finally:
-        usage.seconds += time.process_time() - began

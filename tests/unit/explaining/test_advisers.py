@@ -4,18 +4,18 @@ from __future__ import annotations
 
 import json
 import re
-from collections import defaultdict
 from pathlib import Path
 
 import pytest
 from attrs import evolve
 
 import modelcheck
+from benchmarks.search.advisers import counting
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.advice import Advice
 from modelcheck.core.results.check_result import CheckResult, LargerInstances, SmallerInstances
 from modelcheck.core.results.outcome import AtLimit, Verdict
-from modelcheck.explaining import adviser_loop, advisers, file_advisers
+from modelcheck.explaining import advisers, file_advisers
 from modelcheck.explaining.file_advisers import FileAdvice
 from modelcheck.support.stopping import OutOfTime
 from tests.command import run
@@ -151,11 +151,10 @@ def test_only_an_adviser_that_can_object_must_end_in_time(name, error, code, che
     assert check_with(REPAIRED, name, raising(error)).code == code
 
 
-def test_the_calls_and_results_of_each_adviser_are_counted(tmp_path, monkeypatch):
-    usage = defaultdict(adviser_loop.Usage)
-    monkeypatch.setattr(adviser_loop, "USAGE", usage)
+def test_the_calls_and_results_of_each_adviser_are_counted(tmp_path):
     (tmp_path / "election.model").write_text(BROKEN, "utf-8")
-    assert not modelcheck.check(tmp_path / "election.model")
+    with counting() as usage:
+        assert not modelcheck.check(tmp_path / "election.model")
     causes = usage["runs without faults"]
     assert (causes.calls, causes.results) == (1, 1) and causes.seconds > 0
     assert usage["notes"].calls and not usage["notes"].results
