@@ -25,7 +25,7 @@ from modelcheck.language.loading.file import File
 from modelcheck.language.parse import tree
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import Diagnostic, listing
-from modelcheck.support.stopping import OutOfTime, WorkLimit, spend
+from modelcheck.support.stopping import OutOfTime, giving_up_after, spend
 
 _GOES_ON = "not stopped"  # no property can have this name
 _WORK_FOR_RUNS = 50_000
@@ -83,7 +83,7 @@ def _stops_in_a_random_run(model: Model, deadline: Deadline) -> bool:
     condition = _own_condition(model)
     actions = [action.name for action in model.actions if not action.fault]
     random = Random(0)
-    with suppress(OutOfTime, Failed), WorkLimit(deadline.is_over, _WORK_FOR_RUNS).applied():
+    with giving_up_after(_WORK_FOR_RUNS, deadline.is_over), suppress(Failed):
         semantics = Semantics(model)
         initial, _ = next(semantics.initial_states())
         state = initial

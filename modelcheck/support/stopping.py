@@ -102,6 +102,13 @@ def stopping_when(is_over: Callable[[], object], grace: float = 0.0) -> Iterator
 
 
 @contextmanager
+def giving_up_after(work: int, is_over: Callable[[], object]) -> Iterator[None]:
+    """Open a block of optional work, which is left silently at a `WorkLimit`."""
+    with suppress(OutOfTime), WorkLimit(is_over, work).applied():
+        yield
+
+
+@contextmanager
 def running_to_the_end() -> Iterator[None]:
     """Open a block that `poll` never ends. Work under `if_time_allows` is still stopped."""
     condition = _CURRENT.get()

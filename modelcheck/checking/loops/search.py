@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Generator, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, suppress
 from functools import cached_property
 from itertools import islice, product
 from typing import NamedTuple
@@ -25,7 +25,7 @@ from modelcheck.core.results.endless_loop import EndlessLoop
 from modelcheck.core.results.trace import Trace
 from modelcheck.core.results.without_limits import WithoutLimits
 from modelcheck.support.deadline import Deadline
-from modelcheck.support.stopping import OutOfTime, WorkLimit
+from modelcheck.support.stopping import giving_up_after
 
 PROOF_WORK = 180_000
 LOOP_WORK = 25_000
@@ -82,10 +82,8 @@ class Examination:
     def _rounds(self) -> Rounds:
         return Rounds(self.design)
 
-    @contextmanager
-    def _limited(self, polls: int) -> Iterator[None]:
-        with suppress(OutOfTime), WorkLimit(self._deadline.is_over, self._factor * polls).applied():
-            yield
+    def _limited(self, polls: int) -> AbstractContextManager[None]:
+        return giving_up_after(self._factor * polls, self._deadline.is_over)
 
     def prove(self) -> WithoutLimits:
         """Try to prove the property. This ends early if it meets a loop."""

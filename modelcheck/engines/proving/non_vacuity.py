@@ -18,7 +18,7 @@ from modelcheck.engines.solver.instances import with_capacities
 from modelcheck.engines.solver.queries import ask
 from modelcheck.engines.solver.query import build_query
 from modelcheck.engines.solver.task import Task
-from modelcheck.support.stopping import OutOfTime, WorkLimit
+from modelcheck.support.stopping import giving_up_after
 
 _MOST_CANDIDATES = 200
 """The candidates for an initial state that the interpreter tries in one instance."""
@@ -41,13 +41,13 @@ def live_instance(task: Task) -> dict[str, int] | None:
         return _by_solver(task)
     if task.certificate is not None:
         briefly = evolve(task, options=evolve(task.options, work=_SOLVER_WORK))
-        with suppress(OutOfTime), WorkLimit(task.options.deadline.is_over, _WORK).applied():
+        with giving_up_after(_WORK, task.options.deadline.is_over):
             _by_solver(briefly)
     return sizes
 
 
 def _by_interpreter(task: Task) -> dict[str, int] | None:
-    with suppress(OutOfTime), WorkLimit(task.options.deadline.is_over, _WORK).applied():
+    with giving_up_after(_WORK, task.options.deadline.is_over):
         for sizes, instance in scopes(task.proof, task.instances, SMALL):
             if _can_step(Semantics(instance.model)):
                 return sizes

@@ -21,7 +21,7 @@ compilation, on the user's own processor. It does not cover:
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager
 from itertools import islice
 from random import Random
 
@@ -37,7 +37,7 @@ from modelcheck.engines.reference.replay import replay
 from modelcheck.engines.reference.safety import Safety
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.support.deadline import Deadline
-from modelcheck.support.stopping import OutOfTime, WorkLimit, spend
+from modelcheck.support.stopping import giving_up_after, spend
 
 STATES = 8
 """The size of the sample. In trials with planted bugs, 32 states found no more of them."""
@@ -66,10 +66,8 @@ def spot_check(run: NativeRun, outcome: Outcome, deadline: Deadline) -> None:
             _StoreTest(run).compare_with(outcome, deadline)
 
 
-@contextmanager
-def _within(work: int, deadline: Deadline) -> Iterator[None]:
-    with suppress(OutOfTime), WorkLimit(lambda: deadline.has_expired, work).applied():
-        yield
+def _within(work: int, deadline: Deadline) -> AbstractContextManager[None]:
+    return giving_up_after(work, lambda: deadline.has_expired)
 
 
 def _confirm(check: Check, result: PropertyResult) -> None:

@@ -36,7 +36,7 @@ from modelcheck.engines.solver.queries import ask
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.callbacks import never
 from modelcheck.support.deadline import Deadline
-from modelcheck.support.stopping import OutOfTime, WorkLimit
+from modelcheck.support.stopping import OutOfTime, giving_up_after
 
 _MOST_CANDIDATES = 30
 """An inductive subset is sought among so many relevant candidates, and so many cheap ones."""
@@ -281,7 +281,7 @@ def _breaking_step(search: LemmaSearch, task: Task, lemma: Invariant) -> OpenGoa
     goals = [goal for goal in search.goals if not isinstance(goal, NoRuntimeErrors)]
     small = (search.samples.instance(search.samples.sizes.uniform(size)) for size in (2, 3))
     solved = (solver.instance for solver in search.solvers)
-    with suppress(OutOfTime), WorkLimit(never, BRIEF_WORK).applied():
+    with giving_up_after(BRIEF_WORK, never):
         for instance in dict.fromkeys(filter(None, (*solved, *small))) if goals else ():
             with suppress(OutOfTime, Unsupported):
                 solver = Solver(instance, goals, search.known, options)
