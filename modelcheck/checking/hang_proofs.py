@@ -24,7 +24,8 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from modelcheck.checking.loops.find import BeyondLimits, FoundLoop, is_open, may_loop
+from modelcheck.checking.loops.find import BeyondLimits, is_open, may_loop
+from modelcheck.checking.loops.found import FoundLoop
 from modelcheck.core.results.endless_retries import finite_faults_at_limit
 from modelcheck.core.results.expectations import matters, with_results
 from modelcheck.core.results.outcome import AtLimit, Outcome, PropertyResult, Verdict

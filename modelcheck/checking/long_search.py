@@ -8,10 +8,15 @@ from __future__ import annotations
 
 import logging
 from functools import cached_property, partial
-from typing import TYPE_CHECKING
 
 from attrs import evolve
 
+from modelcheck.checking.kept_messages import (
+    Search,
+    may_exclude_errors,
+    search_with_kept_messages,
+    whole_verdict,
+)
 from modelcheck.checking.options import CheckOptions
 from modelcheck.checking.too_large import allowance_after, has_memory_to_compile, is_too_large
 from modelcheck.checking.variants.variants import Variants
@@ -26,9 +31,6 @@ from modelcheck.core.results.progress import NOTHING, Decided, Snapshot
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.support.limits import INTERRUPTION, Limits, Stop, StopReason
 from modelcheck.support.stopping import OutOfTime, stopping_when
-
-if TYPE_CHECKING:  # few searches are long, so the others do not load that module
-    from modelcheck.checking.kept_messages import Search
 
 WORK_BEFORE_ATTEMPT = 2_000_000_000
 """In word steps (`work.py`), about 20 processor seconds. A shorter search has its own counts."""
@@ -102,8 +104,6 @@ class KeptMessagesAttempt:
         model = self._check.model
         if self._needs_whole_search or whole_graph_properties(model):
             return False
-        from modelcheck.checking.kept_messages import may_exclude_errors
-
         return may_exclude_errors(model)
 
     # --- after it ---
@@ -142,8 +142,6 @@ class KeptMessagesAttempt:
     def added_to(self, outcome: Outcome) -> CheckResult:
         """Return the result of the check, given the outcome of its own search."""
         if self.result is not None:
-            from modelcheck.checking.kept_messages import whole_verdict
-
             whole = whole_verdict(outcome, self.result, is_nested=self._is_nested)
             if whole is not None:
                 return whole
@@ -183,8 +181,6 @@ class KeptMessagesAttempt:
 
     def _search(self, first: Outcome, options: SearchOptions, search: Search) -> None:
         """Search with kept messages. An earlier result stays if this has none or is interrupted."""
-        from modelcheck.checking.kept_messages import search_with_kept_messages
-
         kept = search_with_kept_messages(
             first, self._check, options, search, with_errors=not self._needs_whole_search
         )

@@ -15,7 +15,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TypeAlias
 
 from modelcheck.checking.long_search import KeptMessagesAttempt
 from modelcheck.checking.search import search
@@ -25,10 +25,9 @@ from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.search import dispatch
+from modelcheck.engines.search.hunt import Hunt
 from modelcheck.support.deadline import Deadline
-
-if TYPE_CHECKING:
-    from modelcheck.engines.search.hunt import Hunt
 
 Advise: TypeAlias = Callable[[Snapshot, Deadline], None]
 """Gets the counts of a search, and a deadline that only an interruption of that search ends."""
@@ -56,9 +55,6 @@ def _explore(
     advise: Advise | None,
     attempt: KeptMessagesAttempt | None,
 ) -> Outcome:
-    from modelcheck.engines.search import dispatch
-    from modelcheck.engines.search.hunt import Hunt
-
     side_work: list[SideWork] = []
     if advise is not None:
         side_work.append(partial(_advice, advise))

@@ -9,6 +9,7 @@ from attrs import evolve
 from modelcheck.checking.allowance import stored_states
 from modelcheck.core.model.model import has_only_scenarios
 from modelcheck.core.results.outcome import Outcome
+from modelcheck.engines.native.memory import available_memory
 from modelcheck.support.limits import Limits, Stop, StopReason
 
 LEAST_SECONDS_TO_TRY = 0.1
@@ -53,6 +54,4 @@ def allowance_after(first: Outcome, limits: Limits) -> Limits:
 
 def has_memory_to_compile() -> bool:
     """Return true if enough memory is free to compile another model."""
-    from modelcheck.engines.native.memory import available_memory
-
     return available_memory() >= _BYTES_TO_COMPILE

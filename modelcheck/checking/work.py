@@ -15,6 +15,7 @@ from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.progress import Progress, Snapshot
 from modelcheck.core.results.word_steps import word_steps
 from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.native.symmetry import symmetry_of
 from modelcheck.support.callbacks import ignore
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import define
@@ -49,8 +50,6 @@ class WorkMeter:
 
     @cached_property
     def _members(self) -> int:
-        from modelcheck.engines.native.symmetry import symmetry_of
-
         return symmetry_of(self.model).members
 
 

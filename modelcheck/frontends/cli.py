@@ -21,7 +21,7 @@ import click
 
 from modelcheck.frontends.commands.help import HELP_WIDTH
 from modelcheck.frontends.commands.interruption import interruption
-from modelcheck.frontends.commands.program import Commands, Program
+from modelcheck.frontends.commands.program import Program, all_commands
 from modelcheck.frontends.commands.terminal import (
     CLOSED,
     INVALID_INPUT,
@@ -80,7 +80,7 @@ def _version(context: click.Context, _: click.Parameter, wanted: bool) -> None:
 
 @click.group(
     cls=Program,
-    commands=Commands(),
+    commands=all_commands(),
     context_settings={"help_option_names": ["-h", "--help"], "max_content_width": HELP_WIDTH},
 )
 @click.option(

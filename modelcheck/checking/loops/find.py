@@ -28,8 +28,6 @@ from modelcheck.support.source import Source, Span
 if TYPE_CHECKING:
     from modelcheck.checking.loops.search import Examination
 
-__all__ = ["BeyondLimits", "FoundLoop", "confirm_loop", "is_open", "may_loop", "model_of_loop"]
-
 
 def is_open(outcome: Outcome, result: PropertyResult) -> bool:
     """Return true if a liveness property may have another verdict without the limits."""

@@ -9,6 +9,8 @@ from typing import Any
 from attrs import Factory, evolve, field
 
 from modelcheck.checking.allowance import COMPILING, SEEKING_A_LOOP, Allowance, work_of
+from modelcheck.checking.hang_proofs import seeks_loop, with_hang_proofs
+from modelcheck.checking.real_hangs import with_real_hangs
 from modelcheck.checking.search import search
 from modelcheck.core.model.model import Check, Claim, ExpectHolds, Model
 from modelcheck.core.model.terms import Truth
@@ -114,9 +116,6 @@ class Variants:
         """
         if not outcome.reached_limits:
             return outcome
-        from modelcheck.checking.hang_proofs import with_hang_proofs
-        from modelcheck.checking.real_hangs import with_real_hangs
-
         real = with_real_hangs(outcome, self.options, self._next_control())
         if not proves:
             return real
@@ -126,8 +125,6 @@ class Variants:
         """Seek the loops that a limit hides from these properties; also return the work done."""
         if not outcome.reached_limits:
             return outcome, 0
-        from modelcheck.checking.hang_proofs import seeks_loop, with_hang_proofs
-
         options = evolve(self.options, loops_of=tuple(names))
         sought = sum(seeks_loop(outcome, result, options) for result in outcome.results)
         if sought:
@@ -169,8 +166,6 @@ class Variants:
         """Spend the work of the searches for a loop, whether or not they have found one."""
         if not outcome.reached_limits:
             return outcome
-        from modelcheck.checking.hang_proofs import seeks_loop
-
         for result in outcome.results:
             if result.endless_loop is not None or seeks_loop(outcome, result, self.options):
                 self.allowance.spend(SEEKING_A_LOOP)

@@ -86,6 +86,7 @@ from modelcheck.engines.native.search.prepare import (
     prepare,
     version_digest,
 )
+from modelcheck.engines.native.search.spread import spread_of
 from modelcheck.engines.native.search.stepper import Stepper, StepRecord
 from modelcheck.engines.native.search.store import Store
 from modelcheck.engines.native.search.tally import NEVER
@@ -353,8 +354,6 @@ class NativeRun:
         is_open = explored.limits and not self.rule.has_failed()
         if not (self.options.samples_states and is_large and is_open):
             return None
-        from modelcheck.engines.native.search.spread import spread_of
-
         with suppress(OutOfTime, StatesLost), self._tracing.applied():
             return spread_of(self.model, explored, self.unpack)
         return None

@@ -35,7 +35,11 @@ from modelcheck.core.results.notes import note
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.core.results.progress import NOTHING, Snapshot
 from modelcheck.core.results.reasons import UndecidedReason
+from modelcheck.engines.native.budget import Budget, OutOfMemory
+from modelcheck.engines.native.layout import Unsupported
+from modelcheck.engines.native.memory import available_memory
 from modelcheck.engines.native.options import Hunting, SearchOptions
+from modelcheck.engines.reference.confirm import NotConfirmed
 from modelcheck.engines.search.capacities import KeepsGrowing
 from modelcheck.engines.search.limit_marks import marked_run
 from modelcheck.support.deadline import Deadline
@@ -206,10 +210,7 @@ class Hunt:
 
     @deep_recursion()
     def _hunt(self) -> None:
-        from modelcheck.engines.native.budget import OutOfMemory
-        from modelcheck.engines.native.layout import Unsupported
         from modelcheck.engines.native.tier_up import stop_optimising
-        from modelcheck.engines.reference.confirm import NotConfirmed
 
         try:
             self._simulate()
@@ -222,8 +223,6 @@ class Hunt:
         stop_optimising()
 
     def _simulate(self) -> None:
-        from modelcheck.engines.native.budget import Budget
-        from modelcheck.engines.native.memory import available_memory
         from modelcheck.engines.native.simulation.simulate import ENDLESS, SimulationOptions
         from modelcheck.engines.search.simulate import Sampler
 

@@ -32,6 +32,7 @@ from modelcheck.engines.native.layout import Unsupported
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.search.checkpoint import NoCheckpoint
 from modelcheck.engines.native.symmetry import symmetry_of
+from modelcheck.engines.reference.refinement import map_state, mapped_misfit
 from modelcheck.engines.reference.replay import with_own_histories
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.search.spot_check import spot_check
@@ -181,8 +182,6 @@ def _with_abstract_states(
     """Add to a refinement violation its abstract states, and the reason why the last is wrong."""
     if result.trace is None:
         return result
-    from modelcheck.engines.reference.refinement import map_state, mapped_misfit  # slow to load
-
     states = result.trace.states
 
     def map_states() -> tuple[State, ...]:

@@ -13,6 +13,7 @@ from modelcheck.core.model.model import Check
 from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Verdict
 from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.search import dispatch
 from modelcheck.engines.search.small_searches import MOST_INTERPRETED, interpreted_if_small
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
@@ -68,8 +69,6 @@ class BaselineSearches:
 
 
 def _search(baseline: Check) -> BaselineVerdicts:
-    from modelcheck.engines.search import dispatch  # slow to load
-
     options = SearchOptions(
         limits=Limits(states=_MOST_STATES),
         stop_at_failure=False,

@@ -16,6 +16,8 @@ from modelcheck.core.results.check_result import Causes
 from modelcheck.core.results.expectations import matters, should_hold
 from modelcheck.core.results.outcome import VIOLATED, Outcome
 from modelcheck.core.results.symptom_causes import SymptomCause
+from modelcheck.explaining.faults.default_faults import arguments_against_defaults
+from modelcheck.explaining.faults.elimination import causes_by_elimination
 from modelcheck.explaining.faults.minimal_sets import MinimalSets
 from modelcheck.language.loading.file import File
 from modelcheck.support.deadline import Deadline
@@ -73,10 +75,6 @@ class CauseSearch:
         """Find the faults behind each symptom, with at most a few searches."""
         if not self.has_symptoms:
             return ()
-        # These are slow to load.
-        from modelcheck.explaining.faults.default_faults import arguments_against_defaults
-        from modelcheck.explaining.faults.elimination import causes_by_elimination
-
         file, outcome, options = self._file, self._outcome, self._options
         causes = causes_by_elimination(file, outcome, self._symptoms, options, deadline)
         changes = arguments_against_defaults(file, outcome, causes, options, deadline)

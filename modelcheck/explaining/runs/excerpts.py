@@ -31,6 +31,10 @@ from modelcheck.core.results.runs.timeline import Timeline
 from modelcheck.explaining.diagnose.blame import Blame, blame
 from modelcheck.explaining.diagnose.message import last_step_frame, message_of
 from modelcheck.explaining.diagnose.timeline import timeline
+from modelcheck.explaining.runs.at_limit import unreached_notes
+from modelcheck.explaining.runs.deadlock import deadlock_notes
+from modelcheck.explaining.runs.fault_cause import fault_cause_notes
+from modelcheck.explaining.runs.obligation import explain_liveness, missed_goal_notes
 from modelcheck.explaining.runs.scenario import NO_TIME, false_condition, violation_in
 from modelcheck.explaining.runs.unplaced import why_unplaced
 from modelcheck.support.source import Span
@@ -56,8 +60,6 @@ def violation_excerpt(
         excerpt = _explained(model, evolve(result, trace=None), None)
         excerpt = evolve(excerpt, notes=(*excerpt.notes, NO_TIME))
     if result.trace is not None and any(step.action.fault for step in result.trace.steps):
-        from modelcheck.explaining.runs.fault_cause import fault_cause_notes  # slow to load
-
         cause = if_time_allows(partial(fault_cause_notes, model, result)) or ()
         excerpt = evolve(excerpt, notes=(*excerpt.notes, *cause))
     if message is not None and outermost(result.name) in model.summaries:
@@ -128,10 +130,6 @@ def _missed_goal(
     prop: Reachable | AlwaysPossible | Liveness | Refinement,
     result: PropertyResult,
 ) -> Excerpt:
-    # These are slow to load, and most violations are of invariants.
-    from modelcheck.explaining.runs.at_limit import unreached_notes
-    from modelcheck.explaining.runs.obligation import explain_liveness, missed_goal_notes
-
     whole = prop.span
     match prop:
         case Reachable(_, parts):
@@ -245,8 +243,6 @@ def _deadlock(model: Model, result: PropertyResult) -> Excerpt:
     headline = f"violated[deadlock]: no action can be taken {_after(result)}"
     if result.trace is None:
         return Excerpt(headline)
-    from modelcheck.explaining.runs.deadlock import deadlock_notes  # slow to load
-
     return Excerpt(headline, notes=deadlock_notes(model, result.trace))
 
 

@@ -8,6 +8,7 @@ from functools import partial
 
 from attrs import evolve
 
+from modelcheck.checking.kept_messages import may_be_decided
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.results.check_result import CheckResult, Proposal
 from modelcheck.core.results.control import Control
@@ -95,8 +96,6 @@ class TerminalReporter(RunReporter):
                 not (outcome.kept_messages or outcome.began) and outcome.simulation is None
             )
             if outcome.was_interrupted and is_plain_search:
-                from modelcheck.checking.kept_messages import may_be_decided  # slow to load
-
                 self.out.say(interruption_line(can_keep_messages=may_be_decided(outcome)))
         if self.options.grow is not None and outcome.verdict != "holds" and outcome:
             self.out.emit(Remark("`--grow` skipped the checks that do not expect `holds`"))

@@ -18,7 +18,11 @@ from typing import TYPE_CHECKING, TypeAlias
 
 from attrs import Factory, evolve
 
+from modelcheck.core.results.disagreement import EnginesDisagree
+from modelcheck.core.results.progress import Progress
 from modelcheck.core.results.result import Result, Status
+from modelcheck.engines.native.memory import address_space_is_nearly_full
+from modelcheck.frontends.commands.bug_report import save_check
 from modelcheck.frontends.commands.events import (
     Counted,
     Details,
@@ -58,7 +62,6 @@ from modelcheck.support.text import visible, wrap
 from modelcheck.support.writing import write_named
 
 if TYPE_CHECKING:
-    from modelcheck.core.results.progress import Progress
     from modelcheck.frontends.browse.page import Document
 
 HTML_REPORT = "html_report"
@@ -316,9 +319,6 @@ class Console:
             self._report_unexpected(stage, error)
 
     def _report_unexpected(self, stage: str, error: Exception) -> None:
-        from modelcheck.core.results.disagreement import EnginesDisagree
-        from modelcheck.engines.native.memory import address_space_is_nearly_full
-
         # Not every failed allocation is a MemoryError. Python may raise SystemError if it has
         # no room for a frame, and Z3 says that its library was not found. A failed assertion,
         # such as a disagreement of the engines, is a bug however little memory is left.
@@ -328,11 +328,8 @@ class Console:
             complain(f"  {type(error).__name__} near the limit of `ulimit -v`; raise that limit")
         else:
             self.emit(ExitCode(report_bug(stage, error)))
-        if isinstance(error, EnginesDisagree):
-            from modelcheck.frontends.commands.bug_report import save_check
-
-            if directory := save_check(error.check, str(error)):
-                complain(f"  saved in {directory.name}")
+        if isinstance(error, EnginesDisagree) and (saved := save_check(error.check, str(error))):
+            complain(f"  saved in {saved.name}")
 
     @contextmanager
     def guard_optional(self, stage: str) -> Iterator[None]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator, Mapping
 from importlib import import_module
 
 import click
@@ -31,26 +30,12 @@ _SECTIONS = {
 }
 """All commands, under their headings in `--help`."""
 
-_NAMES = tuple(name for names in _SECTIONS.values() for name in names)
 
-
-class Commands(Mapping[str, click.Command]):
-    """The commands by name. Each is `run` in its module of `declarations`, imported on demand."""
-
-    def __getitem__(self, name: str) -> click.Command:
-        if name not in _NAMES:
-            raise KeyError(name)
-        module = import_module(
-            f"modelcheck.frontends.commands.declarations.{name.replace('-', '_')}"
-        )
-        command: click.Command = module.run
-        return command
-
-    def __iter__(self) -> Iterator[str]:
-        return iter(_NAMES)
-
-    def __len__(self) -> int:
-        return len(_NAMES)
+def all_commands() -> dict[str, click.Command]:
+    """Return the commands by name. Each is `run` in its module of `declarations`."""
+    package = "modelcheck.frontends.commands.declarations"
+    names = (name for names in _SECTIONS.values() for name in names)
+    return {name: import_module(f"{package}.{name.replace('-', '_')}").run for name in names}
 
 
 class Program(click.Group):

@@ -9,6 +9,7 @@ from modelcheck.core.results.caveats import Caveats, Gap
 from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.public_result import PublicResult
 from modelcheck.core.results.result import Status
+from modelcheck.explaining.lint.lint import no_fairness
 from modelcheck.language.loading.file import File
 from modelcheck.support.diagnostics import Diagnostic, Severity
 from modelcheck.support.lazy_attrs import frozen
@@ -38,8 +39,6 @@ class FileResult(PublicResult):
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
         """All that the command warns of: missing fairness, the file's text, its base, vacuity."""
-        from modelcheck.explaining.lint.lint import no_fairness
-
         unfair = (no_fairness(outcome.check) for outcome in self.outcomes.values())
         distinct = {warning.headline: warning for warning in unfair if warning is not None}
         return (*distinct.values(), *self.file.warnings, *self.base_warnings, *self.vacuity)

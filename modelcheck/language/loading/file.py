@@ -4,28 +4,40 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 from functools import cached_property, partial
-from typing import TYPE_CHECKING
 
 from attrs import asdict, evolve, field
 
+from modelcheck.core.model.capacities import Inferred
 from modelcheck.core.model.model import Action, Check, ExpectProperty
+from modelcheck.core.model.related_checks import Baseline, Growth
 from modelcheck.core.model.settings import Settings, SettingsLike, as_names
+from modelcheck.core.model.view import Change
 from modelcheck.language.loading import shipped
+from modelcheck.language.loading.edit_baselines import edit_baselines, edits_of
 from modelcheck.language.loading.long_chains import rejecting_long_chains
+from modelcheck.language.loading.settings import as_overrides
+from modelcheck.language.loading.stage_baselines import stage_changes
+from modelcheck.language.loading.versions import Base, Versions
+from modelcheck.language.parse import tree
+from modelcheck.language.parse.fragments import parse_term
+from modelcheck.language.resolve.checks import changed
+from modelcheck.language.resolve.declarations.rules import rule_guards
+from modelcheck.language.resolve.expressions.purpose import Purpose
+from modelcheck.language.resolve.file import CheckInfo, ProofInfo, ResolvedFile
+from modelcheck.language.resolve.instance import (
+    Overrides,
+    declared_baselines,
+    instantiate,
+    sizes_and_budgets,
+)
+from modelcheck.language.resolve.proof import open_proof
+from modelcheck.language.resolve.sizes import growth_of, limit_parameters, members_of, sizes_of
 from modelcheck.support.acceptances import unaccepted
 from modelcheck.support.diagnostics import Diagnostic, SpecError, hint
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.recursion import deep_recursion
 from modelcheck.support.source import Span
-
-if TYPE_CHECKING:
-    from modelcheck.core.model.capacities import Inferred
-    from modelcheck.core.model.related_checks import Baseline, Growth
-    from modelcheck.core.model.view import Change
-    from modelcheck.language.loading.versions import Base, Versions
-    from modelcheck.language.parse import tree
-    from modelcheck.language.resolve.file import CheckInfo, ProofInfo, ResolvedFile
-    from modelcheck.language.resolve.instance import Overrides
+from modelcheck.support.text import command_line
 
 
 @frozen
@@ -105,8 +117,6 @@ class File:
     @property
     def reachable(self) -> frozenset[str]:
         """The names of the file's own `reachable` properties."""
-        from modelcheck.language.parse import tree
-
         declared = self.syntax.declarations
         return frozenset(
             declaration.name.name
@@ -138,8 +148,6 @@ class File:
         >>> load("commit/two_phase").proof_errors()
         ()
         """
-        from modelcheck.language.resolve.proof import open_proof
-
         errors: dict[object, Diagnostic] = {}
         for proof in self.resolved.proofs:
             try:
@@ -179,10 +187,6 @@ class File:
         >>> print(file.instance("fenced", Settings(budgets={"crash": 1})).model.settings)
         Node = 2, MAX_TOKEN = 2, MAX_VALUE = 2, faults crash = 1
         """
-        from modelcheck.language.loading.settings import as_overrides
-        from modelcheck.language.parse.fragments import parse_term
-        from modelcheck.language.resolve.instance import instantiate
-
         check_info(self, name)
         overrides = as_overrides(Settings.of(settings))
         overrides = evolve(overrides, changed=tuple(map(_as_argument, changes)))
@@ -209,8 +213,6 @@ class File:
         >>> set(file.rule_guards) <= set(file.rules)
         True
         """
-        from modelcheck.language.resolve.declarations.rules import rule_guards
-
         return rule_guards(self.resolved.module)
 
 
@@ -252,27 +254,18 @@ class LoadedCheck(Check):
 
         ranges  also return the parameters at which a type of numbers ends
         """
-        from modelcheck.language.resolve.sizes import sizes_of
-
         return sizes_of(self, self.file.resolved.module, ranges=ranges)
 
     def members(self) -> Settings:
         """Return the sorts and parameters that say how many members there are, with values."""
-        from modelcheck.language.resolve.sizes import members_of
-
         return members_of(self, self.file.resolved.module)
 
     def limit_parameters(self, limits: Collection[str]) -> dict[str, int]:
         """Return the number parameters on which the `limit` lines with these texts depend."""
-        from modelcheck.language.resolve.sizes import limit_parameters
-
         return limit_parameters(self, self.file.resolved.module, limits)
 
     def growth(self) -> Growth:
         """Return the sizes to raise for a larger instance."""
-        from modelcheck.language.resolve.checks import changed
-        from modelcheck.language.resolve.sizes import growth_of
-
         table = self.file.resolved.table
         declared = table.checks[self.name]
         settings = changed(table.settings(declared), self.overrides.settings)
@@ -280,8 +273,6 @@ class LoadedCheck(Check):
 
     def declared_baselines(self, violated: str) -> Iterator[Baseline]:
         """Yield the settings that may explain the violation of a property, most likely first."""
-        from modelcheck.language.resolve.instance import declared_baselines
-
         baselines = declared_baselines(self.file.resolved, self.name, self.overrides, violated)
         for position, (undone, build) in enumerate(baselines):
             yield undone, partial(self._build_once, (violated, position), build)
@@ -291,8 +282,6 @@ class LoadedCheck(Check):
 
         actions  those of a trace; the edits in their code come first
         """
-        from modelcheck.language.loading.edit_baselines import edit_baselines
-
         if self.blames_edits and (versions := self.file.versions) is not None:
             overrides = self._overrides_for_replay()
             yield from edit_baselines(
@@ -301,25 +290,18 @@ class LoadedCheck(Check):
 
     def changed_since_base(self) -> list[Span]:
         """Return the lines of the files that differ from the base; none without `--base`."""
-        from modelcheck.language.loading.edit_baselines import edits_of
-
         if not self.blames_edits or (base := self.file.base) is None:
             return []
         return [edit.span for edit in edits_of(self.file.resolved, base.texts)]
 
     def stage_baselines(self, stage: str) -> Iterator[Baseline]:
         """Yield the changes of one setting of the `use` `stage`."""
-        from modelcheck.language.loading.stage_baselines import stage_changes
-
         if self.blames_stages:
             for undone, change in stage_changes(self.file.syntax, self.model, stage):
                 yield undone, partial(self._build_once, change, partial(self._changed, change))
 
     @rejecting_long_chains()
     def _changed(self, change: Change) -> Check:
-        from modelcheck.language.resolve.expressions.purpose import Purpose
-        from modelcheck.language.resolve.instance import instantiate
-
         overrides = evolve(
             self._overrides_for_replay(),
             changed=(_as_argument(change),),
@@ -369,10 +351,6 @@ def interpreted_instance(
 
     capacities  the sizes of inferred bounds; those that are missing get a default
     """
-    from modelcheck.language.loading.settings import as_overrides
-    from modelcheck.language.resolve.expressions.purpose import Purpose
-    from modelcheck.language.resolve.instance import instantiate
-
     check_info(file, name)
     overrides = evolve(as_overrides(settings), purpose=Purpose.INTERPRETED)
     check = instantiate(file.resolved, name, overrides, dict(capacities))
@@ -394,10 +372,6 @@ def instance_for_verdicts(
 
     is_described  if false, the model has no `module_settings` and no assumptions either
     """
-    from modelcheck.language.loading.settings import as_overrides
-    from modelcheck.language.resolve.expressions.purpose import Purpose
-    from modelcheck.language.resolve.instance import instantiate
-
     check_info(file, name)
     changed = tuple(map(_as_argument, changes))
     purpose = Purpose.VARIANT if is_described else Purpose.QUICK_VARIANT
@@ -406,9 +380,6 @@ def instance_for_verdicts(
 
 
 def _as_argument(change: Change) -> tuple[str, tree.ValueBinding]:
-    from modelcheck.language.parse import tree
-    from modelcheck.language.parse.fragments import parse_term
-
     value = parse_term(change.value, str(change))
     setting = tree.Identifier(change.setting, span=value.span)
     return change.module, tree.ValueBinding(setting, None, value, span=value.span)
@@ -416,16 +387,12 @@ def _as_argument(change: Change) -> tuple[str, tree.ValueBinding]:
 
 def sort_sizes(file: File, name: str) -> dict[str, int]:
     """Return the sizes that a check gives to the sorts, without building it. Raises SpecError."""
-    from modelcheck.language.resolve.instance import sizes_and_budgets
-
     sizes, _ = sizes_and_budgets(file.resolved, name)
     return {sort: size for sort, size in sizes.items() if file.resolved.unset.get(sort)}
 
 
 def unknown_check(name: str, files: Sequence[File]) -> Diagnostic:
     """Build the error for an unknown check name, with a hint if the name is a property's."""
-    from modelcheck.support.text import command_line
-
     names = [check_name for file in files for check_name in file]
     for file in files:
         if name in file.properties and file.checks:

@@ -1,7 +1,7 @@
 """Takes a model file from its path or text to a `File`.
 
 The stages are decode, parse and resolve. Each raises `SpecError` with everything that it has found
-wrong, or hands on a result that the next one can rely on. The parser is imported on first use.
+wrong, or hands on a result that the next one can rely on. Lark is imported on first use.
 """
 
 from __future__ import annotations
@@ -10,7 +10,6 @@ import os
 from collections.abc import Iterable, Mapping
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from attrs import evolve
 
@@ -18,14 +17,16 @@ from modelcheck.language.loading import import_paths, shipped
 from modelcheck.language.loading.file import File
 from modelcheck.language.loading.long_chains import rejecting_long_chains
 from modelcheck.language.loading.versions import Versions
+from modelcheck.language.parse import tree
+from modelcheck.language.parse.decode import decode
+from modelcheck.language.parse.stored import parse, parse_library
+from modelcheck.language.parse.tree import Import
+from modelcheck.language.resolve.file import Read
+from modelcheck.language.resolve.proof_file import named_proof_file, resolve_any
+from modelcheck.language.resolve.symbols.uses import UNWANTED, Uses
 from modelcheck.support.diagnostics import Collector, SpecError
 from modelcheck.support.recursion import deep_recursion
 from modelcheck.support.source import Source, real_path
-
-if TYPE_CHECKING:
-    from modelcheck.language.parse import tree
-    from modelcheck.language.resolve.file import Read
-    from modelcheck.language.resolve.symbols.uses import Uses
 
 
 def load(path: str | os.PathLike[str]) -> File:
@@ -49,8 +50,6 @@ def load_file(path: Path) -> File:
 @deep_recursion()
 def load_source(source: Source) -> File:
     """Load a model file from text in memory, reading its imports from disk. Raises SpecError."""
-    from modelcheck.language.parse.stored import parse
-
     return load_parsed(source, parse(source))
 
 
@@ -62,8 +61,6 @@ def load_parsed(source: Source, parsed: tree.File) -> File:
 @deep_recursion()
 def _load_proof_file(design: File) -> File | None:
     """Load the proof file that a design names with `proof import`, if any. Raises SpecError."""
-    from modelcheck.language.resolve.proof_file import named_proof_file
-
     read = import_reader(design.resolved.sources)
     named = named_proof_file(design.syntax, read)
     return None if named is None else load_tree(*named, read)
@@ -72,8 +69,6 @@ def _load_proof_file(design: File) -> File | None:
 @deep_recursion()
 def proof_file_path(design: File) -> Path | None:
     """Return the absolute path of a design's proof file, without loading it. Raises SpecError."""
-    from modelcheck.language.resolve.proof_file import named_proof_file
-
     named = named_proof_file(design.syntax, import_reader(design.resolved.sources))
     return None if named is None else Path(os.path.abspath(named[0].path))
 
@@ -86,10 +81,6 @@ def import_reader(loaded: Iterable[Source] = ()) -> Read:
 @rejecting_long_chains()
 def load_tree(source: Source, parsed: tree.File, read: Read, uses: Uses | None = None) -> File:
     """Resolve a file that is already parsed, using `read` for its imports. Raises SpecError."""
-    from modelcheck.language.parse.tree import Import
-    from modelcheck.language.resolve.proof_file import resolve_any
-    from modelcheck.language.resolve.symbols.uses import UNWANTED
-
     try:
         resolved = resolve_any(
             source, parsed, read, import_paths.importable, uses or UNWANTED, shipped.is_library
@@ -109,17 +100,9 @@ def read_source(path: Path) -> Source:
     return decode(path.as_posix(), shipped.read(path))
 
 
-def decode(path: str, data: bytes) -> Source:
-    """Decode the bytes that were read from `path` as UTF-8 source text. Raises SpecError."""
-    from modelcheck.language.parse.decode import decode
-
-    return decode(path, data)
-
-
 @deep_recursion()
 def declared_names(source: Source, kind: str) -> list[str]:
     """Return the names of each "check" or "proof" that parses, whatever errors the file has."""
-    from modelcheck.language.parse import tree
     from modelcheck.language.parse.parser import parse_partly
 
     wanted: type[tree.Check | tree.Proof] = tree.Check if kind == "check" else tree.Proof
@@ -152,8 +135,6 @@ def _read_import(
 
     Raises NotAModelFile.
     """
-    from modelcheck.language.parse.stored import parse, parse_library
-
     if (found := import_paths.find_import(importing, path)) is None:
         return None
     if found not in known:

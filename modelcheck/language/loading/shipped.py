@@ -18,6 +18,7 @@ from pathlib import Path
 
 from modelcheck.support.diagnostics import Diagnostic, SpecError, listing, near
 from modelcheck.support.source import Source, is_local, real_path
+from modelcheck.support.text import visible
 
 SUFFIX = ".model"
 LARGEST_FILE = 10_000_000
@@ -54,8 +55,6 @@ def find(argument: str | os.PathLike[str]) -> Path:
     found = look_up(path) if isinstance(argument, str) else on_disk(path)
     if found is not None:
         return found
-    from modelcheck.support.text import visible  # it loads the terminal library
-
     names = [*siblings(path), *shipped_names()]
     close = [visible(name) for name in near(path, names)]
     help = (f"did you mean {listing(close, 'or')}?",) if close else ()

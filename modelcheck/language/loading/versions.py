@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import TypeAlias
 
 from modelcheck.language.loading import shipped
+from modelcheck.language.loading.git_head import committed
 from modelcheck.support.lazy_attrs import define, frozen
 from modelcheck.support.source import Source
 
@@ -74,6 +75,4 @@ class Versions:
 
 def committed_text(path: Path, commit: str) -> str:
     """Return the text of a file in a commit, given its real path; "" if Git does not have it."""
-    from modelcheck.language.loading.git_head import committed
-
     return (committed(path, commit) or b"").decode("utf-8-sig", errors="replace")

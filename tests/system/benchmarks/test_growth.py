@@ -8,12 +8,12 @@ import sys
 import pytest
 
 from benchmarks import ROOT, growth
-from modelcheck.frontends.commands.program import Commands
+from modelcheck.frontends.commands.program import all_commands
 
 
 def test_each_command_with_input_has_a_row() -> None:
     names = {row.name for row in growth.ROWS}
-    assert set(Commands()) - names == set(growth.WITHOUT_INPUT)
+    assert set(all_commands()) - names == set(growth.WITHOUT_INPUT)
     assert {"API", "pytest"} <= names
 
 

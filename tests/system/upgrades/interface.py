@@ -10,7 +10,7 @@ from typing import Any
 import click
 
 import modelcheck
-from modelcheck.frontends.commands.program import Commands
+from modelcheck.frontends.commands.program import all_commands
 from modelcheck.frontends.pytest_plugin import pytest_addoption
 
 Interface = dict[str, Any]
@@ -21,7 +21,7 @@ def interface(root: Path) -> Interface:
     pages = [page.read_text("utf-8") for page in sorted((root / "docs").rglob("*.md"))]
     json_page = (root / "docs" / "reference" / "json.md").read_text("utf-8")
     return {
-        "commands": {name: dict(_options(command)) for name, command in Commands().items()},
+        "commands": {name: dict(_options(command)) for name, command in all_commands().items()},
         "pytest": _pytest_settings(),
         "api": list(modelcheck.__all__),
         "exit codes": sorted({code for page in pages for code in _exit_codes(page)}),

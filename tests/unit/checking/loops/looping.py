@@ -1,6 +1,7 @@
 """Helpers that search for the loop of a check."""
 
-from modelcheck.checking.loops.find import BeyondLimits, FoundLoop, may_loop
+from modelcheck.checking.loops.find import BeyondLimits, may_loop
+from modelcheck.checking.loops.found import FoundLoop
 from modelcheck.checking.loops.search import Examination
 from modelcheck.checking.search import search
 from modelcheck.engines.native.options import SearchOptions
