@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
-from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext, suppress
+from collections.abc import Callable, Iterable
+from contextlib import AbstractContextManager, ExitStack, nullcontext, suppress
 from enum import Enum, auto
 
 from attrs import Factory
@@ -15,6 +15,7 @@ from modelcheck.support.stopping import (
     NOTE_GRACE_SECONDS,
     TRACE_GRACE_SECONDS,
     OutOfTime,
+    raising_timeout,
     stopping_when,
 )
 
@@ -31,15 +32,7 @@ class AdviceMonitor(SearchMonitor):
 
         If the context swallows an exception, the run continues, and the monitor must report it.
         """
-        return _raising_timeout(stage)
-
-
-@contextmanager
-def _raising_timeout(stage: str) -> Iterator[None]:
-    try:
-        yield
-    except OutOfTime:
-        raise TimeoutError(f"the time limit stopped the {stage}") from None
+        return raising_timeout(f"the time limit stopped the {stage}")
 
 
 class Timing(Enum):

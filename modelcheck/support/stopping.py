@@ -109,6 +109,15 @@ def giving_up_after(work: int, is_over: Callable[[], object]) -> Iterator[None]:
 
 
 @contextmanager
+def raising_timeout(message: str) -> Iterator[None]:
+    """Open a block whose OutOfTime reaches the user's code as a TimeoutError."""
+    try:
+        yield
+    except OutOfTime:
+        raise TimeoutError(message) from None
+
+
+@contextmanager
 def running_to_the_end() -> Iterator[None]:
     """Open a block that `poll` never ends. Work under `if_time_allows` is still stopped."""
     condition = _CURRENT.get()

@@ -306,7 +306,7 @@ def notes(result: LogResult) -> Iterator[tuple[str, str]]:
     if end is not None and result.verdict == "rejected":
         yield from _other_causes(result, end)
     for obstacle in result.obstacles:
-        yield from _obstacle(obstacle, result)
+        yield from _obstacle(obstacle)
 
 
 def _other_causes(result: LogResult, end: DeadEnd) -> Iterator[tuple[str, str]]:
@@ -328,7 +328,7 @@ def _other_causes(result: LogResult, end: DeadEnd) -> Iterator[tuple[str, str]]:
         yield "help", f"if several processes have written the file, give {options}"
 
 
-def _obstacle(obstacle: Obstacle, result: LogResult) -> Iterator[tuple[str, str]]:
+def _obstacle(obstacle: Obstacle) -> Iterator[tuple[str, str]]:
     match obstacle:
         case LimitReached(text):
             yield "note", f"`limit {text}` has stopped a step, and could not be lifted"

@@ -166,10 +166,6 @@ class LargerInstances:
         """The names of what was raised, in the order of every `Sizes`."""
         return tuple(self.start.numbers)
 
-    def settings(self, sizes: Sizes) -> Settings:
-        """Return the overrides that select an instance, including the sizes that are unchanged."""
-        return self.start | self.start.changes_to(dict(zip(self.names, sizes, strict=True)))
-
 
 @frozen
 class Proposal:

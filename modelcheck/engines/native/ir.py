@@ -338,7 +338,7 @@ class FunctionBuilder:
         self.begin(end)
         return self.phi(arms)
 
-    def phi(self, arms: Sequence[tuple[Operand, str]], hint: str = "v") -> Operand:
+    def phi(self, arms: Sequence[tuple[Operand, str]]) -> Operand:
         """Emit an i64 phi node from (value, block) pairs. Only reachable blocks may be listed."""
         if not arms or not self.reachable:
             return 0
@@ -346,7 +346,7 @@ class FunctionBuilder:
         if len(values) == 1 and (isinstance(arms[0][0], int) or len(arms) == 1):
             return arms[0][0]
         listed = ", ".join(f"[ {constant(value)}, %{block} ]" for value, block in arms)
-        return self.value(f"phi i64 {listed}", hint)
+        return self.value(f"phi i64 {listed}", "v")
 
     def phi_flag(self, arms: Sequence[tuple[Flag, str]]) -> Flag:
         """Emit an i1 phi node from (flag, block) pairs. Only reachable blocks may be listed."""
@@ -358,15 +358,13 @@ class FunctionBuilder:
         listed = ", ".join(f"[ {constant(value)}, %{block} ]" for value, block in arms)
         return self.value(f"phi i1 {listed}", "c")
 
-    def loop(
-        self, low: Operand, high: Operand, body: Callable[[str], None], hint: str = "i"
-    ) -> None:
+    def loop(self, low: Operand, high: Operand, body: Callable[[str], None]) -> None:
         """Emit a loop that runs `body(i)` for `low <= i < high` (signed)."""
         head = self.label("head")
         end = self.label("done")
-        cell = self.cell(low, hint)
+        cell = self.cell(low, "i")
         self.begin(head)
-        index = self.load(cell, hint)
+        index = self.load(cell, "i")
         self.leave_unless(self.icmp("slt", index, high), end)
         body(index)
         self.store(self.add(index, 1), cell)

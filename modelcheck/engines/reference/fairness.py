@@ -27,7 +27,6 @@ class FairGraph:
     enabled  for each state the numbers of the instances enabled there
     """
 
-    graph: StateGraph
     instances: tuple[FairInstance, ...]
     edges: Sequence[Sequence[Taken]]
     enabled: Sequence[frozenset[int]]
@@ -54,7 +53,7 @@ def with_fairness(graph: StateGraph, model: Model) -> FairGraph:
         ordered = sorted(lasting, key=lambda edge: (edge.action, edge.arguments))
         edges.append([(edge, _instance(graph, model, numbers, source, edge)) for edge in ordered])
     enabled = [frozenset(i for _, i in steps if i is not None) for steps in edges]
-    return FairGraph(graph, tuple(numbers), edges, enabled)
+    return FairGraph(tuple(numbers), edges, enabled)
 
 
 def _instance(

@@ -24,7 +24,7 @@ from modelcheck.frontends.api.time_limit import raising_timeout_after
 from modelcheck.frontends.running.proof_names import named_proofs
 from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading.file import File
-from modelcheck.support.stopping import OutOfTime, stopping_when
+from modelcheck.support.stopping import raising_timeout, stopping_when
 
 
 def prove(
@@ -138,9 +138,7 @@ def _holding_solver(relay: Relay) -> Iterator[None]:
         return relay.should_stop()
 
     with ExitStack() as held:
-        try:
-            with stopping_when(must_end):
-                held.enter_context(holding_main_context())
-        except OutOfTime:
-            raise TimeoutError("stopped while waiting for another thread's proof") from None
+        timeout = raising_timeout("stopped while waiting for another thread's proof")
+        with timeout, stopping_when(must_end):
+            held.enter_context(holding_main_context())
         yield

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from modelcheck.support.deadline import Deadline
-from modelcheck.support.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
+from modelcheck.support.stopping import TRACE_GRACE_SECONDS, raising_timeout, stopping_when
 
 
 @contextmanager
@@ -15,8 +15,8 @@ def raising_timeout_after(seconds: float | None) -> Iterator[None]:
 
     The constants of a model are evaluated before any search starts, and can take arbitrarily long.
     """
-    try:
-        with stopping_when(Deadline(seconds).is_over, TRACE_GRACE_SECONDS):
-            yield
-    except OutOfTime:
-        raise TimeoutError("the time limit stopped the evaluation of constants") from None
+    with (
+        raising_timeout("the time limit stopped the evaluation of constants"),
+        stopping_when(Deadline(seconds).is_over, TRACE_GRACE_SECONDS),
+    ):
+        yield

@@ -92,12 +92,6 @@ class Piece:
     start: int
     end: int
 
-    @property
-    def tokens(self) -> Iterator[RawToken]:
-        """The tokens of all lines of the piece, in order."""
-        for line in self.lines:
-            yield from line.tokens
-
 
 @frozen
 class SourceLayout:

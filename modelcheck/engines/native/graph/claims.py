@@ -16,7 +16,7 @@ from itertools import product
 from typing import TypeAlias
 
 from modelcheck.core.analysis.members import Member, renamed
-from modelcheck.core.model.model import Invariant, Liveness, Model, Obligation, Refinement
+from modelcheck.core.model.model import Invariant, Liveness, Obligation, Refinement
 from modelcheck.core.model.terms import Term
 from modelcheck.core.model.values import Binding, cardinality
 from modelcheck.engines.native.lower.claims import Names, Predicate
@@ -69,7 +69,6 @@ include the names bound by patterns.
 
 def claims_of(
     liveness: Liveness,
-    model: Model,
     choices: Choices,
     predicates: list[Predicate],
     through: Refinement | None = None,

@@ -332,12 +332,12 @@ class GraphChecker:
         assumed = dict[str, tuple[BoundObligation, ...]]()
         for prop in properties:
             first = len(predicates)
-            claims[prop.name] = claims_of(prop, self.model, self._choices, predicates, through)
+            claims[prop.name] = claims_of(prop, self._choices, predicates, through)
             # A line without any choice is reported as vacuous in another way.
             chosen = dict.fromkeys(claim.line for claim in claims[prop.name])
             lines = (prop.obligations[line] for line in chosen)
             runs_of = evolve(prop, obligations=tuple(o.unless_vacuous for o in lines if o.assumed))
-            assumed[prop.name] = claims_of(runs_of, self.model, self._choices, predicates, through)
+            assumed[prop.name] = claims_of(runs_of, self._choices, predicates, through)
             where = in_property(prop.name)
             self._evaluated[(through or prop).name] += [(p, where) for p in predicates[first:]]
         name = (through or properties[0]).name

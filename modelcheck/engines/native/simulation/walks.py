@@ -57,7 +57,7 @@ def compile_walks(
     """
     predicates: list[Predicate] = []
     claims = {
-        number: claims_of(prop, model, choices, predicates)
+        number: claims_of(prop, choices, predicates)
         for number, prop in enumerate(model.properties)
         if choices is not None and isinstance(prop, Liveness) and is_wanted(prop.name)
     }
