@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import ExitStack
 from pathlib import Path
 from typing import TYPE_CHECKING, Literal
 
@@ -133,6 +132,10 @@ def run(
             raise click.UsageError("`--watch` cannot be combined with `--emit` or `--format`")
         watch_checks(options, out, selected, tla)
         return
+    from modelcheck.frontends.commands.check import Checking
+    from modelcheck.frontends.commands.loader import Loader
+    from modelcheck.language.loading.file import File
+
     file_cache = None
     # These options write other files, or report on the work of this very run.
     needs_work = emit or tla or grow is not None or options.stats or search.checkpoint
@@ -141,21 +144,10 @@ def run(
 
         file_cache = FileCache(cache, options, out)
     files: Sequence[tuple[File | CachedFile, list[str]]]
-    with ExitStack() as meanwhile:
-        # Cached verdicts need no compiler.
-        if search.engine == "native" and not (cache or emit or tla):
-            from modelcheck.engines.native.warm_up import compiling_kernel
-
-            meanwhile.enter_context(compiling_kernel())
-        # These take a while to load, so they come after the start of the compiler.
-        from modelcheck.frontends.commands.check import Checking
-        from modelcheck.frontends.commands.loader import Loader
-        from modelcheck.language.loading.file import File
-
-        if start is None:
-            files = Loader(out, cache=file_cache).to_check_or_cached(selected)
-        else:
-            options, files = Loader(out).to_check_from(selected, start, options)
+    if start is None:
+        files = Loader(out, cache=file_cache).to_check_or_cached(selected)
+    else:
+        options, files = Loader(out).to_check_from(selected, start, options)
     checking = Checking(options, out, tla=tla, cache=file_cache)
     if emit is not None:
         for file, names in files:
