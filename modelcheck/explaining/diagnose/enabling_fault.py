@@ -14,7 +14,7 @@ from contextlib import suppress
 
 from modelcheck.core.interpreter.frame import Failed, Frame
 from modelcheck.core.interpreter.next_state import reset
-from modelcheck.core.model.model import Invariant, Model, StepProperty
+from modelcheck.core.model.model import Invariant, Model, Property, StepProperty
 from modelcheck.core.model.values import State
 from modelcheck.core.results.outcome import PropertyResult
 from modelcheck.core.results.runs.cells import Slot, shown_lanes
@@ -109,7 +109,8 @@ def _needed_step(
         if (instance := next(semantics.steps_of(action.name, state, select), None)) is not None:
             if instance.after is None:  # a runtime error
                 return None
-            if _violates(semantics, result.name, Trace((state, instance.after), (instance.step,))):
+            one_step = Trace((state, instance.after), (instance.step,))
+            if is_violated_at_end(semantics, semantics.model.find_property(result.name), one_step):
                 return None
             state = instance.after
         elif semantics.limits_of(action.name, state, select):
@@ -122,13 +123,12 @@ def _needed_step(
     return first
 
 
-def _violates(semantics: Semantics, name: str, one_step: Trace) -> bool:
-    """Return true if an invariant or a step property is false or undefined at the end of a step."""
-    prop = semantics.model.find_property(name)
+def is_violated_at_end(semantics: Semantics, prop: Property | None, trace: Trace) -> bool:
+    """Return true if an invariant or a step property is false or undefined where a trace ends."""
     if isinstance(prop, Invariant):
-        frame = Frame(one_step.states[-1], {})
-    elif isinstance(prop, StepProperty) and applies_to(prop, one_step.steps[-1]):
-        frame = last_step_frame(prop, one_step)
+        frame = Frame(trace.states[-1], {})
+    elif isinstance(prop, StepProperty) and applies_to(prop, trace.steps[-1]):
+        frame = last_step_frame(prop, trace)
     else:
         return False
     with suppress(Failed):

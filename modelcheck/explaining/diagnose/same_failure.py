@@ -7,17 +7,15 @@ answer is no, as it is for a trace that shows no failure.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from contextlib import suppress
+from collections.abc import Sequence
 
 from modelcheck.core.analysis.dependencies import variables_read
-from modelcheck.core.interpreter.frame import Failed, Frame
 from modelcheck.core.model.model import AlwaysPossible, Invariant, Liveness, StepProperty
 from modelcheck.core.model.values import State
 from modelcheck.core.results.trace import Trace
 from modelcheck.engines.reference.blocked import is_stuck, predicate
 from modelcheck.engines.reference.semantics import Semantics
-from modelcheck.explaining.diagnose.message import applies_to, last_step_frame
+from modelcheck.explaining.diagnose.enabling_fault import is_violated_at_end
 
 
 def is_same_failure(semantics: Semantics, trace: Trace, other: Sequence[State]) -> bool:
@@ -31,26 +29,11 @@ def is_same_failure(semantics: Semantics, trace: Trace, other: Sequence[State]) 
         return False
     if trace.loop is not None:
         return other[trace.loop] == other[-1] and _hangs_alike(semantics, trace, other, trace.loop)
-    if violated := list(_violated(semantics, trace)):
+    safety = (p for p in semantics.model.properties if isinstance(p, Invariant | StepProperty))
+    if violated := [prop for prop in safety if is_violated_at_end(semantics, prop, trace)]:
         return all(_sees_the_same(prop, trace, other) for prop in violated)
     is_deadlock = _is_deadlock(semantics, trace.states[-1])
     return is_deadlock and _hangs_alike(semantics, trace, other, len(trace.steps))
-
-
-def _violated(semantics: Semantics, trace: Trace) -> Iterator[Invariant | StepProperty]:
-    """Yield the invariants and step properties that are false at the end of a trace."""
-    for prop in semantics.model.properties:
-        if isinstance(prop, Invariant):
-            frame = Frame(trace.states[-1], {})
-        elif isinstance(prop, StepProperty) and applies_to(prop, trace.steps[-1]):
-            frame = last_step_frame(prop, trace)
-        else:
-            continue
-        holds = False
-        with suppress(Failed):
-            holds = all(semantics.evaluators.of(part)(frame) for part in prop.parts)
-        if not holds:
-            yield prop
 
 
 def _sees_the_same(prop: Invariant | StepProperty, trace: Trace, other: Sequence[State]) -> bool:
