@@ -6,9 +6,13 @@
 | kept messages | after `WORK_BEFORE_ATTEMPT` | `WORK_OF_ATTEMPT` | the search's | that all holds |
 | random runs | after `Hunting.after` | `Hunting.share` | a thread's | that a property fails |
 
-Each gets a turn before every progress report of the search, in this order. The last two can end
-the search, with the two calls of `stop` below. The passes over the stored states, the traces and
-any further search still follow. `core/results/control.py` lists the other ways in which it ends.
+Each gets a turn before every progress report of the search, in this order. The first two pause the
+search, once each, and may follow it instead if it ends before their turn. The last two can end it,
+with the two calls of `stop` below. The passes over the stored states, the traces and any further
+search still follow. `core/results/control.py` lists all other ways to end, pause or restart it.
+
+The advice is the trial with fewer members. It must take nothing from a verdict, so it waits for the
+end of the search under `--memory`, and is left out under `--total-seconds`, which cannot pause.
 """
 
 from __future__ import annotations

@@ -1,27 +1,27 @@
 """`Control` owns a running search, and `StoppingRule` says when that has found enough.
 
-These are all the ways in which a search ends. Only the first makes a safety property hold,
-unless another search, with kept messages, was complete. A hit in the verdict cache begins none.
+These are all the ways in which a search ends, pauses or restarts. Only the first makes a safety
+property hold, unless a search with kept messages was complete. A hit in a cache begins none.
 
 The engine ends it by itself:
 
 1. It is *complete*: every reachable state has been expanded.
-2. It has found all that it was asked for (`StoppingRule.is_enough`).
+2. It has found all that it was asked for (`StoppingRule.is_enough`). That is at the initial states
+   if the scenarios have decided the check.
 3. The check has failed, and the search is no longer small (`StoppingRule.has_failed`). The native
    engine tests this and the previous one within a long level too.
 4. It has reached a limit on states, depth or memory (`Limits`), the last perhaps while compiling.
-   With a disk or a cluster it goes on there when memory is full, until the disk is full, fails or
-   is damaged, machines are lost, or only properties that need memory are left.
-5. Its result would be of no use, and `engines/search` starts a new one: a value has exceeded an
-   inferred bound, a guess at such bounds is dropped, or a reduction by symmetry or by the stages
-   of a pipeline turns out not to apply.
-   No new one follows if the bound would exceed the largest size, or what an audit allows a mutant.
+   With a disk or a cluster it goes on there, until the disk is full, fails or is damaged, a machine
+   is full, machines are lost too often, or only properties that need memory are left.
+5. Its result would be of no use, so it restarts (12, 13). No new one follows if an inferred bound
+   would exceed the largest size, or what an audit allows a mutant.
 
 Its `Control` ends it, and `Control.reason` says why:
 
-6. The time is up: that of the search (`--seconds`), or that of the caller's deadline.
-7. The deadline is interrupted: by Ctrl-C, SIGTERM, `--total-seconds`, a saved file under `--watch`,
-   `Reporter.should_stop`, or a caller that no longer needs the result.
+6. The time is up: that of the search (`--seconds`), or the caller's wall or processor time.
+7. The deadline is interrupted: by Ctrl-C, SIGTERM, `--total-seconds`, a saved file under `--watch`
+   or `browse`, `Reporter.should_stop`, a proof's limit on memory, or a caller that no longer needs
+   the result.
 8. Someone has called `Control.stop`. `checking/schedule.py` does so when other work has decided the
    check, and `WorkBudget` when a search on the side has used up its work.
 
@@ -31,6 +31,23 @@ An exception ends it:
    or is killed, the user's `Reporter` raises, or modelcheck has a bug. There is then no outcome,
    apart from a violation that was found before a value kept growing. A KeyboardInterrupt propagates
    too, unless the deadline is interrupted: the outcome is then that of the latest progress report.
+
+It pauses, always within `Control.report`:
+
+10. For side work: advice and kept messages (`checking/schedule.py`). Only advice stops its clock.
+11. For its observer: while the user's `Reporter` runs, or while a worker process that is ahead of
+    its turn leaves the cores or the memory to an earlier check.
+
+It restarts. In 12 and 13, all tries share one time limit:
+
+12. For inferred bounds: a value has exceeded one, a guess at them is dropped, or a `range` or
+    `capacity` error turns out to be the model's own, so that the search must go on past it.
+13. Without a reduction, by symmetry or by the stages of a pipeline, that turns out not to apply.
+14. With the native engine, if the reference engine was tried first and did not get far enough.
+15. In a cluster, from the last saved level: a machine is lost, or has too many of the states.
+16. After its worker process was killed to free memory for an earlier check or to let the main
+    process search, or could not send its result. A worker that dies by itself is case 9.
+17. In a later command, from the levels that `--checkpoint` has saved.
 """
 
 from __future__ import annotations
