@@ -32,7 +32,7 @@ from modelcheck.frontends.commands.terminal import (
     complete_output,
     ensure_streams,
     give_up_output,
-    report_bug,
+    report_unexpected,
 )
 from modelcheck.support.version import installed_version
 
@@ -69,7 +69,7 @@ def _run(arguments: list[str] | None) -> int:
         complain("out of memory")
         return NOT_DECIDED
     except Exception as error:
-        return report_bug("command line", error)
+        return report_unexpected("command line", error)
 
 
 def _version(context: click.Context, _: click.Parameter, wanted: bool) -> None:

@@ -24,9 +24,6 @@ SHARE = 0.8
 _MEMORY_FILE_SYSTEMS = ("tmpfs", "ramfs", "devtmpfs", "hugetlbfs", "rootfs", "mfs")
 _MEMORY_DEVICES = ("/dev/ram", "/dev/zram")
 
-_NEARLY_FULL = 48 << 20
-"""More than it takes to load a large library."""
-
 _M_ARENA_MAX = -8
 _PAGE = mmap.PAGESIZE
 _LINE_PAIR = 128
@@ -76,12 +73,6 @@ def is_in_memory(folder: Path) -> bool:
 def address_space_is_limited() -> bool:
     """Return true if the process has a limit on its address space (`ulimit -v`)."""
     return address_space_limit() is not None
-
-
-def address_space_is_nearly_full() -> bool:
-    """Return true if `ulimit -v` leaves so little that Python itself, or an import, may fail."""
-    left = left_in_address_space()
-    return left is not None and left < _NEARLY_FULL
 
 
 def require_address_space(size: int) -> None:

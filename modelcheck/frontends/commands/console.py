@@ -21,7 +21,6 @@ from attrs import Factory, evolve
 from modelcheck.core.results.disagreement import EnginesDisagree
 from modelcheck.core.results.progress import Progress
 from modelcheck.core.results.result import Result, Status
-from modelcheck.engines.native.memory import address_space_is_nearly_full
 from modelcheck.frontends.commands.bug_report import save_check
 from modelcheck.frontends.commands.events import (
     Counted,
@@ -47,7 +46,7 @@ from modelcheck.frontends.commands.terminal import (
     complain,
     line_width,
     progress,
-    report_bug,
+    report_unexpected,
     terminal_width,
 )
 from modelcheck.frontends.commands.text_output import TextOutput
@@ -316,20 +315,9 @@ class Console:
         except Exception as error:
             if "KeyboardInterrupt" in repr(error):  # ctypes wraps one that meets a native call
                 raise KeyboardInterrupt from None
-            self._report_unexpected(stage, error)
-
-    def _report_unexpected(self, stage: str, error: Exception) -> None:
-        # Not every failed allocation is a MemoryError. Python may raise SystemError if it has
-        # no room for a frame, and Z3 says that its library was not found. A failed assertion,
-        # such as a disagreement of the engines, is a bug however little memory is left.
-        if address_space_is_nearly_full() and not isinstance(error, AssertionError):
-            self.emit(ExitCode(NOT_DECIDED))
-            complain(f"out of memory: {visible(stage)}")
-            complain(f"  {type(error).__name__} near the limit of `ulimit -v`; raise that limit")
-        else:
-            self.emit(ExitCode(report_bug(stage, error)))
-        if isinstance(error, EnginesDisagree) and (saved := save_check(error.check, str(error))):
-            complain(f"  saved in {saved.name}")
+            self.emit(ExitCode(report_unexpected(stage, error)))
+            if isinstance(error, EnginesDisagree) and (kept := save_check(error.check, str(error))):
+                complain(f"  saved in {kept.name}")
 
     @contextmanager
     def guard_optional(self, stage: str) -> Iterator[None]:

@@ -15,6 +15,7 @@ from typing import IO, TYPE_CHECKING, Any
 
 from modelcheck.frontends.commands.interruption import interruption
 from modelcheck.frontends.commands.progress_line import progress_line
+from modelcheck.support.address_space import is_lack_of_addresses
 
 if TYPE_CHECKING:
     from modelcheck.core.results.progress import Progress, Snapshot
@@ -309,6 +310,17 @@ def _stderr() -> IO[Any]:
     if reconfigure is not None:
         reconfigure(errors="backslashreplace")
     return sys.stderr
+
+
+def report_unexpected(stage: str, error: Exception) -> int:
+    """Print an error that no stage has handled, as a lack of memory or a bug; return the code."""
+    if not is_lack_of_addresses(error):
+        return report_bug(stage, error)
+    from modelcheck.support.text import visible
+
+    complain(f"out of memory: {visible(stage)}")
+    complain(f"  {type(error).__name__} near the limit of `ulimit -v`; raise that limit")
+    return NOT_DECIDED
 
 
 def report_bug(stage: str, error: BaseException) -> int:

@@ -180,6 +180,15 @@ def test_an_error_is_no_bug_when_the_addresses_are_used_up(
 
 
 @pytest.mark.ci_cases(1)
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux enforces the limit")
+@pytest.mark.parametrize("command", ["prove", "check"])
+def test_no_room_to_load_llvm_is_no_bug(command: str) -> None:
+    arguments = [sys.executable, "-m", "modelcheck", command, str(TWO_PHASE), "--memory", "2G"]
+    code, _, err = run(*arguments, addresses=180 << 20)
+    assert code == 3 and "out of memory" in err and "a bug" not in err
+
+
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("command", ["check", "simulate"])
 def test_a_full_disk_is_no_success(command: str) -> None:
     full = Path("/dev/full")
