@@ -31,8 +31,8 @@ from modelcheck.frontends.running.result import FileResult
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.git_head import GitError, merge_base
 from modelcheck.language.loading.import_paths import imported, imports_in, with_imports
+from modelcheck.language.loading.loader import decode
 from modelcheck.language.loading.versions import committed_text
-from modelcheck.language.parse.decode import decode
 from modelcheck.support.cache import code_digest, load, store
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.lazy_attrs import frozen

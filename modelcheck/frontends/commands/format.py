@@ -19,7 +19,6 @@ from modelcheck.frontends.commands.terminal import (
     write,
 )
 from modelcheck.language.loading import loader, shipped
-from modelcheck.language.parse.decode import decode
 from modelcheck.report import snippet
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.text import visible
@@ -54,7 +53,7 @@ def _formatted(path: str, data: bytes) -> str:
     # An editor hides a byte order mark from the language server and writes it back on saving.
     # If this command removed it, a file formatted in the editor would never pass `--check`.
     mark = "\ufeff" if data.startswith(BOM_UTF8) else ""
-    return mark + loader.format_source(decode(path, data))
+    return mark + loader.format_source(loader.decode(path, data))
 
 
 def _format_input(only_check: bool) -> int:

@@ -18,7 +18,7 @@ from modelcheck.language.loading.file import File
 from modelcheck.language.loading.long_chains import rejecting_long_chains
 from modelcheck.language.loading.versions import Versions
 from modelcheck.language.parse import tree
-from modelcheck.language.parse.decode import decode
+from modelcheck.language.parse.decode import decode as decode  # the commands get it from here
 from modelcheck.language.parse.stored import parse, parse_library
 from modelcheck.language.parse.tree import Import
 from modelcheck.language.resolve.file import Read

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck.checking import kept_messages, long_search, real_hangs
+from modelcheck.checking import long_search, real_hangs
 from modelcheck.checking.kept_messages import search_with_kept_messages, whole_verdict
 from modelcheck.checking.long_search import KeptMessagesAttempt
 from modelcheck.checking.options import CheckOptions
@@ -226,7 +226,7 @@ def test_an_attempt_that_decides_nothing_advises_a_proof(monkeypatch: pytest.Mon
     make_long(monkeypatch)
     monkeypatch.setattr(Snapshot, "is_long", property(lambda so_far: so_far.checking is None))
     report_always(monkeypatch)
-    interrupt_after(monkeypatch, kept_messages, "search_with_kept_messages")
+    interrupt_after(monkeypatch, long_search, "search_with_kept_messages")
     ran = check(OVER_NETWORK.replace("<= 5", "<= 1"), "--engine", "reference")
     assert "try `modelcheck prove`" in ran.err
     assert "at this size" not in ran.out and ran.out.count("help: try `modelcheck prove`") == 1
@@ -313,7 +313,7 @@ def test_a_later_search_without_a_result_keeps_the_earlier_one(
     monkeypatch.setattr(long_search, "WORK_OF_ATTEMPT", 1)
     searches = iter([search_with_kept_messages, lambda *_, **__: None])
     monkeypatch.setattr(
-        kept_messages,
+        long_search,
         "search_with_kept_messages",
         lambda *arguments, **named: next(searches)(*arguments, **named),
     )

@@ -68,9 +68,7 @@ def test_an_edited_argument_points_at_its_stage(here: Path) -> None:
 @pytest.mark.usefixtures("here")
 def test_the_settings_are_tried_for_an_expected_failure_only_if_its_run_is_shown() -> None:
     expecting = RELAY.replace("expect holds", "expect table.NoLoss fails")
-    with patch(
-        "modelcheck.language.loading.stage_baselines.stage_changes", return_value=[]
-    ) as listed:
+    with patch("modelcheck.language.loading.file.stage_changes", return_value=[]) as listed:
         checked(expecting)
         assert not listed.called
         checked(expecting, "--format", "json")
@@ -99,9 +97,7 @@ check mine
 def test_no_setting_is_tried_for_the_cells_of_a_matrix_that_have_no_check() -> None:
     text = RELAY.replace("use Reader()", "axis COUNTS: bool = false\nuse Reader(counts = COUNTS)")
     Path("m.model").write_text(text.replace("expect holds", "expect table.NoLoss fails"), "utf-8")
-    with patch(
-        "modelcheck.language.loading.stage_baselines.stage_changes", return_value=[]
-    ) as listed:
+    with patch("modelcheck.language.loading.file.stage_changes", return_value=[]) as listed:
         # With other faults, no cell is a check of the file.
         assert "app.skip" in run("matrix", "m.model", "--faults", "none", "--format", "json").out
     assert not listed.called

@@ -90,7 +90,7 @@ def test_a_recorded_page_does_not_depend_on_git(here: Path) -> None:
 def test_only_an_unexpected_failure_asks_git_and_only_a_shown_one_searches(here: Path) -> None:
     path = edited(here, STOCK, STOCK.replace("free > 0", "free >= 1"))
     with (
-        patch("modelcheck.language.loading.git_head.committed", wraps=committed) as reads,
+        patch("modelcheck.language.loading.versions.committed", wraps=committed) as reads,
         patch("modelcheck.explaining.diagnose.deciding_step.recurs", wraps=recurs) as searches,
         patch("modelcheck.explaining.diagnose.needed_edit.recurs", searches),
     ):

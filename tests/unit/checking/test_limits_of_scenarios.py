@@ -87,7 +87,7 @@ def test_the_search_continues_with_the_time_that_the_scenarios_have_left(
         now = 1000
         return results
 
-    monkeypatch.setattr("modelcheck.checking.scenarios.run_scenarios", slow_scenarios)
+    monkeypatch.setattr("modelcheck.checking.search.run_scenarios", slow_scenarios)
     options = SearchOptions(limits=Limits(seconds=1000), engine="reference")
     outcome = search(
         digits(1, expect="expect holds"), options, Control(Deadline(clock=lambda: now))

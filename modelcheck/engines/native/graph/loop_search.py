@@ -163,6 +163,7 @@ class UnreducedGraph:
         states in `fair` that have the same mark as `code`.
         """
         self._visits = visits
+        self.required = len(visits)
         self._ensure_capacity(1)
         c = self.c
         c.find = run.store.program.native.address("find")
