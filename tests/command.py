@@ -50,7 +50,7 @@ def run(*arguments: str, input: str | None = None, cwd: Path = Path(), **environ
     """
     variables = {"FORCE_COLOR": None, "NO_COLOR": None, **environment}
     with chdir(cwd), CliRunner().isolation(input, variables) as streams:
-        with patch.object(cli, "report_bug", _raise), pytest.raises(SystemExit) as exited:
+        with patch.object(cli, "report_unexpected", _raise), pytest.raises(SystemExit) as exited:
             cli.entry_point(list(arguments))
         sys.stdout.flush()
         sys.stderr.flush()

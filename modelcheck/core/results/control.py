@@ -19,9 +19,9 @@ The engine ends it by itself:
 Its `Control` ends it, and `Control.reason` says why:
 
 6. The time is up: that of the search (`--seconds`), or the caller's wall or processor time.
-7. The deadline is interrupted: by Ctrl-C, SIGTERM, `--total-seconds`, a saved file under `--watch`
-   or `browse`, `Reporter.should_stop`, a proof's limit on memory, or a caller that no longer needs
-   the result.
+7. The deadline is interrupted: by Ctrl-C, SIGTERM, `--total-seconds`, a saved file under `--watch`,
+   `Reporter.should_stop`, a proof's limit on memory, or a caller that no longer needs the result,
+   as `browse` does when a page is closed, another is wanted first, or the file is saved.
 8. Someone has called `Control.stop`. `checking/schedule.py` does so when other work has decided the
    check, and `WorkBudget` when a search on the side has used up its work.
 
