@@ -7,7 +7,6 @@ guess is the same on every machine. It is only a starting point: see `capacities
 
 from __future__ import annotations
 
-import time
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from random import Random
@@ -45,7 +44,7 @@ from modelcheck.engines.reference.semantics import ActionInstance, Semantics
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.effort import charged_to
 from modelcheck.support.lazy_attrs import define
-from modelcheck.support.stopping import OutOfTime, current_condition, stopping_when
+from modelcheck.support.stopping import current_condition, giving_up_after
 
 _STEPS_OF_A_COMPILATION = 1_500
 """A step and a compilation both grow with the model, and this many steps take about as long."""
@@ -54,9 +53,8 @@ _LONGEST_RUN = 60
 _BEYOND_A_MISS = 8
 """The length of a run, which may also be this multiple of the depth of the miss."""
 
-_MOST_SECONDS = 0.3
-_MORE_SECONDS_A_STEP = 0.002
-"""A cap on the processor time, for models in which a single interpreted step takes long."""
+_MOST_POLLS = 150_000
+"""A cap on the interpreter's work, for models in which a single step takes long."""
 
 _MOST_WIDENINGS = 3
 _HEADROOM = 256
@@ -177,17 +175,11 @@ class _Runs:
 
         needed  the sizes to start from
         """
-        is_over = current_condition()
-        end = time.thread_time() + _MOST_SECONDS
-
-        def is_late() -> bool:
-            return is_over() or time.thread_time() > end + self._steps * _MORE_SECONDS_A_STEP
-
         # Machine code may need less time, memory and stack than the interpreter.
         # The search may also need smaller bounds than the generous ones of these runs.
         with (
-            suppress(OutOfTime, BoundTooLarge, MemoryError, RecursionError),
-            stopping_when(is_late),
+            suppress(BoundTooLarge, MemoryError, RecursionError),
+            giving_up_after(_MOST_POLLS, current_condition()),
         ):
             self._interpret(self._starting_from(needed))
             try:
