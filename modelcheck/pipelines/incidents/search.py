@@ -10,9 +10,7 @@
 
 from __future__ import annotations
 
-import gc
 from collections.abc import Iterator
-from contextlib import contextmanager
 from functools import cache, cached_property, partial
 
 from attrs import evolve
@@ -61,25 +59,10 @@ def audit_pipeline(
     known  the outcome of the check as it is written, if it was searched with these options
     """
     try:
-        with _only_young_collections():
-            result = _PipelineSearch(file, check, options, monitor, known).run()
+        result = _PipelineSearch(file, check, options, monitor, known).run()
     except _AuditStopped:
         return None
     return None if monitor.stopped else result
-
-
-@contextmanager
-def _only_young_collections() -> Iterator[None]:
-    """Make the garbage collector look at each object about once.
-
-    The models of all variants stay alive until the end, and consist of millions of objects.
-    """
-    thresholds = gc.get_threshold()
-    gc.set_threshold(50_000, 1_000)
-    try:
-        yield
-    finally:
-        gc.set_threshold(*thresholds)
 
 
 class _AuditStopped(Exception):
