@@ -112,8 +112,8 @@ class Dictionary(Store):
         return self.variable
 
 
-class Globals(Store):
-    """The dict of a module."""
+class _Names(Store):
+    """A mapping in which each key is the name of a variable."""
 
     def read(self) -> Entries:
         """Return a shallow copy of the variables."""
@@ -124,8 +124,12 @@ class Globals(Store):
         _write(self.subject, key, value)
 
     def variable_of(self, key: Hashable) -> Variable:
-        """Return the variable of a global."""
+        """Return the variable with this name."""
         return self.variable.member(str(key))
+
+
+class Globals(_Names):
+    """The dict of a module."""
 
     def can_lose(self, key: Hashable, value: object) -> bool:
         """Spare the variables of Python itself too."""
@@ -198,20 +202,8 @@ class Function(Attributes):
         return self.subject.__kwdefaults__ or {}
 
 
-class Environment(Store):
+class Environment(_Names):
     """`os.environ`."""
-
-    def read(self) -> Entries:
-        """Return a copy of the variables."""
-        return dict(self.subject)
-
-    def write(self, key: Any, value: Any) -> None:
-        """Set or remove a variable."""
-        _write(self.subject, key, value)
-
-    def variable_of(self, key: Hashable) -> Variable:
-        """Return the variable with this name."""
-        return self.variable.member(str(key))
 
     def _is_same(self, one: Any, other: Any) -> bool:
         return bool(one == other)  # each read decodes the texts anew
