@@ -5,17 +5,13 @@ from __future__ import annotations
 import io
 import pickle
 import re
-import sys
 from contextlib import suppress
-from functools import cache, partial
-from hashlib import sha256
-from importlib.util import find_spec
-from pathlib import Path
+from functools import partial
 
 from attrs import evolve
 
 from modelcheck.language.parse import tree
-from modelcheck.support.cache import cached
+from modelcheck.support.cache import cached, code_stamp, is_code_current
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.source import Source, Span
 
@@ -82,22 +78,6 @@ def _parse_text(source: Source, text: str) -> tree.File:
         writer.dump(parser.parse(source if text is source.text else Source(source.path, text)))
         return written.getvalue()
 
-    file: tree.File = Reader(io.BytesIO(cached([parser_digest(), text], make))).load()
+    content = cached(["tree", code_stamp(), text], make) if is_code_current() else make()
+    file: tree.File = Reader(io.BytesIO(content)).load()
     return file
-
-
-@cache
-def parser_digest() -> str:
-    """Return a hash of the parser's own source code, for use in cache keys.
-
-    A version number would not change while the parser is being edited.
-    """
-    here = Path(__file__).parent
-    paths = [*sorted(here.rglob("*.py")), here / "grammar.lark"]
-    paths += [
-        here.parents[1] / "support" / "source.py",
-        here.parents[1] / "support" / "lazy_attrs.py",
-    ]
-    spec = find_spec("lark")  # its first file has its version
-    paths += [Path(spec.origin)] if spec and spec.origin else []
-    return sys.version + sha256(b"".join(path.read_bytes() for path in paths)).hexdigest()

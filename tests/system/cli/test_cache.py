@@ -78,7 +78,7 @@ def test_another_parser_makes_its_own_trees(folder: Path, monkeypatch: pytest.Mo
     stored.parse(source := loader.decode("a.model", b"sort A\n"))
     before = len(list(folder.iterdir()))
     assert stored.parse(source).span.source is source
-    monkeypatch.setattr(stored, "parser_digest", lambda: "changed")
+    monkeypatch.setattr(stored, "code_stamp", lambda: "changed")
     stored.parse(source)
     assert len(list(folder.iterdir())) == before + 1
 
