@@ -47,7 +47,7 @@ def always_disabled(
         if _is_spare_library_action(name, outcomes[0].check, enabled):
             continue
         if action and action.fault and all(_has_no_budget(name, o) for o in outcomes):
-            headline = f"no check gives the fault `{name}` a budget"
+            headline = f"no search has a budget for the fault `{name}`"
             warning = warning_at("always-disabled", headline, [action.span], subject=name)
             warnings.append((at_use(warning, outcomes[0].check.model, name), True))
             continue

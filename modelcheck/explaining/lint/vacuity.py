@@ -217,7 +217,7 @@ def _without_faults(faults: Sequence[Action]) -> list[Diagnostic]:
     return [
         warning_at(
             "without-faults",
-            "no check lets a fault happen",
+            "no search lets a fault happen",
             (action.span for action in faults),
             notes=("the properties may hold only because no fault happens",),
             help=("add a check in which faults happen, or remove them from the file",),

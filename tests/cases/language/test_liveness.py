@@ -268,10 +268,12 @@ def test_a_warning_says_when_fairness_ranges_over_subsets(fair: str, warns: bool
 @pytest.mark.parametrize(
     "head, body, warns",
     [
-        ("fair action a(k in 1..2)", "s.at[k] := true", False),  # k is a process
+        ("fair action a(k in 1..2)", "when not s.at[k]; s.at[k] := true", False),  # a process
+        ("fair action a(k in 1..2)", "when s.done; s.at[k] := true", True),
         ("fair action a(k in 1..2)", "s.x := k", True),
         ("fair action a(k in 1..s.x)", "s.at[k] := true", True),
-        ("fair action a(k in 1..2)", "when s.x == 0; s.x := k", False),
+        ("fair action a(k in 0..2)", "when s.x == 0; s.x := k", True),
+        ("fair action a(k in 1..2)", "when s.x == 0; s.x := 1; s.y := k", False),
         ("fair action a(k in 1..2)", "when s.y == none; s.y := k", False),
         ("fair action a(k in 1..2)", "when not s.done; s.done := true; s.x := k", False),
         ("fair action a(k in 1..2)", "when s.done; s.done := false; s.x := k", False),

@@ -180,15 +180,16 @@ def _warn_of_wide_fairness(
 
 
 def _is_member(binder: core.Binder, body: Sequence[stmt.Statement]) -> bool:
-    """Return true for `w in 1..N` in an action that writes `pc[w]`: it is a process, no choice."""
+    """Return true for `w in 1..N` in an action that tests and writes `pc[w]`: it is a process."""
     if not isinstance(binder.domain, core.Interval) or variables_read(binder.domain):
         return False
-    updates = (
-        node
-        for node in walk(tuple(body), terms=False)
-        if isinstance(node, stmt.Assign | stmt.Change)
+    tested = list(walk(tuple(line for line in body if isinstance(line, stmt.Guard))))
+    return any(
+        isinstance(update, stmt.Assign | stmt.Change)
+        and binder.name in names_read((update.place.index, update.place.path))
+        and any(reads_place(node, update.place) for node in tested)
+        for update in walk(tuple(body), terms=False)
     )
-    return any(binder.name in names_read((u.place.index, u.place.path)) for u in updates)
 
 
 def _disables_itself(body: Sequence[stmt.Statement], choice: str) -> bool:
@@ -203,10 +204,13 @@ def _falsifies(update: stmt.Assign, test: core.Term) -> bool:
     match test, update.value:
         case (core.IsVariant(subject, needed), core.Make(variant=made)) if made != needed:
             return reads_place(subject, update.place)
-        case (core.Equal(subject, needed), value) if value != needed:
+        case (core.Equal(subject, core.Number(needed)), core.Number(value)) if value != needed:
             return reads_place(subject, update.place)
+        case (core.Equal(subject, core.Make(variant=needed)), core.Make(variant=made)):
+            return made != needed and reads_place(subject, update.place)
         case (
             (core.Not(core.IsPresent(subject)), core.Present())
+            | (core.Equal(subject, core.Absent()), core.Present())
             | (core.Not(subject), core.Truth(True))
             | (subject, core.Truth(False))
         ):

@@ -1,8 +1,8 @@
 """Finds the reads that repeat an update, as `x + 1` does below `x += 1`.
 
 The author of such a line computes the new value from the old one, and so knows that the line reads
-the old one. So does one who asks what the update removes or whether it adds anything. Expressions
-are compared as they are written.
+the old one. So does one who asks whether the update adds anything. Expressions are compared as
+they are written.
 """
 
 from __future__ import annotations
@@ -18,24 +18,15 @@ def repeats_update(read: object, line: object, update: object) -> bool:
     if not isinstance(update, stmt.Assign | stmt.Change):
         return False
     nodes = walk(line, called=False)
-    repeats = (n for n in nodes if _is_new_value(n, update) or _is_about_change(n, update))
+    repeats = (n for n in nodes if _is_new_value(n, update) or _asks_if_added(n, update))
     return any(node is read for node in walk(tuple(repeats), called=False))
 
 
-def _is_about_change(node: object, update: stmt.Assign | stmt.Change) -> bool:
+def _asks_if_added(node: object, update: stmt.Assign | stmt.Change) -> bool:
+    """Return true for `x in s` below `s += x`, which would always be true of the new value."""
     match update, node:
-        case stmt.Assign(place, core.Rest(queue)), core.End("first", taken):
-            return reads_place(queue, place) and taken == queue
-        case (
-            stmt.Change(place=place, operator="+=", value=core.SetOf((added,))),
-            core.In(element, whole),
-        ):  # of the new value, this would always be true
-            return reads_place(whole, place) and element == added
-        case (
-            stmt.Change(place=place, operator="+="),
-            core.Arithmetic("+", core.Size(whole), core.Number(1)),
-        ):
-            return reads_place(whole, place)
+        case stmt.Change(operator="+=", value=core.SetOf((added,))), core.In(element, whole):
+            return reads_place(whole, update.place) and element == added
         case _:
             return False
 
@@ -70,7 +61,7 @@ def _is_computed(value: core.Term) -> bool:
             return not isinstance(value.type, Bool)
 
 
-def reads_place(term: core.Term, place: stmt.Place) -> bool:
+def reads_place(term: object, place: stmt.Place) -> bool:
     """Return true if an expression is the value of exactly this place."""
     for step in reversed(place.path):
         match term:

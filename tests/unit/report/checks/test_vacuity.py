@@ -351,7 +351,7 @@ def test_a_fault_without_a_budget_is_not_said_to_lack_an_update(here: Path) -> N
         "check c\n  faults only crash = 1\n  expect holds\n"
     )
     out = call("m.model")[1]
-    assert "no check gives the fault `stall` a budget (m.model:9)" in out and "help" not in out
+    assert "no search has a budget for the fault `stall` (m.model:9)" in out and "help" not in out
 
 
 def test_only_a_strict_run_questions_the_condition_of_a_lemma(here: Path) -> None:
