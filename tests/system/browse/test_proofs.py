@@ -72,11 +72,11 @@ proof Any
 """
 
 
-def pages_of(folder: Path, text: str, *options: str) -> list[dict]:
+def pages_of(folder: Path, text: str, *options: str, codes=(0, 1)) -> list[dict]:
     """Prove a model, and return the pages of the first entry of its report."""
     (folder / "it.model").write_text(text, "utf-8")
     ran = run("prove", "it.model", "--html", "report", "-j", "1", *options, cwd=folder)
-    assert ran.code in (0, 1, 3), ran.both
+    assert ran.code in codes, ran.both
     entries = data_of(folder / "report" / "index.html")["entries"]
     entry = next(entry for entry in entries if entry["status"] != "warning")
     return [data_of(folder / "report" / address) for _, address in entry["links"]]
@@ -98,7 +98,7 @@ def test_a_counterexample_to_induction_has_a_page_to_which_its_cell_leads(tmp_pa
 
 @pytest.mark.nightly
 def test_the_open_step_of_a_failed_inference_has_a_page(tab, tmp_path):
-    overview, step = pages_of(tmp_path, THIRDS + BLOCK)
+    overview, step = pages_of(tmp_path, THIRDS + BLOCK, codes=(3,))
     assert (overview["status"], step["status"]) == ("undecided", "still open")
     tab.goto((tmp_path / "report" / "traces" / overview["addresses"][""]).as_uri())
     tab.click("#counterexamples a:has-text('Quiet is not preserved by ring')")
