@@ -12,6 +12,7 @@ from modelcheck.checking.long_search import KeptMessagesAttempt
 from modelcheck.checking.neighbours import has_neighbours, neighbours_of
 from modelcheck.checking.options import CheckOptions
 from modelcheck.checking.schedule import Advise, search_with_side_work
+from modelcheck.checking.sibling_sizes import note_sizes, with_sizes_of_siblings
 from modelcheck.checking.stopped_faults import faults_in_doubt, stopped_faults
 from modelcheck.checking.triggers import with_untriggered
 from modelcheck.checking.variants.variants import Variants
@@ -93,14 +94,14 @@ def decide(
 
         with _searching(monitor, label, seconds, deadline) as control:
             return sampled_result(check, sampling, options, control)
+    check = with_sizes_of_siblings(check, options.search)
     if options.needs_real_states or options.search.start is not None:
         with _searching(monitor, label, seconds, deadline) as control:
             outcome = search_with_side_work(check, options.search, control, advise=advise)
             result = CheckResult.of(outcome)
     else:
         result = _with_kept_messages(check, options, monitor, label, deadline, advise)
-    if result.complete:
-        check.needed_sizes.add(check.extent, dict(result.sizes))
+    note_sizes(check, result)
     if options.tries_neighbours and (faults := faults_in_doubt(result)):
         with _searching(monitor, f"{label} (faults)", seconds, deadline) as control:
             gaps = stopped_faults(result, faults, _variants(options, control))

@@ -194,7 +194,7 @@ class _NeighbourSearches:
             # An expected error does not end the search, so a violation behind it is still found.
             expected = (*variant.expectations, *map(ExpectError, _OVERFLOWS))
             growth = 4 if raised is OneMore.MEMBER else 2  # it only selects the engine
-            variant = evolve(variant, expectations=expected)
+            variant = evolve(variant, expectations=expected, likely_sizes=dict(self.outcome.sizes))
             variants = self.variants
             if raised is OneMore.BOUND:  # it can only give a note, so it gets one short search
                 variants = _with_work_times(0, variants)

@@ -7,7 +7,6 @@ has only data; `engines/reference/semantics.py` defines its semantics.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from math import inf
 from typing import Literal, NamedTuple, TypeAlias
 
 from attrs import evolve, field
@@ -15,7 +14,6 @@ from attrs import evolve, field
 from modelcheck.core.model.assumption import Assumption
 from modelcheck.core.model.capacities import Inferred
 from modelcheck.core.model.message import ViolationMessage
-from modelcheck.core.model.needed_sizes import Extent, NeededSizes
 from modelcheck.core.model.pipeline import Pipeline
 from modelcheck.core.model.removed_rules import RemovedRule
 from modelcheck.core.model.scenario import Scenario
@@ -665,7 +663,7 @@ class Check(Documented):
     removed  the places of the named rules that the check removes
     skipped  the names of the properties that the model lacks because it only follows a real system
     untested_lemmas  the lines of lemmas that it lacks because only `prove` reads them
-    needed_sizes     shared by all checks of a file, to start their searches with
+    likely_sizes     of the inferred bounds, as a smaller instance has needed them
     """
 
     name: str
@@ -678,20 +676,7 @@ class Check(Documented):
     untested_lemmas: tuple[UntestedLemma, ...] = field(
         default=(), eq=False, repr=False, kw_only=True
     )
-    needed_sizes: NeededSizes = field(factory=NeededSizes, eq=False, repr=False, kw_only=True)
-
-    @property
-    def extent(self) -> Extent:
-        """Its numbers and budgets by name, and a 1 for each choice between designs."""
-        settings = self.model.settings
-        switches = (f"{name} = {v}" for name, v in settings.values.items() if type(v) is not int)
-        removed = (f"without {rule}" for rule in settings.removed_rules)
-        budgets = {
-            f"action {action.name}": inf if action.at_most is None else action.at_most
-            for action in self.model.actions
-            if action.at_most != 0
-        }
-        return {**self.numbers, **budgets, **dict.fromkeys((*switches, *removed), 1)}
+    likely_sizes: Mapping[Inferred, int] = field(factory=dict, eq=False, repr=False, kw_only=True)
 
     def with_model(self, change: Callable[[Model], Model]) -> Check:
         """Return the check with a change to its model, which stays if inferred bounds grow."""

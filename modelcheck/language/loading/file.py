@@ -58,6 +58,10 @@ class File:
     _load_proof_file: Callable[[File], File | None] = field(
         default=lambda _: None, eq=False, repr=False
     )
+    # Of the inferred bounds of its finished checks: see `checking/sibling_sizes.py`.
+    needed_sizes: dict[frozenset[tuple[str, float]], dict[Inferred, int]] = field(
+        factory=dict, init=False, eq=False, repr=False
+    )
 
     @property
     def protocol(self) -> str | None:

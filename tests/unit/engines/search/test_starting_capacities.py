@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from attrs import evolve
 
 from modelcheck.checking.decide import decide
 from modelcheck.checking.options import CheckOptions
@@ -87,46 +88,66 @@ def test_another_model_or_limit_starts_small(sizes: list[int]) -> None:
 
 FAMILY = """\
 protocol Counter
-param TOP: int
+param STEP: int
 state
   grid
     a: int = 0
+    b: int = 0
 action raise_it
-  limit grid.a < TOP
+  when grid.a * STEP < 600
   grid.a += 1
+fault skip
+  grid.b += 300
+stops when true
 invariant Natural
   grid.a >= 0
-check small
-  TOP = 2
+check plain
+  STEP = 1
+  faults skip = 0
   expect holds
-check medium
-  TOP = 600
+check faulty like plain
+  faults skip = 1
   expect holds
-check large
-  TOP = 700
+check coarse like faulty
+  STEP = 300
   expect holds
 """
 
 
-def test_the_neighbours_and_larger_siblings_of_a_check_start_with_its_sizes(sizes):
-    file = loader.load_source(loader.decode("counter.model", FAMILY.encode()))
-    medium = decide(file["medium"], CheckOptions())
-    assert [neighbour.change.values for neighbour in medium.neighbours] == [{"TOP": 601}]
+def family():
+    return loader.load_source(loader.decode("counter.model", FAMILY.encode()))
+
+
+def test_a_neighbour_starts_with_the_sizes_of_its_check(sizes):
+    result = decide(family()["faulty"], CheckOptions())
+    assert [neighbour.change.budgets for neighbour in result.neighbours] == [{"skip": 2}]
     assert sizes[0] == 4 and sizes[-2:] == [1024, 1024]
+
+
+@pytest.mark.parametrize(
+    ("name", "limits", "first"),
+    [("faulty", Limits(), 1024), ("coarse", Limits(), 4), ("faulty", Limits(memory=1 << 30), 4)],
+)
+def test_a_sibling_with_the_same_parameters_starts_with_them_in_this_command_only(
+    name, limits, first, sizes
+):
+    file = family()
+    options = CheckOptions(tries_neighbours=False).with_search(limits=limits)
+    decide(file["plain"], options)
     sizes.clear()
-    large = plain_search(file["large"])
-    plain_search(file["small"])
-    assert sizes == [1024, 4]
-    with uncached():
-        alone = loader.load_source(loader.decode("counter.model", FAMILY.encode()))["large"]
-        assert not list(differences(large, plain_search(alone)))
+    after = decide(file[name], options)
+    assert sizes[0] == first
+    sizes.clear()
+    alone = decide(family()[name], options)
+    assert not list(differences(after, alone))
+    assert first == 4 or sizes[0] == 4
 
 
 def test_a_size_above_the_moderate_one_is_not_passed_on():
     check = check_of()
     (bound,) = check.model.inferred
-    check.needed_sizes.add(check.extent, {bound: 4**12})
-    assert check.needed_sizes.guess_for(check.extent, [bound]).sizes == {bound: MODERATE["range"]}
+    sizes = RememberedCapacities(evolve(check, likely_sizes={bound: 4**12}), SearchOptions())
+    assert sizes.recall().sizes == {bound: MODERATE["range"]}
 
 
 @pytest.mark.slow
