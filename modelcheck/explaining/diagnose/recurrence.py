@@ -16,7 +16,6 @@ from modelcheck.core.model.values import State
 from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import VIOLATED, PropertyResult, Verdict
 from modelcheck.core.results.trace import Step
-from modelcheck.engines.reference import engine
 from modelcheck.engines.reference.confirm import checked_at_end
 from modelcheck.engines.reference.semantics import ActionInstance, Semantics
 from modelcheck.support.deadline import Deadline
@@ -62,6 +61,8 @@ def needs_state_graph(result: PropertyResult) -> bool:
 
 
 def _recurs_in_graph(model: Model, name: str, allowed: set[str]) -> bool | None:
+    from modelcheck.engines.reference import engine  # most failures never need it
+
     check = Check(name, evolve(model, scenarios=()), (ExpectHolds(),))
     deadline = Deadline(None).interrupted_by(current_condition())
     limits = Limits(states=_MOST_IN_GRAPH)
