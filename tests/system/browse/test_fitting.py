@@ -139,7 +139,7 @@ def flips(count: int) -> str:
         [
             "consensus/raft/forgets_vote",
             "streams/flink_2pc_kafka/zombie_unfenced",
-            "streams/kafka_transactions/coordinator_ignores_epoch",
+            "consensus/raft/reads_alone",
         ],
     ),
 )
@@ -316,7 +316,7 @@ def test_the_selected_row_stays_in_sight_when_the_rows_change(tab) -> None:
         pane, row = (tab.locator(part).bounding_box() for part in ("#trace", "#run .row.on"))
         return pane["y"] < row["y"] < pane["y"] + pane["height"] - 24
 
-    show(tab, page_of_record("streams/kafka_transactions/coordinator_ignores_epoch"))
+    show(tab, page_of_record("consensus/raft/reads_alone"))
     resize(tab, 1920, 1080)
     tab.keyboard.press("End")
     resize(tab, 1366, 768)
