@@ -237,7 +237,7 @@ def _texts() -> dict[str, tuple[str, ...]]:
         text = terminal.pattern.value
         texts[terminal.name] = (text,)
         if isinstance(terminal.pattern, PatternRE):  # alternatives, and perhaps a lookahead
-            alternatives = text.partition("(?")[0].strip("()").replace("\\", "")
+            alternatives = text.removesuffix(r"\b").partition("(?")[0].strip("()").replace("\\", "")
             texts[terminal.name] = tuple(alternatives.split("|"))
     return texts | _CLASSES
 
@@ -285,7 +285,7 @@ def whole_words(terminal: TerminalDef) -> None:
     if isinstance(terminal.pattern, PatternStr) and re.fullmatch(
         "[a-z][a-z-]*", terminal.pattern.value
     ):
-        terminal.pattern = PatternRE(terminal.pattern.value + "(?![A-Za-z0-9_])")
+        terminal.pattern = PatternRE(terminal.pattern.value + r"\b")
         terminal.priority = 1
 
 
