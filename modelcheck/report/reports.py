@@ -18,6 +18,7 @@ from modelcheck.core.results.runs.wanted import Wanted
 from modelcheck.report import snippet
 from modelcheck.report.caveats import caveat_data, caveat_lines, caveat_phrases, declared_notes
 from modelcheck.report.status import INDENT
+from modelcheck.report.warning_text import grouped
 from modelcheck.support.callbacks import no_items
 from modelcheck.support.diagnostics import Diagnostic, Label
 from modelcheck.support.lazy_attrs import frozen
@@ -119,7 +120,7 @@ class Report:
 
     def text(self, width: int = WIDTH) -> str:
         """Return the whole text, without a final newline. `width` is that of the diagnostics."""
-        diagnostics = (snippet.diagnostic(diagnostic, width) for diagnostic in self.diagnostics)
+        diagnostics = (text for _, text in grouped(self.diagnostics, width))
         return "\n\n".join(filter(None, [*self.preamble, *diagnostics, self.line, *self.details]))
 
 

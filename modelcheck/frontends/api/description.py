@@ -27,7 +27,6 @@ from modelcheck.frontends.running.reports import (
     whole_report,
 )
 from modelcheck.frontends.running.result import FileResult
-from modelcheck.frontends.running.warning_text import grouped
 from modelcheck.language.loading.file import File, LoadedCheck
 from modelcheck.report import snippet
 from modelcheck.report.caveats import file_notes
@@ -36,6 +35,7 @@ from modelcheck.report.checks.report import check_report, simulation_report
 from modelcheck.report.checks.search_notes import search_notes
 from modelcheck.report.reports import Report, ReportOptions, ShownRuns
 from modelcheck.report.status import SAMPLED, XFAIL
+from modelcheck.report.warning_text import grouped
 from modelcheck.support.diagnostics import Diagnostic, Severity, SpecError
 from modelcheck.support.recursion import deep_recursion
 from modelcheck.support.text import WIDTH, plural, wrap

@@ -50,8 +50,8 @@ from modelcheck.frontends.commands.terminal import (
     terminal_width,
 )
 from modelcheck.frontends.commands.text_output import TextOutput
-from modelcheck.frontends.running.warning_text import grouped
 from modelcheck.report.reports import Report, ReportOptions, with_own_problem
+from modelcheck.report.warning_text import grouped
 from modelcheck.support.diagnostics import Diagnostic, SpecError
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.sealed import ForeignFile

@@ -10,8 +10,8 @@ import pytest
 from attrs import evolve, frozen
 
 import modelcheck
-from modelcheck.frontends.running.warning_text import grouped
 from modelcheck.language.loading.loader import load_file
+from modelcheck.report.warning_text import grouped
 from modelcheck.support.diagnostics import Diagnostic
 from modelcheck.support.text import WIDTH
 
