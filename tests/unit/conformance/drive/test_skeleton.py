@@ -9,7 +9,7 @@ import pytest
 
 import modelcheck
 from modelcheck.conformance.drive.adapters.python_adapter import PythonAdapter
-from tests import corpus, declared
+from tests import corpus
 from tests.command import run
 
 STARTERS = sorted((corpus.ROOT / "modelcheck" / "frontends" / "starters").glob("*.model"))
@@ -71,7 +71,7 @@ def interface_of(skeleton: dict):
     ],
 )
 def test_the_skeleton_of_a_model_handles_every_action(path, tmp_path):
-    if not declared.checks(path):
+    if not modelcheck.load(path).checks:  # a proof file has those of its design
         assert run("new", "adapter", str(path), cwd=tmp_path).code == 2
         return
     model, interface = interface_of(generated(path, tmp_path / "tests"))
