@@ -212,7 +212,7 @@ def test_a_check_that_reaches_no_limit_does_not_import_the_search(tmp_path):
     script = (
         "import sys, modelcheck.frontends.cli as cli\n"
         "code = cli._run(['check', sys.argv[1], '--engine', 'reference'])\n"
-        "sys.exit(code or 'modelcheck.checking.loops' in sys.modules)"
+        "sys.exit(code or 'modelcheck.checking.loops.search' in sys.modules)"
     )
     environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
     subprocess.run([sys.executable, "-c", script, path], check=True, env=environment)
