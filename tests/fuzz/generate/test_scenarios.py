@@ -5,6 +5,7 @@ from __future__ import annotations
 from random import Random
 
 import pytest
+from attrs import evolve
 
 from modelcheck.checking.scenarios import run_scenarios
 from modelcheck.core.model.model import Model
@@ -54,9 +55,9 @@ def test_a_random_run_is_a_scenario() -> None:
         text = f"\ncheck by_hand like {first.name}\n"
         for lines in (steps, [*steps[:-1], f"cannot {steps[-1]}"]):
             text += "  scenario\n" + "".join(f"    {line}\n" for line in lines)
-        taken, denied = run_scenarios(
-            resolve_files({**files, MAIN: files[MAIN] + text}).check("by_hand")
-        )
+        check = resolve_files({**files, MAIN: files[MAIN] + text}).check("by_hand")
+        # A scenario also fails at a violation on its way, which a random run may well have.
+        taken, denied = run_scenarios(check.with_model(lambda own: evolve(own, properties=())))
         # Another run that matches the same lines may have a runtime error.
         assert taken.scenario.cause in (None, Cause.RUNTIME_ERROR), seed
         assert denied.scenario.cause is not None, seed
