@@ -96,8 +96,11 @@ class Overlapper:
                     self._run(fault, (), None)
             self.evidence.add_aborts(call.record())
         elif self.stage is not None:
-            self._waits.record(call.input.action, time.monotonic() - began)
+            self._note_duration(call, began)
             self.evidence.add_undisturbed(record)
+
+    def _note_duration(self, call: RunningCall, began: float) -> None:
+        self._waits.record(call.input.action, time.monotonic() - began)
 
     # --- one call ---
 

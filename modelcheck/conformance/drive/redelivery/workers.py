@@ -92,7 +92,7 @@ class DeliveryWorkers(Overlapper):
                 self._finish_all(call)
             else:
                 # With few durations, that of the first, cold call would set every wait.
-                self._waits.record(input_.action, time.monotonic() - began)
+                self._note_duration(call, began)
                 self._finish_all(call)
                 # In the few clean runs, a fast server may have answered before the second request.
                 self.evidence.add_connections(call.record())
@@ -126,6 +126,12 @@ class DeliveryWorkers(Overlapper):
     def _finish(self, call: RunningCall, *, may_abort: bool) -> None:
         super()._finish(call, may_abort=may_abort)
         self._memory.observe(call.input.action, None)
+
+    def _note_duration(self, call: RunningCall, began: float) -> None:
+        # Reading the memory at each contact takes far longer than the call itself, and every
+        # blocked call would then be given a multiple of that time.
+        if not self._memory.is_studying:
+            super()._note_duration(call, began)
 
     def _note_contact(self, call: RunningCall, contact: Contact) -> None:
         job = getattr(call, "job", None)  # the first contact may come before `start` has returned

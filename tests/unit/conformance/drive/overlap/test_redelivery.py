@@ -20,6 +20,7 @@ from modelcheck.conformance.drive.adapters.python_values import observed_value
 from modelcheck.conformance.drive.pausing import waits
 from modelcheck.conformance.drive.pausing.stage import current_monitor
 from modelcheck.conformance.drive.redelivery.effects import differing_parts, name_of
+from modelcheck.conformance.drive.redelivery.memory.worker_memory import WorkerMemory
 from modelcheck.conformance.drive.result import DriveResult
 from modelcheck.core.results.result import Status
 
@@ -250,6 +251,20 @@ def test_the_thread_of_a_killed_async_call_does_not_release_its_claim(monkeypatc
     unwound: list[bool] = []
     assert failures(InThread, schedule=["handle(w1) [kill 3]"]) == ["handle/kill"]
     assert unwound and all(unwound)
+
+
+def test_the_time_for_reading_the_memory_does_not_lengthen_the_waits(monkeypatch) -> None:
+    def noting(memory: WorkerMemory, *moment: Any) -> None:
+        is_studied.append(memory.is_studying)
+        observe(memory, *moment)
+
+    observe = WorkerMemory.observe
+    is_studied: list[bool] = []
+    timed: list[bool] = []
+    monkeypatch.setattr(WorkerMemory, "observe", noting)
+    monkeypatch.setattr(waits.Waits, "record", lambda *_: timed.append(is_studied[-1]))
+    result_of(WithKey, schedule=["handle(w1) [pause 1] handle(w2)"])
+    assert any(is_studied) and timed and not any(timed)
 
 
 def test_a_budget_that_ends_is_undecided() -> None:
