@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import sys
-
 _NEARLY_FULL = 48 << 20
 """More than it takes to load any library but LLVM."""
 
@@ -12,10 +10,10 @@ _FOR_LLVM = 192 << 20
 
 def address_space_limit() -> int | None:
     """Return the bytes that each process may map; None without a limit."""
-    if sys.platform == "win32":
+    try:
+        import resource
+    except ImportError:  # Windows
         return None
-    import resource
-
     soft, _ = resource.getrlimit(resource.RLIMIT_AS)
     return None if soft == resource.RLIM_INFINITY else soft
 
