@@ -42,7 +42,9 @@ TWO_SNAPSHOTS = [
 def test_an_idle_task_takes_a_checkpoint(tmp_path: Path) -> None:
     log = tmp_path / "log.jsonl"
     write_log(log, [step("snapshot_state")])
-    assert modelcheck.conform("streams/flink_2pc_db", "correct", log)
+    # IDLE_UNTIL is also in a guard, for the proof of progress, so `conform` may not raise it.
+    assert modelcheck.conform("streams/flink_2pc_db", "correct", log).verdict == "undecided"
+    assert modelcheck.conform("streams/flink_2pc_db", "correct", log, settings={"IDLE_UNTIL": 1})
 
 
 @pytest.mark.nightly
