@@ -10,9 +10,7 @@ import pytest
 from .availability import require, require_releases
 from .blind import BROKEN_BY, RELEASES, figures_of
 
-IN_CI = ["LoyaltyAward", "TranscodeTask", "ExportTask", "UsageMeter"]
-OTHERS = [name for name in BROKEN_BY if name not in IN_CI]
-GROUPS = [IN_CI, *(OTHERS[start::4] for start in range(4))]
+GROUPS = [list(BROKEN_BY)[start::4] for start in range(4)]
 """The handlers of a group share one start of the servers."""
 
 

@@ -84,8 +84,7 @@ def test_a_race_is_found_through_psycopg(pool, version):
 @pytest.mark.nightly
 @pytest.mark.parametrize("jobs_class", [Jobs, LockingJobs])
 def test_correct_code_passes_through_psycopg(pool, jobs_class, monkeypatch):
-    if jobs_class is Jobs:  # the case of CI; the last test gives it the default budget
-        monkeypatch.setattr(campaign, "DEFAULT_OVERLAP_STEPS", 500)
+    monkeypatch.setattr(campaign, "DEFAULT_OVERLAP_STEPS", 500)  # the last test has the default
     result = drive(PostgresAdapter, pool, jobs_class)
     assert result and has_overlapped(result), str(result)
 

@@ -17,13 +17,14 @@ from sqlalchemy.ext.asyncio import AsyncSession, create_async_engine
 
 import modelcheck
 from examples.support.servers import Postgres
+from tests.markers import nightly_if
 from tests.system.documents import test_readme
 
 from .availability import require
 from .catalog import FOLDER
 from .handlers import HANDLERS, Servers, Shop, result_of, running_servers
 
-IN_CI = "ChargeGood", "InboxWaitsForTheOther", "LeaseAcksWhenBusy", "RemembersInMemory"
+IN_CI = "InboxGood", "RemembersInMemory"
 PAGE = FOLDER / "payment_webhook" / "README.md"
 GUIDE = test_readme.ROOT / "docs" / "how-to" / "exactly-once.md"
 
@@ -35,8 +36,7 @@ def servers(postgres: Postgres) -> Iterator[Servers]:
         yield running
 
 
-@pytest.mark.nightly
-@pytest.mark.parametrize("name", list(HANDLERS))
+@pytest.mark.parametrize("name", nightly_if(lambda name: name not in IN_CI, HANDLERS))
 def test_a_handler_gets_its_verdict_and_a_failure_is_replayed(servers: Servers, name: str) -> None:
     handler = HANDLERS[name]
     result = result_of(handler, servers)
@@ -172,7 +172,6 @@ def test_the_repaired_example_needs_no_waiver_outside_linux() -> None:
     assert "PASS  Webhook  no failure" in output and "only through the proxy" in output
 
 
-@pytest.mark.nightly
 def test_the_guide_quotes_the_example() -> None:
     source = "".join(each.read_text("utf-8") for each in PAGE.parent.glob("*.py"))
     code = [text for *_, text in test_readme.blocks("python", [GUIDE])]
