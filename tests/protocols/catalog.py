@@ -14,7 +14,12 @@ from tests import declared
 from .mechanisms import PROTOCOLS
 from .systems import SECTIONS
 
-FILES = sorted(f"{path.parent.name}/{path.stem}" for path in shipped.protocols())
+
+def name_of(path: Path) -> str:
+    return f"{path.parent.name}/{path.stem}"
+
+
+FILES = sorted(map(name_of, shipped.protocols()))
 """Every shipped protocol, by the name with which the command line finds it."""
 
 SYSTEMS = sorted({name for rows in SECTIONS.values() for _, name, _ in rows})

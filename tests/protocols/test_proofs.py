@@ -22,7 +22,7 @@ from tests.samples import Sample
 from tests.unit.engines.solver import proof_checks
 from tests.unit.engines.solver.proof_checks import SETTINGS, proofs
 
-from .catalog import PROVED, SAMPLE, SYSTEMS, path_of
+from .catalog import PROVED, SAMPLE, SYSTEMS, name_of, path_of
 
 LONG = (
     "flink_barrier",
@@ -52,8 +52,20 @@ ZAB = path_of("consensus/zab")
 """For the same reason, `test_needed_rules.py` asks one query of each of its broken variants."""
 PROGRESS = "Progress"
 """The name of a system's proof by rank."""
-IN_CI = "kafka_streams_v2-AnySize"
-"""One stream system's proof of exactly-once. `test_guarantees.py` has three small proofs."""
+IN_CI = {
+    "fencing/tas_epoch": "Fencing",
+    "streams/flink_2pc_db": "AnySize",
+    "streams/flink_2pc_kafka": "AnySize",
+    "streams/flink_barrier": "AnySize",
+    "streams/kafka_streams": "AnySize",
+    "streams/kafka_streams_v2": "AnySize",
+    "streams/kafka_transactions": "BothVersions",
+    "streams/millwheel": "AnySize",
+    "streams/spark_microbatch": "IdempotentSink",
+}
+"""The cheapest proof of each system."""
+TOO_LONG_FOR_CI = ("consensus/raft", "consensus/zab", "streams/spark_structured")
+"""The only proof of each of these systems takes 25 to 40 processor seconds."""
 
 
 def nightly_if_sample(path: Path) -> pytest.MarkDecorator:
@@ -75,13 +87,19 @@ def sampled_by_size(small: int, large: int, cases: Iterable[Any]) -> list[Any]:
     ]
 
 
+def test_ci_has_a_proof_of_every_system_that_it_has_time_for() -> None:
+    assert sorted([*IN_CI, *TOO_LONG_FOR_CI]) == SYSTEMS
+    for file, name in IN_CI.items():
+        assert name in declared.proofs(path_of(file))
+
+
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize(
     ("path", "name"),
-    nightly_if(lambda case: case.id != IN_CI, proofs(PROVED)),
+    nightly_if(lambda case: IN_CI.get(name_of(case.values[0])) != case.values[1], proofs(PROVED)),
 )
 def test_a_shipped_proof_proves(path: Path, name: str) -> None:
-    file = f"{path.parent.name}/{path.stem}"
+    file = name_of(path)
     if file in SYSTEMS:  # protocols/README.md shows their commands
         ran = run("prove", file, name, "--format=json")
         assert ran.code == 0, ran.both
