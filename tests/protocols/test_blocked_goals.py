@@ -7,10 +7,8 @@ from typing import Any
 
 import pytest
 
-from modelcheck.checking.search import search
 from modelcheck.core.model.model import ExpectProperty
 from modelcheck.core.results.outcome import Verdict
-from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference.fair_loop import loop_fairness
 from modelcheck.engines.reference.replay import replay
 from modelcheck.engines.reference.semantics import Semantics
@@ -18,7 +16,9 @@ from modelcheck.explaining.explanations import for_readers
 from tests.rendering import report
 
 from .catalog import FILES, path_of, sweep
-from .mechanisms import shipped_protocol
+from .mechanisms import outcome, shipped_protocol
+
+pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
 
 
 def _with_blocked_goals() -> list[Any]:
@@ -28,20 +28,18 @@ def _with_blocked_goals() -> list[Any]:
 
 @pytest.mark.parametrize("name", _with_blocked_goals())
 def test_a_blocked_trace_ends_in_a_fair_loop_or_where_no_action_is_possible(name: str) -> None:
-    file = shipped_protocol(name)
-    for check in map(file.__getitem__, file):
+    for check in shipped_protocol(name).checks:
         expected = [each for each in check.expectations if isinstance(each, ExpectProperty)]
         blocked = {each.name: each.steps for each in expected if each.verdict == "blocks"}
         if not blocked:
             continue
-        options = SearchOptions(until=tuple(blocked), keep_going=True, traced=tuple(blocked))
-        outcome = for_readers(search(check, options))
-        model = outcome.check.model
+        found = for_readers(outcome(name, check.name))
+        model = found.check.model
         for goal, steps in blocked.items():
-            result = outcome[goal]
+            result = found[goal]
             assert result.verdict is Verdict.BLOCKS and steps in (None, result.steps)
             assert result.trace is not None and replay(model, result.trace) is None
-            assert "blocks" in report(outcome, result)
+            assert "blocks" in report(found, result)
             if result.is_beyond_limits:  # the run goes on beyond a limit, but stays in its trap
                 assert result.trap is not None and result.trap.disabled, (check.name, goal)
                 continue

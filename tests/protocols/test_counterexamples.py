@@ -13,12 +13,11 @@ from modelcheck.core.results.outcome import PropertyResult
 from modelcheck.core.results.recorded_json import parse_record
 from modelcheck.explaining.diagnose.replay import open_run
 from modelcheck.explaining.runs.traces import explain_trace
-from modelcheck.frontends.commands.record import INDEX, worth_keeping
+from modelcheck.frontends.commands.record import INDEX
 from modelcheck.frontends.running.records import confirm_run
 from modelcheck.report.checks.words import finding
 from tests.command import run
-from tests.rendering import picture_of, table
-from tests.searching import plain_search
+from tests.rendering import picture_of
 
 from .catalog import FILES, sweep
 from .gallery import index, pages, searched_record, unlisted
@@ -100,25 +99,11 @@ def test_a_record_is_what_a_search_gives_now(file: str) -> None:
         text, check = each.record.read_text("utf-8"), shipped_protocol(file)[each.check]
         assert text == searched_record(each), RECORD
         for recorded_run in parse_record(text).runs:
-            confirm_run(check, recorded_run, plain_search)
-            opened, searched = (
-                open_run(check, recorded_run).result,
-                outcome(file, each.check)[recorded_run.name],
-            )
+            confirm_run(check, recorded_run, lambda check: outcome(file, check.name))
+            opened = open_run(check, recorded_run).result
+            searched = outcome(file, each.check)[recorded_run.name]
             assert isinstance(opened, PropertyResult), (each.check, str(opened))
             assert (finding(opened), opened.reason) == (finding(searched), searched.reason)
-
-
-@pytest.mark.nightly
-@pytest.mark.parametrize("file", sweep())
-@pytest.mark.timeout(1800)
-def test_a_trace_fits_80_columns_and_a_long_one_has_at_most_four_lines_a_step(file: str) -> None:
-    for check in (each for each in shipped_protocol(file) if each != "larger"):
-        found = outcome(file, check)
-        for trace in (each.trace for each in worth_keeping(shipped_protocol(file), found)):
-            lines = table(found.check.model, trace, width=80).splitlines()
-            assert max(map(len, lines)) <= 80
-            assert len(trace.steps) < 15 or len(lines) <= 4 * len(trace.steps), check
 
 
 def test_the_command_replays_a_folder_that_has_only_some_checks_of_a_file() -> None:

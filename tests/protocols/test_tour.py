@@ -13,9 +13,9 @@ from rich.cells import cell_len
 from modelcheck.frontends.commands.tour import Section, Tour
 from modelcheck.support.text import wrap_prose
 from tests.command import run
-from tests.markers import nightly_after
+from tests.markers import nightly_after, release_after
 
-from .mechanisms import PROTOCOLS, ROOT
+from .mechanisms import PROTOCOLS, ROOT, outcome
 from .tour import (
     DOCS,
     PAGES,
@@ -51,7 +51,18 @@ def test_a_section_shows_a_run_and_its_change_comes_out_as_expected(section: Sec
     else:
         assert picture(section.run)[1].startswith(shlex.split(section.run)[3])
     assert section.then != section.run
-    output(section.then)
+    verb, file, check = shlex.split(section.then)
+    assert verb == "check" and outcome(file, check).as_expected is True
+
+
+@pytest.mark.ci_cases(1)
+@pytest.mark.sample(15)
+@pytest.mark.parametrize(
+    "command", release_after(SAMPLE, dict.fromkeys(each.then for each in ENGLISH))
+)
+def test_the_command_of_a_change_passes(command: str) -> None:
+    """The test above has the verdicts of all these checks, without searching them again."""
+    output(command)
 
 
 @pytest.mark.parametrize("language", PAGES)

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import pytest
 
+from modelcheck.explaining.runs.results import explain_result
 from modelcheck.frontends.commands.record import worth_keeping
 from modelcheck.frontends.commands.tour import Tour
 from modelcheck.report.checks import summary
 from modelcheck.report.fit import fit
+from modelcheck.report.trace.table import table
 from modelcheck.support.text import command_line
 from tests.markers import release_after
 from tests.rendering import report
@@ -27,15 +29,21 @@ def test_a_shipped_trace_fits() -> None:
 
 @pytest.mark.ci_cases(3)
 @pytest.mark.parametrize("name", sweep())
-def test_every_result_line_and_counterexample_fits(name: str) -> None:
+def test_every_report_fits_and_a_long_trace_has_at_most_four_lines_a_step(name: str) -> None:
     file = shipped_protocol(name)
     columns = summary.columns_for(((e.name, e.expectations) for e in file.checks), file.reachable)
     for check in file:
         found = outcome(name, check)
         texts = [summary.line(found, columns, 80), *summary.remarks(found)]
         for each in worth_keeping(file, found):
+            explained = explain_result(found.check, each)
             command = command_line(["modelcheck", "trace", name, check, each.name])
-            texts.append(report(found, each, command=command, width=80))
+            texts.append(report(found, explained, command=command, width=80))
+            if check != "larger":
+                lines = table(explained.explanation.trace, width=80).splitlines()
+                assert max(map(len, lines)) <= 80
+                steps = len(each.trace.steps)
+                assert steps < 15 or len(lines) <= 4 * steps, check
         text = "\n".join(texts)
         # Breaking a line of an excerpt would move its carets, so those must fit as they are.
         assert [line for line in too_wide(text) if line.lstrip(" 0123456789")[0] == "|"] == []
