@@ -2,9 +2,15 @@
 
 from __future__ import annotations
 
+import re
+from functools import cache
+
 from modelcheck.core.model.model import Check
-from modelcheck.language.loading import loader
-from modelcheck.support.source import Source
+from modelcheck.core.model.view import Change
+from modelcheck.language.loading.file import File
+from tests.loading import load
+
+_OPTIONAL_ARGUMENT = re.compile(r"(?:, )?\b(?!(?:input|mode|flush_size) )(\w+) = ([^,)]+)")
 
 
 def text_of(chain: str) -> str:
@@ -28,4 +34,23 @@ def text_of(chain: str) -> str:
 
 def check_of(chain: str) -> Check:
     """Return the one check of a chain. Raises SpecError."""
-    return loader.load_source(Source("chain.model", text_of(chain)))["only"]
+    return load(text_of(chain), "chain.model")["only"]
+
+
+def check_from_shared_file(chain: str) -> Check:
+    """Return the same model as `check_of`, but load only one file for all chains of these stages.
+
+    Loading costs more than most searches. The arguments have no place in that file's text.
+    """
+    text = text_of(chain)
+    changes = [
+        Change(line.split()[-1], name, value)
+        for line in text.splitlines()
+        for name, value in _OPTIONAL_ARGUMENT.findall(line)
+    ]
+    return _shared_file(_OPTIONAL_ARGUMENT.sub("", text)).instance("only", changes=changes)
+
+
+@cache
+def _shared_file(text: str) -> File:
+    return load(text, "chain.model")

@@ -10,9 +10,10 @@ import pytest
 
 from modelcheck.core.results.outcome import Verdict
 from modelcheck.support.limits import Limits
+from tests.markers import release_if
 from tests.searching import plain_search
 
-from .chains import check_of
+from .chains import check_from_shared_file
 
 
 def cases() -> Iterator[Any]:
@@ -27,7 +28,7 @@ def cases() -> Iterator[Any]:
 
 def failing_properties(chain: str) -> set[str]:
     """Search a chain completely. Most searches are shorter than a compilation."""
-    check = check_of(chain)
+    check = check_from_shared_file(chain)
     outcome = plain_search(check, Limits(states=500), engine="reference", keep_going=True)
     if any(each.verdict != Verdict.HOLDS and not each.trace for each in outcome.results):
         outcome = plain_search(check, threads=1, keep_going=True)
@@ -69,12 +70,15 @@ def with_three_events(chain: str) -> str:
     return f"Events(events = 3) | {chain}"
 
 
-def exactly_once_with_two_events() -> list[str]:
+def exactly_once_with_two_events() -> list[Any]:
+    """The lines are ordered by stage, so the nightly run takes every fourth."""
     lines = (each.values for each in cases())
-    return [chain for chain, failing in lines if not failing and "events = " not in chain]
+    chains = [chain for chain, failing in lines if not failing and "events = " not in chain]
+    return release_if(lambda chain: chain not in chains[::4], chains)
 
 
 @pytest.mark.nightly
+@pytest.mark.sample(15)
 @pytest.mark.parametrize("chain", exactly_once_with_two_events())
 def test_exactly_once_also_holds_with_a_third_event(chain: str) -> None:
     failing = failing_properties(with_three_events(chain))
