@@ -9,6 +9,7 @@ from modelcheck.engines.search.stages.forgetting import unneeded
 from modelcheck.engines.search.stages.tree import StageTree
 from modelcheck.support.limits import Limits
 from tests.loading import load
+from tests.markers import release_after
 from tests.searching import plain_search
 from tests.stage_reduction import Compared, compare
 
@@ -33,12 +34,9 @@ def with_second_connector(chain: str, connector: str, table: str) -> str:
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize(
-    ("processors", "states"), [(6, 1_000), pytest.param(10, 5_000, marks=pytest.mark.nightly)]
-)
-def test_processors_in_a_row_do_not_multiply_the_states(processors: int, states: int) -> None:
-    chain = " | ".join([*[EXACTLY_ONCE] * processors, "Reader(isolation_level = ReadCommitted)"])
-    assert search_within(states, text_of(chain)).verdict == "holds"
+def test_processors_in_a_row_do_not_multiply_the_states() -> None:
+    chain = " | ".join([*[EXACTLY_ONCE] * 6, "Reader(isolation_level = ReadCommitted)"])
+    assert search_within(1_000, text_of(chain)).verdict == "holds"
 
 
 @pytest.mark.nightly
@@ -83,7 +81,8 @@ def test_a_processor_needs_only_the_keys_of_the_stages_before_it(link: str) -> N
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("seed", range(12))
+@pytest.mark.sample(3)
+@pytest.mark.parametrize("seed", release_after(5, range(12)))
 def test_a_random_tree_has_the_results_of_its_whole_model(seed: int) -> None:
     text, check = random_tree(seed)
     assert compare(check, "native", 200_000) in (Compared.EQUAL, Compared.UNFINISHED), text

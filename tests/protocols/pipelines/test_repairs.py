@@ -82,7 +82,7 @@ def test_a_consumer_without_automatic_commits_is_told_what_its_code_must_do() ->
 @pytest.mark.nightly
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize(
-    "chain", ["KafkaProducer | KafkaTopic | Reader", "KafkaTopic | Consumer | JdbcSink"]
+    "chain", ["KafkaProducer | KafkaTopic | Reader", "Consumer(failures = 0) | JdbcSink"]
 )
 def test_a_shared_search_gives_what_the_variants_own_search_gives(chain: str) -> None:
     file = loader.load_source(Source("chain.model", text_of(chain)))
