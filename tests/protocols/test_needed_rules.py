@@ -29,6 +29,7 @@ from modelcheck.language.loading.file import File
 from modelcheck.language.loading.settings import as_overrides
 from modelcheck.language.resolve.proof import open_proof
 from tests import declared
+from tests.markers import nightly_after, release_after
 
 from .mechanisms import ROOT, shipped_protocol
 from .systems import EXACTLY_ONCE, SECTIONS
@@ -61,12 +62,9 @@ def expected_failures(file: File, check: str) -> set[str]:
 
 
 def variants() -> list[Any]:
-    """One case for each broken check. CI runs the first of each system."""
-    return [
-        pytest.param(name, check, marks=[pytest.mark.nightly] if number else [])
-        for name in PROVED
-        for number, check in enumerate(broken_checks(name))
-    ]
+    """One case for each broken check. Of each system, `--full` runs the first two."""
+    of_each = ([pytest.param(name, check) for check in broken_checks(name)] for name in PROVED)
+    return [case for cases in of_each for case in release_after(2, nightly_after(1, cases))]
 
 
 @pytest.mark.parametrize("name", PROVED)
@@ -76,6 +74,7 @@ def test_no_broken_check_is_overlooked(name: str) -> None:
 
 
 @pytest.mark.ci_cases(2)
+@pytest.mark.sample(12)
 @pytest.mark.parametrize(("name", "check"), variants())
 def test_the_proof_of_a_broken_variant_is_violated(name: str, check: str) -> None:
     file = shipped_protocol(name)

@@ -65,7 +65,7 @@ def confirm_proof(text: str) -> None:
 @pytest.mark.nightly
 @pytest.mark.sample(3)
 @pytest.mark.timeout(3600)
-@pytest.mark.parametrize("seed", release_after(2, range(30)))
+@pytest.mark.parametrize("seed", release_after(1, range(30)))
 def test_a_plain_check_confirms_what_the_commands_claim(seed: int, here: Path) -> None:
     text = random_chain(seed)
     print(text)

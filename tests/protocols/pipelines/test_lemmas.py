@@ -15,7 +15,7 @@ from modelcheck.language.loading.file import File
 from modelcheck.pipelines.proofs.model import SinkProof
 from modelcheck.pipelines.proofs.run import prove_pipeline
 from tests.loading import load, load_once
-from tests.markers import nightly_if
+from tests.markers import nightly_if, release_if
 from tests.samples import Sample
 from tests.unit.engines.solver.second_solver import answer, entries
 
@@ -37,7 +37,18 @@ def assert_exactly_once(name: str, options: ProofOptions) -> None:
         assert sink.covers == ("events", "crashes", "zombies")
 
 
-@pytest.mark.parametrize("name", nightly_if(lambda name: name != "flink_to_kafka", PIPELINES))
+SIMILAR = ("clicks", "debezium_upsert", "order_of_each_key", "spark_to_iceberg", "streams")
+"""Each of these has the stages of another pipeline, or only stages that others have too."""
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize(
+    "name",
+    release_if(
+        lambda case: case.values[0] in SIMILAR,
+        nightly_if(lambda case: case.values[0] != "flink_to_kafka", map(pytest.param, PIPELINES)),
+    ),
+)
 def test_a_pipeline_is_proved_without_a_lemma_of_its_own(name: str) -> None:
     assert_exactly_once(name, ProofOptions(checks_first=False))
 

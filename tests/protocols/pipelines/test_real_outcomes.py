@@ -27,7 +27,7 @@ from examples.pipelines.outcomes.table import (
     write_table,
 )
 from modelcheck.language.parse import tree
-from tests.markers import nightly_if
+from tests.markers import release_if
 from tests.system.documents import test_readme
 from tests.system.examples.availability import require
 
@@ -93,8 +93,9 @@ def engine_stages() -> list[tuple[str, str]]:
 
 # Rows without a symptom are those of a run without faults, which any chain allows.
 @pytest.mark.ci_cases(10)
+@pytest.mark.sample(8)
 @pytest.mark.parametrize(
-    "entry", nightly_if(lambda entry: not shown_symptoms(entry), ENTRIES), ids=chain_of
+    "entry", release_if(lambda entry: not shown_symptoms(entry), ENTRIES), ids=chain_of
 )
 def test_the_stages_allow_the_rows_of_the_table(entry: TableEntry) -> None:
     assert entry.runs and None not in entry.runs.values()
