@@ -9,8 +9,9 @@ from typing import Any
 from modelcheck.core.model.model import Check
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.language.loading import loader
+from modelcheck.report.checks import json_output
+from modelcheck.report.trace.violation import report
 from tests import corpus
-from tests.rendering import check_as_json, report
 
 ROOT = Path(__file__).resolve().parents[5]
 
@@ -36,7 +37,10 @@ def timeless(check: dict[str, Any]) -> dict[str, Any]:
 
 
 def said(outcome: Outcome) -> dict[str, Any]:
-    """Verdicts, counts and traces, as JSON and as text."""
+    """Verdicts, counts and traces, as JSON and as text.
+
+    The traces are not explained: that depends only on them, and takes longer than the search.
+    """
     traced = (each for each in outcome.results if each.trace is not None)
     texts = [report(outcome, each, width=100) for each in traced]
-    return timeless(check_as_json(outcome)) | {"texts": texts}
+    return timeless(json_output.check(outcome)) | {"texts": texts}

@@ -28,6 +28,7 @@ from modelcheck.support.source import Source
 from tests import corpus
 from tests.command import Ran, run
 from tests.markers import nightly_if, release_after
+from tests.outcomes import written_once
 from tests.samples import Sample
 from tests.searching import plain_search
 
@@ -67,6 +68,7 @@ def files(folder: Path) -> list[Path]:
 @pytest.mark.usefixtures("small")
 @pytest.mark.parametrize("symmetry", nightly_if(lambda is_on: not is_on, [True, False]))
 @pytest.mark.parametrize("kind", nightly_if(lambda kind: kind == "compressed", KINDS))
+@written_once()
 def test_a_search_in_instalments_equals_a_straight_one(
     kind: str, symmetry: bool, tmp_path: Path, expansions: list[int]
 ) -> None:
@@ -87,6 +89,7 @@ def test_a_search_in_instalments_equals_a_straight_one(
 @pytest.mark.nightly
 @pytest.mark.usefixtures("small")
 @pytest.mark.parametrize("symmetry", [True, False])
+@written_once()
 def test_limits_end_a_resumed_search_where_they_end_another(symmetry: bool, tmp_path: Path) -> None:
     check = check_of("violated")
     plain_search(check, keep_going=True, symmetry=symmetry, checkpoint=tmp_path)
@@ -102,6 +105,7 @@ def test_limits_end_a_resumed_search_where_they_end_another(symmetry: bool, tmp_
 @pytest.mark.nightly
 @pytest.mark.usefixtures("small")
 @pytest.mark.parametrize("kind", ["violated", "histories"])
+@written_once()
 def test_damage_anywhere_costs_time_and_nothing_else(kind: str, tmp_path: Path) -> None:
     check, whole, random = check_of(kind), tmp_path / "whole", Random(0)
     straight = said(plain_search(check, symmetry=False, checkpoint=whole))
@@ -271,7 +275,7 @@ def test_a_folder_has_one_user(tmp_path: Path) -> None:
 @pytest.mark.slow
 def test_the_command_line_says_what_the_checkpoint_does(tmp_path: Path) -> None:
     def checked(*more: str, folder: Path = tmp_path) -> Ran:
-        call = ["check", corpus.FENCED_LEADER, "fenced", "--checkpoint", str(folder), *more]
+        call = ["check", corpus.TWO_PHASE, "correct", "--checkpoint", str(folder), *more]
         return run(*call)
 
     cut = checked("--depth", "5")

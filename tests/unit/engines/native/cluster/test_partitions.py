@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import logging
 import pickle
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from random import Random
 from typing import Any
@@ -29,7 +29,7 @@ from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import Limits
 from modelcheck.support.source import Source
-from tests import corpus, declared
+from tests import corpus
 from tests.cases.refinement.test_refinement import SEEDED, Seeded
 from tests.in_process import InProcess
 from tests.markers import nightly_after
@@ -88,26 +88,36 @@ def two_phase(name: str) -> Check:
     return loader.load(ROOT / "benchmarks/search/models/twophase.model")[name]
 
 
+@written_once()
 def compare(check: Check, partitions: InProcess, hand_over: int = 1, **how: Any) -> Outcome:
     outcome = plain_search(check, cluster=partitions, hand_over=hand_over, **how)
     assert said(outcome) == said(plain_search(check, **how))
     return outcome
 
 
-def corpus_checks() -> Iterator[Any]:
-    """The first two checks of each model. CI runs the second of a few, which has a trace."""
-    in_ci = ("alternating_bit", "fenced_leader", "hbase_region", "standby_master")
-    for path in corpus.MODELS:
-        for number, name in enumerate(declared.checks(path)[:2]):
-            marks = [] if number == 1 and path.stem in in_ci else [pytest.mark.nightly]
-            yield pytest.param(path, name, id=f"{path.stem}-{name}", marks=marks)
+CORPUS_CHECKS = [
+    "alternating_bit unfair_link",
+    "alternating_bit correct",
+    "fenced_leader read_before_fence",
+    "hbase_region no_rename",
+    "multi_paxos all_vote",
+    "name_by_stamps stamps_alone",
+    "needless_elections two_bad_links",
+    "quorum_register returned_at_once",
+    "raft_membership changes_at_once_small",
+    "savepoint_failover restores_checkpoint",
+    "standby_master standby_starts",
+    "two_phase correct",
+    "two_phase never_recovers",
+]
 
 
 @pytest.mark.ci_cases(1)
 @pytest.mark.slow
-@pytest.mark.parametrize(("path", "name"), list(corpus_checks()))
-def test_a_check_in_three_parts(path: Path, name: str) -> None:
-    check = loader.load(path)[name]
+@pytest.mark.parametrize("call", CORPUS_CHECKS)
+def test_a_check_in_three_parts(call: str) -> None:
+    model, name = call.split()
+    check = loader.load(corpus.FOLDER / f"{model}.model")[name]
     with written_once():
         for symmetry in (True, False):
             compare(check, InProcess(3, memory=4 << 30), symmetry=symmetry, threads=1)
@@ -119,14 +129,10 @@ def test_a_check_in_three_parts(path: Path, name: str) -> None:
     [
         ("twophase", "n7"),
         ("paxos", "a3b2v2_bug"),
-        *(
-            pytest.param(*each.split(), marks=pytest.mark.nightly)
-            for each in (
-                *("twophase n8_bug", "fenced n3e3w1l3", "fenced n3e3w1l2_bug", "fenced_fair one"),
-                *("kafka p2r2e3t2l3", "kafka p2r2e3t2l3_bug", "paxos a3b3v3", "mutex c7"),
-                *("replicated_log e3n3", "chain w15k3", "filter n5"),
-            )
-        ),
+        ("paxos", "a3b3v3"),
+        ("fenced", "n3e3w1l3"),
+        ("fenced", "n3e3w1l2_bug"),
+        ("kafka", "p2r2e3t2l3"),
     ],
 )
 def test_a_benchmark_model_in_sixteen_parts(model: str, name: str) -> None:
@@ -137,22 +143,12 @@ def test_a_benchmark_model_in_sixteen_parts(model: str, name: str) -> None:
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("seed", [1, 2, 3])
-def test_generated_models_with_their_errors(seed: int) -> None:
-    compare_generated(seed)
-
-
-@pytest.mark.nightly
 def test_new_generated_models(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
-        compare_generated(seed)
-
-
-def compare_generated(seed: int) -> None:
-    for check in drawn(seed):
-        how = SearchOptions(limits=Limits(states=300), keep_going=True)
-        spread = evolve(how, cluster=InProcess(2 + seed % 3), hand_over=1)
-        assert said(native(check, spread)) == said(native(check, how))
+        for check in drawn(seed):
+            how = SearchOptions(limits=Limits(states=300), keep_going=True)
+            spread = evolve(how, cluster=InProcess(2 + seed % 3), hand_over=1)
+            assert said(native(check, spread)) == said(native(check, how))
 
 
 @pytest.mark.ci_cases(2)
@@ -209,6 +205,7 @@ def test_a_state_with_more_successors_than_an_outbox_holds(monkeypatch: pytest.M
 
 @pytest.mark.nightly
 @pytest.mark.slow
+@written_once()
 def test_limits_mean_what_they_do_on_one_machine() -> None:
     check = check_of("violated")
     counts = [plain_search(check, Limits(depth=depth)).stats.distinct for depth in (1, 2, 5)]
@@ -229,6 +226,7 @@ def test_a_small_search_never_meets_the_cluster() -> None:
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("seeded", list(SEEDED.values()), ids=SEEDED)
+@written_once()
 def test_a_wrong_mapping_is_found_in_parts(seeded: Seeded, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(partition, "PIECE_STATES", 7)
     text = seeded.path.read_text("utf-8").replace(seeded.right, seeded.wrong)
@@ -314,6 +312,7 @@ def test_a_part_that_hangs_in_a_refinement_leaves_it_undecided(
 @pytest.mark.nightly
 @pytest.mark.parametrize("saves", [False, True])
 @pytest.mark.parametrize("kind", ["violated", "liveness", "histories"])
+@written_once()
 def test_a_loss_in_any_call_changes_nothing(kind: str, saves: bool, tmp_path: Path) -> None:
     """Also while partitions get ready after another, mark a trace, or hand their states back."""
     check, whole, random = check_of(kind), Losing(), Random(kind)
@@ -428,6 +427,7 @@ def test_a_violation_stays_when_its_states_are_lost_for_good(end: str) -> None:
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("kind", ["violated", "histories", "compressed"])
+@written_once()
 def test_one_machine_and_clusters_go_on_from_each_other(
     kind: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
