@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import argparse
 import ctypes
+import os
 import subprocess
 import sys
 import tempfile
@@ -35,11 +36,11 @@ from modelcheck.engines.native.simulation.simulate import SimulationOptions
 from modelcheck.language.loading import loader
 from modelcheck.support.limits import Limits
 from tests.in_process import InProcess
+from tests.outcomes import written_once
 from tests.searching import plain_search
 
 _LIBC = ctypes.CDLL(None)
 _LIBC.calloc.restype = ctypes.c_void_p
-_STATES = 20_000
 
 
 def allocate(words: int) -> memory.Words:
@@ -85,6 +86,7 @@ def compiler(source: Path, flags: list[str], scratch: Path) -> Any:
                 "-o",
                 out,
             ],
+            env=os.environ | {"LD_PRELOAD": ""},  # a sanitizer's library would slow gcc down
             check=True,
         )
         return out
@@ -108,23 +110,22 @@ def compiler(source: Path, flags: list[str], scratch: Path) -> Any:
     return compile_ir
 
 
-def run(name: str, checks: int) -> None:
+@written_once()
+def run(name: str, checks: int, limits: Limits) -> None:
     """A file's first checks: searched by one thread and by two, the last also in parts, from a
     checkpoint, on disk, and simulated."""
     file = loader.load(name)
     for check in map(file.instance, list(file)[:checks]):
-        one, two = (plain_search(check, Limits(states=_STATES), threads=n) for n in (1, 2))
+        one, two = (plain_search(check, limits, threads=n) for n in (1, 2))
         assert one.as_expected is not False and one.results == two.results, check.name
         assert one.stats.distinct == two.stats.distinct, check.name
         print(name, check.name, one.verdict, one.stats.distinct)
     with tempfile.TemporaryDirectory() as folder:
         for parts in (InProcess(3, threads=2), None):  # the second reads what the first has written
-            other = plain_search(
-                check, Limits(states=_STATES), checkpoint=folder, cluster=parts, hand_over=10
-            )
+            other = plain_search(check, limits, checkpoint=folder, cluster=parts, hand_over=10)
             assert other.stats == one.stats, check.name
     tuning = Tuning(buffer=8, block=16, segment=256, lines=4, capacity=400)
-    on_disk = SearchOptions(limits=Limits(states=_STATES), threads=2, tuning=tuning, disk=True)
+    on_disk = SearchOptions(limits=limits, threads=2, tuning=tuning, disk=True)
     other = search(check, on_disk)
     assert other.stats == one.stats, check.name
     run_simulation(check, SimulationOptions(runs=200, threads=2))
@@ -134,6 +135,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("files", nargs="+")
     parser.add_argument("--checks", type=int, default=1, help="how many of each file")
+    parser.add_argument("--states", type=int, default=20_000, help="the limit of each search")
     parser.add_argument("--cflags", default="")
     parser.add_argument("--source", type=Path, default=FOLDER, help="another copy of the kernel")
     options = parser.parse_args()
@@ -156,7 +158,7 @@ def main() -> None:
         }.items():
             patch(f"modelcheck.engines.native.{name}", value).start()
         for name in options.files:
-            run(name, options.checks)
+            run(name, options.checks, Limits(states=options.states))
 
 
 if __name__ == "__main__":

@@ -51,7 +51,7 @@ def drive(sanitizer: str, *arguments: str) -> subprocess.CompletedProcess[str]:
 @pytest.mark.nightly
 @pytest.mark.parametrize("sanitizer", SANITIZERS)
 def test_the_kernel_is_clean(sanitizer: str) -> None:
-    done = drive(sanitizer, "--checks=2", *SOME)
+    done = drive(sanitizer, "--checks=2", "--states=4000", *SOME)
     assert (done.returncode, done.stderr) == (0, ""), done.stdout
 
 
