@@ -167,7 +167,7 @@ LITERATURE = [
 
 @pytest.mark.nightly
 @pytest.mark.sample(4)
-@pytest.mark.parametrize("name", release_after(len(LITERATURE), [*LITERATURE, *BY_INFERENCE]))
+@pytest.mark.parametrize("name", release_after(6, [*LITERATURE, *BY_INFERENCE]))
 def test_protocols_of_the_benchmarks_need_no_lemmas(name: str) -> None:
     is_found(hints.without_lemmas(benchmark(name)))
 

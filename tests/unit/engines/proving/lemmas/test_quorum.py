@@ -5,7 +5,6 @@ from __future__ import annotations
 import codecs
 import json
 import re
-from collections.abc import Callable
 from pathlib import Path
 from random import Random
 from typing import Any
@@ -119,12 +118,18 @@ KEPT = re.findall(
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("change", [str, disguised])
 @pytest.mark.parametrize("name", MODELS)
-def test_a_design_is_proved_without_a_lemma(name: str, change: Callable[[str], str]) -> None:
-    result = proved(change(MODELS[name]))
+def test_a_design_is_proved_without_a_lemma(name: str) -> None:
+    """It is disguised, so the proof can rely neither on its names nor on the order of actions."""
+    result = proved(disguised(MODELS[name]))
     assert result.verdict is ProofVerdict.PROVED
     assert (result.goal_results[0].quorum is not None) == name.startswith("election")
+
+
+@pytest.mark.nightly
+def test_a_lemma_quantifies_over_a_set_inside_an_option() -> None:
+    (line,) = proved(MODELS["set_inside_an_option"]).goal_results
+    assert re.search(r"in_progress is some\((\w+)\).* in \1\.pending", line.lemma_text or "")
 
 
 QUORUM = "majority(n.votes)"
