@@ -36,7 +36,7 @@ from modelcheck.language.parse.parser import parse
 from modelcheck.language.resolve.proof import open_proof
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import Limits
-from tests.markers import nightly_after, nightly_if
+from tests.markers import nightly_after
 from tests.protocols import catalog
 from tests.samples import Sample
 from tests.searching import plain_search
@@ -44,7 +44,7 @@ from tests.searching import plain_search
 PROOF = "AnySize"
 SETTINGS = ProofOptions(suggest=False)
 LIMITS = Limits(states=20_000)
-SAMPLE = ("decentralized_lock", "ring_election", "toy_consensus_epr")
+SAMPLE = ("decentralized_lock", "toy_consensus_epr")
 FIRST = ("hbase_region", "insert_registry", "locks_in_doubt", "lost_assignment", "stateful_set")
 """Of the shipped protocols these give the most broken variants for the time."""
 
@@ -59,7 +59,7 @@ def test_a_protocol_holds_in_its_check_and_is_proved_with_its_lemmas(name: str) 
     assert proved.verdict is ProofVerdict.PROVED, proved
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", WITH_LEMMAS)
 def test_without_its_lemmas_a_file_has_the_same_goal_and_no_hint(name: str) -> None:
     text = without_lemmas(WITH_LEMMAS[name].read_text("utf-8"))
@@ -132,13 +132,21 @@ def broken_variants(path: Path) -> Iterator[Broken]:
 
 @pytest.mark.ci_cases(1)
 @pytest.mark.slow
-@pytest.mark.parametrize("name", nightly_if(lambda name: name == "ring_election", SAMPLE))
+@pytest.mark.parametrize("name", SAMPLE)
 def test_a_broken_variant_is_not_proved(name: str) -> None:
     variants = list(broken_variants(WITH_LEMMAS[name]))
     assert variants
     for each in variants:
         (proved,) = run_proofs(each.file, PROOF, SETTINGS)
         assert proved.verdict is not ProofVerdict.PROVED, each.name
+
+
+@pytest.mark.nightly
+def test_the_false_step_of_a_broken_ring_election_is_not_proved() -> None:
+    """The whole proofs of its variants would take the solver more than a minute to give up."""
+    variants = list(broken_variants(WITH_LEMMAS["ring_election"]))
+    assert variants
+    assert [each.name for each in variants if last_step_is_proved(each)] == []
 
 
 @pytest.mark.release
