@@ -20,6 +20,7 @@ from modelcheck.explaining.file_advisers import FileAdvice
 from modelcheck.support.stopping import OutOfTime
 from tests.command import run
 from tests.corpus import ROOT
+from tests.markers import nightly_after
 
 from .test_grow import protocol
 
@@ -109,6 +110,7 @@ def test_an_adviser_cannot_return_a_verdict(name, check_with):
     assert ran.code == 70 and "FAIL  three_nodes" in ran.out and "PASS" not in ran.out
 
 
+@pytest.mark.slow
 @every_adviser
 def test_no_advice_makes_a_failure_pass(name, check_with):
     ran = check_with(BROKEN, name, best_advice)
@@ -170,21 +172,25 @@ def verdicts(path: Path) -> object:
     ]
 
 
-def _models():
-    folders = (
-        "modelcheck/frontends/starters",
-        "docs/examples",
-        "examples/pipelines",
-        "tests/corpus",
-    )
-    for path in (path for folder in folders for path in sorted((ROOT / folder).rglob("*.model"))):
-        is_quick = path.name == "lease.model" and path.parent.name == "starters"
-        marks = () if is_quick else pytest.mark.nightly
-        yield pytest.param(path, id=path.relative_to(ROOT).as_posix(), marks=marks)
+MODELS = [
+    "modelcheck/frontends/starters/lease",
+    "modelcheck/frontends/starters/queue",
+    "modelcheck/frontends/starters/worker",
+    "docs/examples/backup_log",
+    "docs/examples/epoch_log",
+    "docs/examples/file_sink",
+    "docs/examples/leases",
+    "docs/examples/terms",
+    "examples/pipelines/spark_loss",
+    "tests/corpus/alternating_bit",
+    "tests/corpus/savepoint_failover",
+    "tests/corpus/standby_master",
+]
 
 
-@pytest.mark.parametrize("path", list(_models()))
-def test_without_advisers_every_property_keeps_its_verdict(path, monkeypatch):
+@pytest.mark.parametrize("model", nightly_after(1, MODELS))
+def test_without_advisers_every_property_keeps_its_verdict(model, monkeypatch):
+    path = ROOT / f"{model}.model"
     advised = verdicts(path)
     monkeypatch.setattr(advisers, "OF_A_CHECK", ())
     monkeypatch.setattr(file_advisers, "OF_A_FILE", ())
