@@ -28,31 +28,34 @@ SLOW = (
     "ghost_step_satisfies_fairness",
     "goal_that_does_not_last",
     "inferred_bound_behind_a_range_error",
-    "lets_that_call_each_other_twice",
     "liveness_names_a_set_of_large_values",
     "loop_with_many_fairness_instances",
     "message_answered_in_one_step",
     "module_variable_hides_a_local",
     "names_bound_in_a_parameter",
     "procedures_and_jumps",
-    "proof_non_vacuity_query_too_slow",
-    "proof_rank_needs_six_members",
-    "proof_rank_raised_above_small_sizes",
-    "proof_reads_a_polled_record",
     "reach_finds_no_cycle",
-    "topic_ends_with_a_gap",
-    "topic_log_written_by_hand",
-    "topic_resets_an_offset_that_retention_deleted",
     "two_updates_of_one_set",
     "unrelated_name_switches_a_fault_on",
     "wide_element_of_a_collection_without_capacity",
     "wide_states_with_loops",
-    "work_queue_redrives_each_dead_letter",
 )
 """These take seconds each, so a plain `pytest` leaves them to CI."""
 
-NIGHTLY = ("proof_watch_has_no_proof", "proof_watch_with_informers", "watch_renews_a_lease_forever")
-"""These take longer still, and are no regression tests of a wrong verdict."""
+NIGHTLY = (
+    "lets_that_call_each_other_twice",
+    "proof_non_vacuity_query_too_slow",
+    "proof_rank_needs_six_members",
+    "proof_rank_raised_above_small_sizes",
+    "proof_reads_a_polled_record",
+    "proof_watch_with_informers",
+    "topic_ends_with_a_gap",
+    "topic_log_written_by_hand",
+    "topic_resets_an_offset_that_retention_deleted",
+    "watch_renews_a_lease_forever",
+    "work_queue_redrives_each_dead_letter",
+)
+"""These take seconds too, and their checks are no regression tests of a wrong verdict."""
 
 MARKS = dict.fromkeys(SLOW, pytest.mark.slow) | dict.fromkeys(NIGHTLY, pytest.mark.nightly)
 

@@ -35,13 +35,12 @@ VIOLATED_IN = {
     "proof_record_equals_itself": None,
     "proof_sent_message_with_a_map": None,
     "proof_set_of_records_with_sets": None,
-    "proof_watch_has_no_proof": None,
     "proof_watch_with_informers": None,
 }
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", nightly_if(lambda name: "watch_has" in name, VIOLATED_IN))
+@pytest.mark.parametrize("name", nightly_if(lambda name: "watch" in name, VIOLATED_IN))
 def test_a_proof_is_violated_exactly_if_some_instance_is(name: str) -> None:
     (result,) = run_proofs(loader.load_file(Path(__file__).with_name(f"{name}.model")))
     if VIOLATED_IN[name] is None:
