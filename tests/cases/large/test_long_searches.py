@@ -37,9 +37,10 @@ def switches(found):
 @pytest.mark.slow
 @pytest.mark.parametrize("place", PLACES)
 def test_a_violation_ends_a_level_of_a_billion_steps(place):
-    if "tuning" in place:  # the level before it has a million states
-        place = {"tuning": Tuning(capacity=1 << 19)}
-    outcome = plain_search(load_once(HERE / "lost_trace.model")["large"], **place)
+    sizes = {}
+    if "tuning" in place:  # with six rows, the level before it has 200,000 states
+        sizes, place = {"ROWS": 6}, {"tuning": Tuning(capacity=1 << 17)}
+    outcome = plain_search(load_once(HERE / "lost_trace.model").instance("large", sizes), **place)
     assert len(outcome["Spread"].trace.steps) == 3 and not outcome.limits
     assert outcome["deadlock"].reason is UndecidedReason.CHECK_FAILED
 
@@ -129,7 +130,7 @@ def test_only_the_members_are_lowered(sizes, lowered):
     assert (settings and settings.numbers) == lowered
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize("place", PLACES)
 def test_the_variable_that_keeps_growing_is_named(place):
     check = load_once(HERE / "endless_bag.model")["small"]

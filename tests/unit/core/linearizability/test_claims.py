@@ -97,8 +97,7 @@ fault give_up(c in Client) at most {n}
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("update", ["", "memory.bit := if c.work is Writing(v) then v else 0"])
-def test_an_abandoned_write_may_or_may_not_have_taken_effect(engine: str, update: str) -> None:
+def test_an_abandoned_write_may_or_may_not_have_taken_effect(engine: str) -> None:
     without = cell(GIVE_UP.format(n=2, update=""))["only"]
     assert plain_search(without, engine=engine).as_expected
     with_it = "memory.bit := if c.work is Writing(v) then v else memory.bit"

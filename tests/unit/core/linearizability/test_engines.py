@@ -216,7 +216,6 @@ def _steps(trace: Trace) -> list[tuple[object, ...]]:
 
 @pytest.mark.ci_cases(1)
 @pytest.mark.slow
-@pytest.mark.parametrize("threads", [pytest.param(1, marks=pytest.mark.nightly), 2])
 @pytest.mark.parametrize(
     "make",
     nightly_if(
@@ -226,12 +225,13 @@ def _steps(trace: Trace) -> list[tuple[object, ...]]:
         CHECKS,
     ),
 )
-def test_both_come_to_the_same_outcome(make, threads: int) -> None:
+def test_both_come_to_the_same_outcome(make) -> None:
     wanted = engine.check(make(), DEPTH, keep_going=True)
-    # Another model, so that nothing is known yet.
-    found = plain_search(make(), DEPTH, keep_going=True, threads=threads)
-    assert not found.warnings or "slow" not in found.warnings[0].headline
-    assert said(found) == said(wanted)
+    for threads in (1, 2):
+        # Another model, so that nothing is known yet.
+        found = plain_search(make(), DEPTH, keep_going=True, threads=threads)
+        assert not found.warnings or "slow" not in found.warnings[0].headline
+        assert said(found) == said(wanted), threads
 
 
 def test_a_simulation_finds_what_the_search_finds() -> None:

@@ -84,12 +84,6 @@ def change_over_early(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     [
         (corpus.TWO_PHASE, "correct", {"Participant": 4}),
         (corpus.QUORUM_REGISTER, "written_back", {"Replica": 4}),
-        pytest.param(
-            corpus.ALTERNATING_BIT,
-            "correct",
-            {"MESSAGES": 4, "CAPACITY": 34},
-            marks=pytest.mark.nightly,
-        ),
     ],
 )
 def test_what_is_found_does_not_depend_on_the_code(

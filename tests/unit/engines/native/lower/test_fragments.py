@@ -283,12 +283,20 @@ def test_code_has_the_markers_of_its_own_history() -> None:
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("name", [corpus.TWO_PHASE, corpus.QUORUM_REGISTER, corpus.FENCED_LEADER])
-def test_a_second_search_finds_the_same(name: str, lowerings: list[str]) -> None:
+@pytest.mark.parametrize(
+    ("path", "check"),
+    [
+        (corpus.QUORUM_REGISTER, "returned_at_once"),
+        (corpus.TWO_PHASE, "correct"),
+        (corpus.TWO_PHASE, "forgets_yes"),
+        (corpus.TWO_PHASE, "never_recovers"),
+        (corpus.FENCED_LEADER, "read_before_fence"),
+    ],
+)
+def test_a_second_search_finds_the_same(path: str, check: str, lowerings: list[str]) -> None:
     """With histories, refinement and violated liveness, whose code has addresses."""
-    for check in loader.load(name):
-        first = plain_search(loader.load(name)[check], threads=1)
-        lowerings.clear()
-        second = plain_search(loader.load(name)[check], threads=1)
-        assert first.as_expected and (first.check.model.history or not lowerings)
-        assert not list(differences(second, first))
+    first = plain_search(loader.load(path)[check], threads=1)
+    lowerings.clear()
+    second = plain_search(loader.load(path)[check], threads=1)
+    assert first.as_expected and (first.check.model.history or not lowerings)
+    assert not list(differences(second, first))

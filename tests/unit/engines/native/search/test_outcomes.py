@@ -32,6 +32,8 @@ LARGE = frozenset(
         "two_phase_classic-rm5",
         "voting-a3v2b2",
         "raft_membership-changes_at_once_small",
+        "raft_membership-correct",
+        "fenced_leader-fenced",
         "paxos-correct",
         "quorum_register-written_back",
         "quorum_register-one_replica",
@@ -107,7 +109,7 @@ def drawn(seed: int) -> list[Check]:
 @pytest.mark.sample(5)
 @pytest.mark.parametrize(
     "seed",
-    release_after(10, range(1, 1 + QUICK_MODELS)),
+    release_after(7, range(1, 1 + QUICK_MODELS)),
 )
 def test_generated_models(seed: int) -> None:
     for check in drawn(seed):

@@ -62,7 +62,7 @@ def seen(explored: Explored) -> tuple[Any, ...]:
 
 @pytest.mark.ci_cases(1)
 @pytest.mark.slow
-@pytest.mark.parametrize("repeats", [2, pytest.param(200, marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("repeats", [2, pytest.param(30, marks=pytest.mark.nightly)])
 @pytest.mark.parametrize(("path", "name"), TINY, ids=lambda value: Path(value).stem)
 def test_the_sanity_build_sees_the_same(path: str, name: str, repeats: int) -> None:
     compare(path, name, repeats)

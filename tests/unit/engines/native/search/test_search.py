@@ -357,6 +357,7 @@ def test_progress_is_reported_while_a_level_is_expanded() -> None:
 # --- lookup ---
 
 
+@pytest.mark.ci_cases(11)
 @pytest.mark.slow
 @pytest.mark.parametrize("threads", [1, 3])
 @pytest.mark.parametrize("tuning", TUNINGS)

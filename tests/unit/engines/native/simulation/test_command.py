@@ -129,8 +129,7 @@ def test_the_command_shown_meets_the_same_again(counter: Path) -> None:
     assert run(*command[1].split())[1] == out
 
 
-@pytest.mark.ci_cases(1)
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize("threads", ["1", "2", "5"])
 def test_threads_do_not_show_in_the_output(threads: str) -> None:
     arguments = [*FENCED, "reused_token", "--steps", "60", "--runs", "100000"]
@@ -142,6 +141,7 @@ def test_threads_do_not_show_in_the_output(threads: str) -> None:
     assert documents[0] == documents[1]
 
 
+@pytest.mark.slow
 def test_json_says_what_was_walked() -> None:
     code, out, _ = run(*FENCED, "read_before_fence", "--format", "json", "--seed", "3")
     assert code == 0

@@ -106,6 +106,7 @@ check c
 """
 
 
+@pytest.mark.slow
 @pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(("ticks", "verdict"), [(99, Verdict.FAILS), (100, Verdict.UNDECIDED)])
 def test_a_clock_in_milliseconds_is_no_range_error_and_hides_none(

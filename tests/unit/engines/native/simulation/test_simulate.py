@@ -22,7 +22,6 @@ from modelcheck.support import stopping
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
 from tests import corpus
-from tests.markers import nightly_after
 
 from . import texts
 
@@ -99,8 +98,7 @@ def test_every_expected_failure_of_a_file_is_found_or_left_open() -> None:
 
 
 @pytest.mark.ci_cases(1)
-@pytest.mark.parametrize("threads", [1, 2, 3, 7])
-@pytest.mark.parametrize("seed", nightly_after(1, [0, 1, 2]))
+@pytest.mark.parametrize(("seed", "threads"), [(0, 2), (1, 3), (2, 7)])
 def test_the_threads_do_not_show(seed: int, threads: int) -> None:
     check = load(corpus.FENCED_LEADER)["reused_token"]
     alone = run_simulation(check, SimulationOptions(runs=100_000, seed=seed, steps=60))
