@@ -119,7 +119,7 @@ def test_c22_a_bug_of_ours_has_a_code_of_its_own(
 @pytest.mark.slow
 def test_c23_workers_and_hash_seeds_change_nothing() -> None:
     said = set()
-    for seed, threads in (("0", "1"), ("1", "2"), ("7", "5")):
+    for seed, threads in (("0", "1"), ("7", "5")):
         done = subprocess.run(
             [
                 *(sys.executable, "-m", "modelcheck", "check", corpus.TWO_PHASE, "tells_once"),

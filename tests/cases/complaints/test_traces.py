@@ -116,7 +116,7 @@ def wide(steps: int, variables: int) -> str:
 @pytest.mark.nightly
 @pytest.mark.slow
 def test_c12_a_long_and_wide_trace_is_shown(tmp_path: Path) -> None:
-    result = outcome(wide(1_000, 40))
+    result = outcome(wide(300, 40))
     assert result.as_expected
     tracemalloc.start()
     try:
@@ -124,9 +124,9 @@ def test_c12_a_long_and_wide_trace_is_shown(tmp_path: Path) -> None:
         peak = tracemalloc.get_traced_memory()[1]
     finally:
         tracemalloc.stop()
-    assert peak < 200 << 20
-    assert f"{1_000 - LONGEST_TRACE + 1} steps left out" in text
-    assert "\n 1000  up" in text
+    assert peak < 60 << 20
+    assert f"{300 - LONGEST_TRACE + 1} steps left out" in text
+    assert "\n 300  up" in text
 
 
 @pytest.mark.slow

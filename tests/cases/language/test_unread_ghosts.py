@@ -5,6 +5,7 @@ from __future__ import annotations
 from unittest.mock import patch
 
 import pytest
+from attrs import evolve
 
 from modelcheck.checking.search import ENGINES
 from modelcheck.core.analysis.unread_ghosts import UnreadGhosts, unread_ghosts
@@ -138,7 +139,13 @@ def test_random_models_keep_their_verdicts_without_their_unread_ghosts() -> None
     compared = 0
     for seed in range(1, 500):
         model = draft(seed)
-        if model is None or not unread_ghosts(model).positions:
+        if model is None:
+            continue
+        # A draft has so many properties that together they almost always read every ghost.
+        alone = (evolve(model, properties=(each,)) for each in model.properties)
+        kept = tuple(each.properties[0] for each in alone if unread_ghosts(each).positions)
+        model = evolve(model, properties=kept)
+        if not kept or not unread_ghosts(model).positions:
             continue
         check = Check("c", model, ())
         try:

@@ -53,7 +53,8 @@ def test_its_repair_passes_without_limits(name):
     ],
 )
 def test_an_endless_retry_fails_and_is_not_advised_to_stop(name, check):
-    code, out = checked(name, check, "--engine", "reference")
+    engine = "native" if name == "duelling_proposers" else "reference"  # whichever is quicker
+    code, out = checked(name, check, "--engine", engine)
     assert code == 1 and "livelocks" in out and "repeat forever" in out
     assert "add an `assumption` that" in out and "write `when`" not in out
 

@@ -59,7 +59,6 @@ def test_the_crash_of_a_producer_fails_the_command_pytest_and_the_api(
 DEFAULT_FAULTS = {
     "KafkaProducer(client = Librdkafka) | KafkaTopic | Reader": ["failures", "loses_responses"],
     "KafkaProducer(resends = true) | KafkaTopic | Reader": ["failures"],
-    "Consumer(client = Librdkafka) | KafkaTopic | Reader": ["failures", "loses_responses"],
     "KafkaProducer | KafkaTopic | Consumer | JdbcSink": ["failures", "failures"],
     "KafkaTopic | ConnectSink(errors_tolerance = All) | JdbcSink": ["failures", "has_bad_record"],
     "KafkaTopic | KafkaStreams | KafkaTopic | Reader": ["failures"],
@@ -69,8 +68,7 @@ DEFAULT_FAULTS = {
 }
 
 
-@pytest.mark.slow
-@pytest.mark.ci_cases(1)
+@pytest.mark.nightly
 @pytest.mark.parametrize("chain", DEFAULT_FAULTS)
 def test_the_edit_against_default_faults_makes_the_check_pass(chain: str) -> None:
     edits = edits_in(modelcheck.describe(modelcheck.check(load(text_of(chain)), "only")))

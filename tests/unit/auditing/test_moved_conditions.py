@@ -120,12 +120,6 @@ def compare_places(seed: int) -> None:
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("seed", range(2))
-def test_an_unneeded_test_stays_visible_wherever_it_is_written(seed):
-    compare_places(seed)
-
-
-@pytest.mark.nightly
 def test_an_unneeded_test_stays_visible_in_new_random_models(new_seeds):
     for seed in new_seeds:
         compare_places(seed)

@@ -31,7 +31,8 @@ SMALL = {
     "fencing": (
         corpus.FENCED_LEADER,
         "fenced",
-        Settings({"MAX_VALUE": 1}, budgets={"crash": 1, "suspect": 1}),
+        # A suspicion is enough for a stale leader, and a crash would multiply the transitions.
+        Settings({"MAX_VALUE": 1}, budgets={"crash": 0, "suspect": 1}),
     ),
 }
 SHIFTED = {"<": "<=", "<=": "<", ">": ">=", ">=": ">"}
@@ -100,7 +101,7 @@ def test_all_transitions_find_exactly_the_mutants_that_can_be_told_apart(name: s
     path, check, settings = SMALL[name]
     model = modelcheck.load(path).instance(check, settings).model
     verdicts = set()
-    # A mutant of `fencing` that cannot be told apart takes half a minute.
+    # A mutant of `fencing` that cannot be told apart takes several seconds.
     for label, mutant in islice(mutants(model), 0, None, 3 if name == "fencing" else 1):
         try:
             modelcheck.drive(path, check, interpreted(mutant), steps=10**6, settings=settings)

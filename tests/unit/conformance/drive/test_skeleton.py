@@ -13,11 +13,7 @@ from tests import corpus
 from tests.command import run
 
 STARTERS = sorted((corpus.ROOT / "modelcheck" / "frontends" / "starters").glob("*.model"))
-EXAMPLES = [
-    path
-    for directory in ("docs", "examples", "specs")
-    for path in sorted((corpus.ROOT / directory).rglob("*.model"))
-]
+LIBRARY = sorted((corpus.ROOT / "specs").rglob("*.model"))
 
 MAIL = """
 protocol Mail
@@ -66,7 +62,7 @@ def interface_of(skeleton: dict):
     "path",
     [
         *(pytest.param(path, id=f"starter-{path.stem}") for path in STARTERS),
-        *(pytest.param(path, id=path.stem, marks=pytest.mark.nightly) for path in EXAMPLES),
+        *(pytest.param(path, id=path.stem, marks=pytest.mark.nightly) for path in LIBRARY),
         *corpus.sweep(),
     ],
 )

@@ -13,7 +13,6 @@ from modelcheck.language.parse.words import RESERVED
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.source import Source
 from tests.lint import lint
-from tests.markers import nightly_if
 
 from .helpers import CONSTRUCTS, ROOT, tree_of
 
@@ -45,17 +44,12 @@ def is_formatted(path: Path) -> None:
     assert formatted(text) == text
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    "path",
-    nightly_if(lambda path: not path.is_relative_to(ROOT / "tests" / "cases"), OTHERS),
-    ids=lambda path: path.name,
-)
+@pytest.mark.nightly
+@pytest.mark.parametrize("path", OTHERS, ids=lambda path: path.name)
 def test_formatting_keeps_the_tree_and_is_done_after_once(path: Path) -> None:
-    before = tree_of(path.read_text("utf-8"))
-    once = formatted(path.read_text("utf-8"))
-    assert tree_of(once) == before
-    assert formatted(once) == once
+    text = path.read_text("utf-8")
+    once = formatted(text)
+    assert once == text or (tree_of(once) == tree_of(text) and formatted(once) == once)
 
 
 @pytest.mark.slow

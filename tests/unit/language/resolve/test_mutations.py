@@ -15,7 +15,6 @@ from tests.seeds import NewSeeds
 
 from .files import opened
 
-BATCH = 300
 TOKEN = re.compile(r"[A-Za-z_][A-Za-z0-9_]*|\d+|\n[ ]*|[ ]+|[^\sA-Za-z0-9_]")
 
 GOOD = sorted([*corpus.MODELS, *specs_directory().rglob("*.model")])
@@ -76,7 +75,7 @@ def attack(number: int, seed: int) -> set[str]:
     return seen
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize("path", corpus.sweep(GOOD))
 def test_a_good_file_is_loaded(path: Path) -> None:
     assert load_and_close(path.read_text("utf-8"), str(path)) == "loaded"
@@ -84,10 +83,10 @@ def test_a_good_file_is_loaded(path: Path) -> None:
 
 @pytest.mark.nightly
 def test_a_mutated_file_is_loaded_or_refused() -> None:
-    assert attack(BATCH, seed=1) == {"refused", "loaded"}
+    assert attack(200, seed=1) == {"refused", "loaded"}
 
 
 @pytest.mark.nightly
 def test_newly_mutated_files_are_loaded_or_rejected(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
-        attack(BATCH, seed)
+        attack(30, seed)

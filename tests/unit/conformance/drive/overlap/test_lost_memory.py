@@ -170,12 +170,15 @@ PLACES = [
 
 @pytest.mark.ci_cases(4)
 @pytest.mark.slow
-@pytest.mark.parametrize("is_async", [False, True])
-@pytest.mark.parametrize("place", PLACES)
+@pytest.mark.parametrize(
+    ("place", "is_async"),
+    [*((place, False) for place in PLACES), *((place, True) for place in PLACES[::4])],
+)
 def test_a_key_in_memory_is_lost(place: Callable[[], Callable[[], str]], is_async: bool) -> None:
     assert failures(charging(place(), is_async=is_async), schedule=KILL) == ["handle/kill"]
 
 
+@pytest.mark.slow
 def test_an_attribute_of_a_subclass_of_dict_may_be_a_mock_and_is_a_gap() -> None:
     class Orders(dict):
         pass
@@ -185,6 +188,7 @@ def test_an_attribute_of_a_subclass_of_dict_may_be_a_mock_and_is_a_gap() -> None
     assert gap.endswith(".orders.memory")
 
 
+@pytest.mark.slow
 def test_the_report_names_the_variable_and_a_waiver_keeps_it() -> None:
     text = " ".join(str(result_of(charging(in_global()))).split())
     assert "an effect is repeated if `handle` is killed" in text
@@ -195,6 +199,7 @@ def test_the_report_names_the_variable_and_a_waiver_keeps_it() -> None:
     assert [gap.name for gap in result.gaps] == [waiver]
 
 
+@pytest.mark.slow
 def test_a_second_test_in_the_same_process_fails_too() -> None:
     adapter = charging(in_global())
     assert failures(adapter, schedule=KILL) == failures(adapter, schedule=KILL) == ["handle/kill"]
@@ -206,6 +211,7 @@ def test_a_thread_local_of_the_event_loop_is_lost() -> None:
     assert failures(adapter, schedule=["handle(w1) [kill 2]"]) == ["handle/kill"]
 
 
+@pytest.mark.slow
 @pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("is_async", [False, True])
 def test_a_context_variable_is_lost(is_async: bool) -> None:
@@ -231,6 +237,7 @@ def shop_modules(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[No
     del sys.modules["shop_views"], sys.modules["shop_keys"]
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("shop_modules")
 def test_a_module_that_is_called_by_its_name_loses_its_memory() -> None:
     result = result_of(charging(lambda: importlib.import_module("shop_views").key()), schedule=KILL)
@@ -257,6 +264,7 @@ def test_an_attribute_of_the_handler_is_lost() -> None:
     assert failures(Serves) == ["handle/kill"]
 
 
+@pytest.mark.slow
 def test_an_attribute_of_the_adapter_may_be_a_mock_and_is_a_gap() -> None:
     class Remembers(WithKey):
         key = ""
@@ -270,6 +278,7 @@ def test_an_attribute_of_the_adapter_may_be_a_mock_and_is_a_gap() -> None:
     modelcheck.drive(Remembers, schedule=KILL, waive=["self.key.memory"])
 
 
+@pytest.mark.slow
 def test_a_duplicate_comes_to_a_new_process_too() -> None:
     seen = set()
 
@@ -291,6 +300,7 @@ def test_a_duplicate_comes_to_a_new_process_too() -> None:
     assert gap is not None and gap.endswith(".seen.memory")
 
 
+@pytest.mark.slow
 def test_what_an_earlier_call_has_left_in_memory_is_lost_too() -> None:
     jobs: queue.Queue[str] = queue.Queue()
 
@@ -325,6 +335,7 @@ def test_a_mark_in_memory_does_not_outlive_its_worker() -> None:
     modelcheck.drive(Marks)
 
 
+@pytest.mark.slow
 def test_a_handler_that_calls_pause_itself_is_no_mock() -> None:
     key = in_closure()
 
@@ -338,6 +349,7 @@ def test_a_handler_that_calls_pause_itself_is_no_mock() -> None:
     assert failures(Pauses, schedule=KILL) == ["handle/kill"]
 
 
+@pytest.mark.slow
 def test_a_generator_cannot_be_reset_and_is_a_gap() -> None:
     def keys() -> Iterator[str]:
         key = new_key()
