@@ -67,6 +67,7 @@ def recorded(model):
     return model
 
 
+@pytest.mark.slow
 def test_the_table_goes_beyond_the_limit_and_the_notes_offer_both_repairs(model):
     out = flat(run("check", "fencing.model", *REFERENCE).out)
     assert f"2 fence epoch=2, is_open=false loop back to the initial state, {SHIFT}" in out
@@ -175,14 +176,14 @@ def test_a_damaged_loop_is_rejected(recorded, damage):
     assert ran.code == 2 and "cannot replay" in ran.both
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_the_audit_knows_that_a_rule_prevents_a_loop(model):
     model.write_text(MODEL.replace("  without yields\n", "").replace("= 1\nstate", "= 3\nstate"))
     out = run("audit", "fencing.model", "-j", "1").out
     assert "What each property depends on" in out and "unneeded-rule" not in out
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_the_audit_knows_that_strong_fairness_prevents_a_loop(model):
     model.write_text(MODEL.replace("fair action commit", "strongly fair action commit"))
     out = flat(run("audit", "fencing.model", "-j", "1").out)

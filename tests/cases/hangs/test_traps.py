@@ -52,6 +52,7 @@ def edited(name, old, new):
     return load(text.replace(old, new))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("engine", ENGINES)
 @pytest.mark.parametrize("name", CASES)
 def test_the_hang_fails_with_its_cause(name, engine):

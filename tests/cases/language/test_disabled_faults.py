@@ -69,6 +69,7 @@ def assumed(text: str, *, is_lossy: bool) -> tuple[str, ...]:
     return small_protocol(text).instance("only", {"LOSSY": is_lossy}).model.assumptions
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("fault", FAULTS)
 def test_the_assumption_applies_exactly_if_the_fault_is_disabled(fault: str) -> None:
     assert assumed(MODEL + fault, is_lossy=False) == ("no_loss",)

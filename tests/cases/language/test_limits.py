@@ -54,6 +54,7 @@ def test_a_limit_may_begin_with_a_minus() -> None:
     assert "-next >= -MAX" in file["calm"].model.limits
 
 
+@pytest.mark.slow
 def test_the_states_at_each_limit_are_counted() -> None:
     calm, crashing = (
         plain_search(formatted_protocol(EPOCHS)[name]) for name in ("calm", "crashing")

@@ -37,6 +37,7 @@ def warned_lines(body: str, head: str = "action act(a in Node, b in Node)") -> l
     return [e.primary.span.text for e in warnings if e.id == "read-below-write" and e.primary]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "body",
     [

@@ -100,6 +100,7 @@ def greedy_adviser(monkeypatch: pytest.MonkeyPatch) -> list[float]:
     return taken
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("engine", ["reference", "native"])
 def test_an_adviser_that_takes_all_the_time_it_can_get_changes_no_verdict(
     engine: str, greedy_adviser: list[float]
@@ -124,6 +125,7 @@ def test_the_trial_takes_nothing_from_the_time_limit_of_the_command(
     assert ran.code == code and "XFAIL" in ran.out and not greedy_adviser
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("limit", "code"), [((), 0), (("--states", "100"), 3)], ids=str)
 @pytest.mark.parametrize("format_", ["text", "json"])
 def test_a_slow_and_a_fast_machine_give_the_same_report(
@@ -145,6 +147,7 @@ def test_fewer_members_than_the_quorum_are_no_failure(limit: tuple[str, ...]) ->
     assert ran.code == (3 if limit else 0) and "instance fails" not in ran.both
 
 
+@pytest.mark.slow
 def test_the_trial_takes_nothing_from_a_limit_on_memory() -> None:
     assert MAY_NEED in check(TWO_CRASHES).err
     ran = check(TWO_CRASHES, "--memory", "1G")

@@ -37,6 +37,7 @@ def calls(trace):
     return [step.action.call(step.arguments) for step in trace.steps]
 
 
+@pytest.mark.slow
 @engines
 def test_the_trace_begins_with_the_given_steps(engine):
     outcome = plain_search(load_once(LEASE)["half"], engine=engine, start=FIRST)
@@ -115,7 +116,7 @@ def test_a_search_goes_on_from_a_record(tmp_path):
     assert other.code == 2 and "cannot follow" in other.both
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("check", "given", "verdict"),
     [("half", 9, "InOrder fails after 11 steps"), ("safe", 3, "no violation found after")],

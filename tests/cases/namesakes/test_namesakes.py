@@ -14,6 +14,7 @@ from tests.cases.language.written import is_as_expected
 FILES = sorted(Path(__file__).parent.glob("*.model"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_case(path: Path) -> None:
     if expected := re.findall(r"^# error: (.*)", path.read_text(), re.MULTILINE):

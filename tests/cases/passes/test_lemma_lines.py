@@ -17,6 +17,7 @@ CASE = "false_lemma_line"
 LINES = "  c.total == c.value\n  c.value < 2\n"
 
 
+@pytest.mark.slow
 def test_the_false_line_fails_the_command_and_the_api() -> None:
     ran = run("check", str(path_of(CASE)), "--engine", "reference")
     assert ran.code == 1 and "Facts fails after 2 steps" in ran.out

@@ -43,6 +43,7 @@ def found(result):
     return {name: n.verdict.value for n in result.neighbours for name in n.change.numbers}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "engine"),
     [
@@ -96,6 +97,7 @@ def test_a_budget_of_a_module_or_of_the_model_is_in_the_result_line(name, budget
     assert f"faults {budget}" in str(checked(edited(name))).split("\n\n")[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "count"),
     [("fourth_node", 2), ("second_crash_loses", 1), ("limit_one", 2), ("numbered_nodes", 2)],
@@ -315,6 +317,7 @@ def test_a_bound_of_the_design_gets_a_note():
     assert result and "note: with MAX = 2, OneLeader fails after 2 steps; see `" in str(result)
 
 
+@pytest.mark.slow
 def test_a_limit_that_only_a_neighbour_reaches_is_raised_with_it():
     result = checked(edited("neighbours_slow"))
     assert result and set(found(result).values()) == {"holds"} and "note" not in str(result)

@@ -19,6 +19,7 @@ def with_property(condition: str) -> str:
     return TANK.replace("check small", f"invariant Extra\n  {condition}\n\ncheck small")
 
 
+@pytest.mark.slow
 @pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("condition", "expected"),

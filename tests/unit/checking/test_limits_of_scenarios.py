@@ -53,6 +53,7 @@ def growing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(memory_watch, "_resident", count(0, 1000).__next__)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("growing")
 @pytest.mark.parametrize(("start", "steps"), [("in 0..9", 1), ("= 0", 12)])
 @pytest.mark.parametrize(
@@ -96,6 +97,7 @@ def test_the_search_continues_with_the_time_that_the_scenarios_have_left(
     assert outcome.limits == (Stop(StopReason.SECONDS, 1000),)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("engine", ENGINES)
 @pytest.mark.parametrize("is_interrupted", [False, True])
 def test_the_deadline_of_the_caller_ends_a_search_and_is_named(

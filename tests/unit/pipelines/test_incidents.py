@@ -45,6 +45,7 @@ def results(audit: Audit) -> dict[str, IncidentResult]:
     return {each.incident.name: each for each in audit.pipelines[0].results if each.incident}
 
 
+@pytest.mark.nightly
 def test_a_change_against_loss_comes_first_and_each_names_what_it_prevents() -> None:
     audit = audited("has_key = false")
     assert changes(audit) == ["files: copies = 2", "files: has_key = true"]
@@ -385,6 +386,7 @@ def test_check_names_the_faults_of_a_symptom(
     assert f"this {cause}" in text
 
 
+@pytest.mark.nightly
 def test_a_short_answer_leaves_out_what_it_has_no_room_or_reason_for(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -60,6 +60,7 @@ HANGS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", HANGS.values(), ids=HANGS)
 def test_a_design_that_hangs_with_a_higher_bound_is_not_proved(text):
     assert proof_of(load(text)["c"]).reason == NAMES_THE_BOUND

@@ -29,6 +29,7 @@ def check_of(pair, name):
     return load_once(PAIRS / f"{pair}.model")[name]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("pair", COUNTERS)
 def test_a_hidden_retry_has_a_loop_in_which_its_counter_rises(pair):
     counter, action = COUNTERS[pair]
@@ -51,6 +52,7 @@ def test_a_counter_that_nothing_reads_needs_no_loop(pair):
     assert result.at_limit is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("pair", sorted(path.stem for path in PAIRS.glob("*.model")))
 def test_a_repair_holds_without_its_limits(pair):
     check = check_of(pair, "repaired")

@@ -63,6 +63,7 @@ def test_a_limit_may_count_down():
     assert growth_of(loop_in(text)) == {"g.epoch": 1, "g.left": -1}
 
 
+@pytest.mark.slow
 def test_a_countdown_that_the_design_reads_does_not_pass_its_end():
     text = retry(
         "left: 0..MAX = MAX",

@@ -144,6 +144,7 @@ def test_the_argument_of_an_election_counts_only_if_it_is_proved_again(
     assert decision.confirm_inference(success(proof.steps[0])) == is_right
 
 
+@pytest.mark.slow
 def test_liveness_is_not_proved_by_its_lemmas_alone(monkeypatch: pytest.MonkeyPatch) -> None:
     text = (
         "protocol Switch\nstate\n  v\n    on: bool = false\nfair action flip\n  v.on := true\n"

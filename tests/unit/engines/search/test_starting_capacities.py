@@ -124,6 +124,7 @@ def test_a_neighbour_starts_with_the_sizes_of_its_check(sizes):
     assert sizes[0] == 4 and sizes[-2:] == [1024, 1024]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "limits", "first"),
     [("faulty", Limits(), 1024), ("coarse", Limits(), 4), ("faulty", Limits(memory=1 << 30), 4)],

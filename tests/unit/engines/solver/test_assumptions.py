@@ -136,6 +136,7 @@ def test_maps_whose_keys_agree_for_one_size_only_are_rejected() -> None:
     assert proved(opened(text), N=3)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("domain", "is_stated"), [("1..N", False), ("1..[1, 2][N]", True)])
 def test_a_domain_of_liveness_that_may_be_undefined_is_stated(domain: str, is_stated: bool) -> None:
     text = model("", f"liveness On\n  forall i in {domain}: eventually v.on")

@@ -96,6 +96,7 @@ def test_a_construct_in_a_line_that_the_query_needs_is_suspected() -> None:
     assert "below a `forall` at tokens.model:16 may be why" in " ".join(describe(result).split())
 
 
+@pytest.mark.nightly
 def test_a_line_about_neighbours_may_need_an_induction_along_the_sequence() -> None:
     shown = report("v.mark >= 0 and forall i in 2..len(v.log): v.log[i - 1] <= v.log[i] + 1")
     assert "the line at tokens.model:14 relates neighbours, and the solver does no induct" in shown
@@ -174,7 +175,7 @@ def test_a_spent_limit_is_not_called_a_short_try(monkeypatch: pytest.MonkeyPatch
     assert "no counterexample was found" not in shown
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_an_open_query_says_at_which_sizes_it_is_inductive() -> None:
     (result,) = run_proofs(opened(LOG.format(goal="v.mark <= len(v.log)", mark="len(v.log)")))
     assert "stuck (it gave up) inductive with MAX = 4 " in " ".join(describe(result).split())

@@ -149,6 +149,7 @@ def test_an_answer_names_the_limit_that_has_ended_it(monkeypatch: pytest.MonkeyP
     assert ask(pigeons(30), ProofOptions()).reason == STALLED
 
 
+@pytest.mark.slow
 def test_a_query_that_keeps_stalling_is_given_up(monkeypatch: pytest.MonkeyPatch) -> None:
     only(monkeypatch, quick=[Strategy(4_000_000_000, {"random_seed": n}) for n in range(9)])
     monkeypatch.setattr(client, "_allowed_seconds", lambda _: 0.01)

@@ -248,6 +248,7 @@ def test_a_bound_that_needs_a_lemma_gets_a_counterexample_and_a_suggestion() -> 
     assert proved(repaired).verdict is ProofVerdict.PROVED
 
 
+@pytest.mark.slow
 def test_inference_finds_the_lemma_that_a_bound_needs() -> None:
     result = proved(FOLLOWER.replace("by induction", "by inference"))
     assert result.verdict is ProofVerdict.PROVED and result.runtime_errors.lemma_text is not None
@@ -329,6 +330,7 @@ def test_a_violated_line_makes_even_a_vacuous_proof_violated(method: str) -> Non
     assert "may be vacuous" not in " ".join(describe(result).split())
 
 
+@pytest.mark.slow
 @pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("sizes", [None, {"Node": 1, "MAX": 3}], ids=["no sizes", "it fits"])
 def test_an_initial_value_is_not_blamed_without_an_instance_that_rejects_it(

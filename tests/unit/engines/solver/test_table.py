@@ -228,7 +228,7 @@ def test_a_table_that_took_more_work_allows_a_longer_search_for_a_suggestion(
     assert "add this lemma" in describe(result)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_slow_machine_gets_the_same_suggestion() -> None:
     """Each sample of reachable states seems to take an hour."""
     now = 0.0

@@ -13,6 +13,7 @@ import modelcheck
 from tests import corpus
 
 
+@pytest.mark.slow
 def test_a_shipped_file_is_loaded_and_checked() -> None:
     file = modelcheck.load("fencing/fenced_leader")
     assert file.protocol == "FencedLeader"

@@ -13,6 +13,7 @@ from modelcheck.language.loading.loader import format_source, read_source
 from .helpers import edit, prove, write
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new", "message"),
     [

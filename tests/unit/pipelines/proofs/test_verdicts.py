@@ -72,6 +72,7 @@ def test_a_false_lemma_is_a_gap_and_ends_the_work_for_its_sink(self_check: bool)
     assert not {"source.Once", "table.Arrives"} & set(lemmas(result))
 
 
+@pytest.mark.slow
 def test_a_false_lemma_is_not_proved_if_its_failed_query_is_overlooked(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
@@ -154,6 +155,7 @@ def test_a_step_that_writes_into_a_stage_is_not_cut_away(more: str) -> None:
     assert not proved(prove(write(more=more)))
 
 
+@pytest.mark.slow
 def test_a_stage_behaves_as_in_the_check_although_a_sink_that_uses_it_is_cut_away() -> None:
     edit("stages", "  action send", "  let tapped = output\n\n  action send")
     edit("stages", "skips_third and next", "used(tapped) and next")
@@ -188,6 +190,7 @@ def test_an_invariant_of_the_user_is_a_gap_but_a_reachable_or_a_failing_check_is
     assert proved(result) == TABLE and [each.name for each in result.caveats.open] == ["Few"]
 
 
+@pytest.mark.slow
 def test_the_rules_faults_and_properties_of_the_check_apply() -> None:
     def with_line(line: str) -> modelcheck.PipelineProofResult:
         return prove(write("resends = true", "upserts = rule keyed", checks=f"{HOLDS}  {line}\n"))

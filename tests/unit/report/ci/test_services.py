@@ -394,7 +394,7 @@ def test_the_action_tries_the_default_proof_only_if_it_is_asked_to():
     assert done.returncode == 0 and "holds" not in done.stdout and Path("proofs.xml").exists()
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_failed_upload_is_a_warning():
     Path("vault.model").write_text(VAULT)
     done = action(files="vault.model", upload="failure")

@@ -171,7 +171,7 @@ def session(body: str) -> str:
     return "".join(f"{line}\n" for line in lines)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize("id", EXAMPLES)
 def test_a_repaired_example_is_accepted(id: str, here: Path, accept: bool) -> None:
     shown = EXAMPLES[id].document()

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from textwrap import dedent
 
+import pytest
+
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.selection import unexpected_violations
 from modelcheck.language.loading import loader
@@ -64,6 +66,7 @@ def notes(body: str) -> list[str]:
     return [line.partition("note: ")[2] for line in explained(body) if "note: " in line]
 
 
+@pytest.mark.slow
 def test_a_pattern_shows_the_value_that_it_looked_into() -> None:
     assert explained("table.other is not Box(Large(_))") == [
         "27 |   table.other is not Box(Large(_))",

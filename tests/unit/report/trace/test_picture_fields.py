@@ -50,6 +50,7 @@ def picture_with(field: str) -> Picture:
     return picture_of_finding(check, plain_search(check, engine="reference")["Never"])
 
 
+@pytest.mark.slow
 def test_a_message_shows_its_field_names_and_needs_no_legend() -> None:
     picture = picture_with("value")
     assert "sends Put(key=1, value=2)" in re.findall(r">([^<]*)</tspan>", svg(picture, ""))

@@ -340,6 +340,7 @@ class Reading(Plain):
         super().add(c)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("adapter", [Plain, Reading])
 def test_a_test_in_which_no_call_was_paused_does_not_pass(drive, drive_alone, adapter):
     for result in drive(COUNTER, adapter), drive_alone(adapter):

@@ -246,6 +246,7 @@ def test_outside_linux_an_open_connection_of_c_code_is_a_gap(drive_alone, server
         assert drive_alone(Handler, int, waive=["add.bypass"])
 
 
+@pytest.mark.slow
 def test_outside_linux_observe_may_connect_to_a_proxied_server(drive_alone, server, outside_linux):
     port = server.server_address[1]
 

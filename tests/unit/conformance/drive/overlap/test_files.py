@@ -39,6 +39,7 @@ CHANGES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [*READS, *CHANGES])
 def test_an_operation_is_a_contact_that_names_its_file(name, tmp_path, monkeypatch):
     (path := tmp_path / "data").write_text("1")

@@ -171,6 +171,7 @@ def test_a_key_that_every_process_computes_passes(shop: Importer, name: str) -> 
     assert not modelcheck.drive(charging_with(shop(name)), schedule=KILL).gaps
 
 
+@pytest.mark.slow
 @pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("is_between_pauses", [False, True])
 def test_a_hash_in_the_adapter_fails_and_the_report_names_its_line(is_between_pauses: bool) -> None:

@@ -84,6 +84,7 @@ class Claims(WithKey):
             self.db.execute("delete from seen")
 
 
+@pytest.mark.slow
 def test_a_pass_says_what_was_tried() -> None:
     text = str(modelcheck.drive(WithKey))
     # There is a contact before each of three statements, and after each of two commits.
@@ -91,6 +92,7 @@ def test_a_pass_says_what_was_tried() -> None:
     assert "installed packages" in text and "503" in text and "overlap" not in text
 
 
+@pytest.mark.nightly
 def test_a_repeated_effect_is_shown_alone_and_at_its_line(tmp_path: Path) -> None:
     class NoInbox(WithKey):
         def handle(self, w: str) -> None:
@@ -113,12 +115,14 @@ def test_a_schedule_fails_again_and_passes_after_the_repair() -> None:
     assert result_of(WithKey, schedule=["handle(w1) [lost reply 1]"]).status is Status.UNDECIDED
 
 
+@pytest.mark.slow
 def test_a_waiver_hides_no_other_fault() -> None:
     assert failures(MarksFirst, waive=["handle/kill"]) == ["handle/overtaken"]
     result = result_of(MarksFirst, waive=["handle/kill", "handle/overtaken"])
     assert result
 
 
+@pytest.mark.slow
 def test_a_pass_claims_only_the_schedules_that_were_tried() -> None:
     result = result_of(WithKey)
     assert result and f"no failure in {result.tried.schedules} schedules" in str(result)
@@ -151,6 +155,7 @@ def test_a_message_that_was_never_stopped_is_not_exactly_once() -> None:
     assert "no failure in 1 " in str(modelcheck.drive(MarksFirst, schedule=duplicate))
 
 
+@pytest.mark.nightly
 def test_a_message_without_contacts_is_not_told_to_be_atomic() -> None:
     class InMemory(WithKey):
         def handle(self, w: str) -> None:
@@ -163,6 +168,7 @@ def test_a_message_without_contacts_is_not_told_to_be_atomic() -> None:
     assert gap.name == "handle.unseen" and "atomic" not in gap.help
 
 
+@pytest.mark.nightly
 def test_a_message_with_parallel_requests_is_not_told_to_be_atomic() -> None:
     both_have_arrived = threading.Barrier(2)
 
@@ -192,6 +198,7 @@ def test_a_message_with_parallel_requests_is_not_told_to_be_atomic() -> None:
     assert gap.name == "handle.parallel" and "atomic" not in gap.help
 
 
+@pytest.mark.slow
 @pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("is_in_thread", [False, True])
 def test_an_acknowledged_message_is_not_delivered_again(is_in_thread: bool) -> None:
@@ -209,6 +216,7 @@ def test_an_acknowledged_message_is_not_delivered_again(is_in_thread: bool) -> N
     assert failures(AcksFirst) == ["handle/kill"]
 
 
+@pytest.mark.slow
 def test_a_dead_worker_acknowledges_nothing() -> None:
     class AcksFinally(WithKey):
         def handle(self, w: str) -> None:
@@ -220,6 +228,7 @@ def test_a_dead_worker_acknowledges_nothing() -> None:
     modelcheck.drive(AcksFinally)
 
 
+@pytest.mark.slow
 def test_an_effect_in_memory_after_the_acknowledgement_is_a_gap() -> None:
     class MailsLater(WithKey):
         def handle(self, w: str) -> None:
@@ -233,6 +242,7 @@ def test_an_effect_in_memory_after_the_acknowledgement_is_a_gap() -> None:
     assert gaps(MailsLater) == ["handle.after-kill"]
 
 
+@pytest.mark.slow
 def test_the_thread_of_a_killed_async_call_does_not_release_its_claim(monkeypatch) -> None:
     monkeypatch.setattr(waits, "_LONG_SECONDS", 60)
 
@@ -267,6 +277,7 @@ def test_the_time_for_reading_the_memory_does_not_lengthen_the_waits(monkeypatch
     assert any(is_studied) and timed and not any(timed)
 
 
+@pytest.mark.slow
 def test_a_budget_that_ends_is_undecided() -> None:
     assert result_of(WithKey, steps=12).status is Status.UNDECIDED
 
@@ -301,6 +312,7 @@ def test_a_redelivery_that_waits_for_a_lease_gets_its_expiry() -> None:
     modelcheck.drive(Waits, schedule=["handle(w1) [kill 2]"])
 
 
+@pytest.mark.slow
 def test_a_dead_worker_does_not_commit_by_switching_to_autocommit() -> None:
     class Switches(WithKey):
         def handle(self, w: str) -> None:
@@ -331,6 +343,7 @@ def test_a_worker_is_killed_while_another_waits_for_its_sqlite_lock(tmp_path: Pa
     assert "overtaken (4)" in str(modelcheck.drive(OnDisk, schedule=schedule))
 
 
+@pytest.mark.slow
 def test_an_effect_of_a_dead_worker_is_a_gap() -> None:
     class MailsFinally(WithKey):
         def handle(self, w: str) -> None:
@@ -345,6 +358,7 @@ def test_an_effect_of_a_dead_worker_is_a_gap() -> None:
     assert gaps(MailsFinally) == ["handle.after-kill"]
 
 
+@pytest.mark.slow
 def test_a_loss_that_needs_the_memory_of_a_dead_worker_is_a_gap() -> None:
     class Caches(WithKey):
         def setup(self) -> None:
@@ -358,6 +372,7 @@ def test_a_loss_that_needs_the_memory_of_a_dead_worker_is_a_gap() -> None:
     assert gaps(Caches, schedule=["handle(w1) [kill 1]"]) == ["handle.memory"]
 
 
+@pytest.mark.slow
 def test_a_lock_of_the_whole_process_is_a_gap(tmp_path: Path) -> None:
     fcntl = pytest.importorskip("fcntl")
 
@@ -401,6 +416,7 @@ def test_a_provider_in_the_same_process_does_not_die_with_its_client(tmp_path: P
             server.shutdown()
 
 
+@pytest.mark.slow
 def test_a_message_does_not_overtake_one_that_was_refused() -> None:
     class Refunds(WithKey):
         redelivered = "handle", "refund"
@@ -438,6 +454,7 @@ def test_a_relay_meets_a_later_message() -> None:
     assert failures(EmptiesOutbox) == ["relay/zombie"]
 
 
+@pytest.mark.slow
 def test_a_lease_expires_before_any_redelivery() -> None:
     class AcksWhenFenced(WithKey):
         atomic = ("expire",)
@@ -502,6 +519,7 @@ def test_background_work_meets_the_faults_in_each_round_that_has_work() -> None:
     modelcheck.drive(TwoJobs, schedule=failure.schedule)
 
 
+@pytest.mark.slow
 def test_a_duplicate_gets_the_rounds_that_it_needs_to_show() -> None:
     class Delays(WithKey):
         atomic = ("handle", "tick")
@@ -545,6 +563,7 @@ def test_a_cancellation_runs_the_cleanup_that_a_kill_does_not() -> None:
     assert failures(Refunds, schedule=failure.schedule) == ["handle/cancellation"]
 
 
+@pytest.mark.slow
 def test_a_declared_interruption_that_never_happens_is_a_gap() -> None:
     class NeverAwaits(WithKey):
         interrupts = {"handle": "cancellation"}
@@ -575,6 +594,7 @@ def test_the_report_shows_the_background_call_that_repeats_an_effect() -> None:
     ] * 2
 
 
+@pytest.mark.nightly
 def test_a_fault_that_spoils_later_runs_is_named(tmp_path: Path) -> None:
     class LeavesLock(WithKey):
         def handle(self, w: str) -> None:
@@ -589,6 +609,7 @@ def test_a_fault_that_spoils_later_runs_is_named(tmp_path: Path) -> None:
     assert "no failure" not in str(result)
 
 
+@pytest.mark.nightly
 def test_effects_of_one_line_show_it_once() -> None:
     class TwoParts(MarksFirst):
         def observe(self) -> object:
@@ -599,6 +620,7 @@ def test_effects_of_one_line_show_it_once() -> None:
     assert text.count("self._charge()") == 1
 
 
+@pytest.mark.slow
 def test_an_async_handler_is_a_zombie_at_an_await() -> None:
     class Awaits(WithKey):
         async def handle(self, w: str) -> None:

@@ -73,6 +73,7 @@ def test_a_race_is_reported_with_what_each_order_would_give(drive_alone, tmp_pat
     assert "write(w1)" in ElementTree.parse(tmp_path / "race.svg").getroot().itertext()
 
 
+@pytest.mark.slow
 def test_a_pass_claims_only_what_was_tried(drive_alone):
     result = drive_alone(Settings, True)
     assert result and f"no race in {result.tried.schedules} schedules" in str(result)
