@@ -67,7 +67,6 @@ def test_generated_models_agree(block: int) -> None:
     assert any(on_disk) or block > 0
 
 
-@pytest.mark.nightly
 def test_new_generated_models_agree(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         agrees(seed)

@@ -121,7 +121,6 @@ def test_what_happens_is_never_refuted_and_what_does_not_mostly_is() -> None:
     assert decided.count(True) > 2 * decided.count(False)
 
 
-@pytest.mark.nightly
 def test_what_happens_in_new_drawn_terms_is_never_refuted(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         is_decided(seed)  # It asserts that nothing true is refuted.

@@ -150,7 +150,6 @@ def test_every_edit_of_a_small_model(level: int, detailed: bool) -> None:
     assert sum(assert_fresh(each, level, detailed) for each in (FILES, *edits_of(FILES))) > 40
 
 
-@pytest.mark.nightly
 def test_random_edits_of_random_models(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         edit_at_random(generate(seed).files, seed, 8)

@@ -105,7 +105,6 @@ def test_a_search_from_a_scenario_is_that_of_its_twin(seed, engine):
     compare(seed, engine)
 
 
-@pytest.mark.nightly
 def test_on_new_designs(new_seeds):
     for seed in new_seeds:
         compare(seed, "native" if seed % 4 == 0 else "reference")

@@ -207,7 +207,6 @@ def test_more_verdicts_agree_with_those_of_twins() -> None:
     )
 
 
-@pytest.mark.nightly
 def test_new_lines_agree_with_their_twins(new_seeds: Iterable[int]) -> None:
     for seed in new_seeds:
         compare_values([seed])

@@ -136,7 +136,6 @@ def test_500_random_models_get_only_true_claims() -> None:
     assert compare(range(850)) >= 500
 
 
-@pytest.mark.nightly
 def test_new_random_models_get_only_true_claims(new_seeds: Iterable[int]) -> None:
     compare(new_seeds)
 

@@ -309,6 +309,5 @@ def test_the_engines_rule_out_the_same() -> None:
         assert examine(seed, "native") == examine(seed), seed
 
 
-@pytest.mark.nightly
 def test_new_random_models_get_only_true_claims(new_seeds: Iterable[int]) -> None:
     examine_all(new_seeds)

@@ -187,7 +187,6 @@ def test_a_proved_loop_is_a_hang_of_the_twin_and_few_are_missed(seeds):
     assert tally["live", "unproved loop"] == 0
 
 
-@pytest.mark.nightly
 def test_a_proved_loop_is_a_hang_of_the_twin_for_new_seeds(new_seeds):
     for seed in new_seeds:
         compared(seed)

@@ -239,7 +239,6 @@ def test_a_few_random_hangs_beside_an_unrelated_action_are_true() -> None:
     assert sum(map(examine_unrelated, range(15))) >= 3
 
 
-@pytest.mark.nightly
 def test_new_random_designs_get_only_true_hangs(new_seeds: Iterable[int]) -> None:
     for seed in new_seeds:
         examine(seed)

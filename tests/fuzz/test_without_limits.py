@@ -236,7 +236,6 @@ def test_no_hang_is_proved_to_hold_and_most_live_designs_are(family, seeds):
     assert tally["hangs", "loop"] > tally["hangs", "nothing"]
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("family", FAMILIES)
 def test_no_hang_is_proved_to_hold_for_new_seeds(family, new_seeds):
     for seed in new_seeds:

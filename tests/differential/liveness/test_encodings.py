@@ -210,7 +210,6 @@ def test_more_models():
     assert {"holds", "blocks", "livelocks", "vacuous", "proved"} <= tally(range(4, 60)).keys()
 
 
-@pytest.mark.nightly
 def test_new_random_models(new_seeds):
     tally(new_seeds)
 

@@ -220,7 +220,6 @@ def test_the_native_engine_agrees_with_the_oracle() -> None:
     assert {"holds", "fails", "undecided"} <= tally(range(25, 65), "native").keys()
 
 
-@pytest.mark.nightly
 def test_new_random_models(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         compare(seed, "native")

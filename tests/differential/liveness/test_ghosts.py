@@ -114,7 +114,6 @@ def test_a_ghost_changes_no_verdict_of_a_random_graph(engine: str, seeds: range)
     assert seen["deadlock holds"] and seen["deadlock fails"], seen
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("engine", ["reference", "native"])
 def test_a_ghost_changes_no_verdict_of_new_random_graphs(engine: str, new_seeds: NewSeeds) -> None:
     compare_on_graphs(new_seeds, engine)
@@ -142,7 +141,6 @@ def test_a_ghost_changes_no_verdict_of_a_generated_model() -> None:
     assert compare_on_models(range(1, 11), "reference") >= 2
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("engine", ["reference", "native"])
 def test_a_ghost_changes_no_verdict_of_new_models(engine: str, new_seeds: NewSeeds) -> None:
     compare_on_models(new_seeds, engine)

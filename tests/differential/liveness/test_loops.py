@@ -123,7 +123,6 @@ def test_random_models_have_the_loops_of_the_reference_engine(seed: int, tmp_pat
     compare(seed, tmp_path)
 
 
-@pytest.mark.nightly
 def test_new_random_models(new_seeds: NewSeeds, tmp_path: Path) -> None:
     for seed in new_seeds:
         compare(seed, tmp_path)

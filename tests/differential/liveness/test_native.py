@@ -78,7 +78,6 @@ def test_random_graphs(batch: int) -> None:
     compare_all(range(batch * MODELS, (batch + 1) * MODELS), FORMULAS, brute=True)
 
 
-@pytest.mark.nightly
 def test_new_random_graphs(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         compare(seed, 2, brute=False)

@@ -65,7 +65,6 @@ def test_random_expectations(seed: int) -> None:
     compare(seed)
 
 
-@pytest.mark.nightly
 def test_new_random_expectations(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         compare(seed)

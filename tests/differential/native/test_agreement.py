@@ -70,7 +70,6 @@ def test_generated_models_agree_if_no_let_is_inlined(block):
             _agrees(seed, _QUICK_DRAFT)
 
 
-@pytest.mark.nightly
 def test_new_generated_models_agree(new_seeds: NewSeeds):
     for seed in new_seeds:
         _agrees(seed, _FULL_DRAFT)
@@ -82,7 +81,6 @@ def test_optimised_code_agrees():
         _agrees(seed, _QUICK_DRAFT, level=3)
 
 
-@pytest.mark.nightly
 def test_optimised_code_of_new_generated_models_agrees(new_seeds: NewSeeds):
     for seed in new_seeds:
         _agrees(seed, _FULL_DRAFT, level=3)

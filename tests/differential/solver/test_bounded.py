@@ -87,7 +87,6 @@ def test_generated_models(seed: int) -> None:
     of_draft(seed)
 
 
-@pytest.mark.nightly
 def test_new_generated_models(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         of_draft(seed)

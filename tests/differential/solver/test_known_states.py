@@ -97,7 +97,6 @@ def test_generated_models_if_no_let_is_inlined(first: int) -> None:
         assert any(of_draft(seed, 6) for seed in range(first, first + 5))
 
 
-@pytest.mark.nightly
 def test_new_generated_models(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         of_draft(seed, 12)

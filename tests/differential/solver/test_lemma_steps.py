@@ -234,7 +234,6 @@ def test_a_generated_model_gets_no_further_step() -> None:
     assert any(map(invents_no_step, range(1, 30)))
 
 
-@pytest.mark.nightly
 def test_new_generated_models_get_no_further_step(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         invents_no_step(seed)

@@ -184,7 +184,6 @@ def test_no_property_is_triggered_if_every_candidate_is_rejected_or_fails() -> N
     compare(check, NEVER, threads=(1,))
 
 
-@pytest.mark.nightly
 def test_new_random_models(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         compare(random_check(seed), NEVER, threads=(1,))

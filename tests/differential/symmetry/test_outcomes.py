@@ -31,7 +31,6 @@ def test_random_systems(seed: int) -> None:
     compare_system(seed)
 
 
-@pytest.mark.nightly
 def test_new_random_systems(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         compare_system(seed)

@@ -34,7 +34,6 @@ def test_the_engines_confirm_the_facts(seed: int) -> None:
     assert confirm(seed) >= FACTS_IN_A_MODEL // 2
 
 
-@pytest.mark.nightly
 def test_the_engines_confirm_new_facts(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         confirm(seed)

@@ -52,7 +52,6 @@ def test_outcomes_agree_with_a_plain_search(block):
     assert _agree(range(1 + 10 * block, 11 + 10 * block)) >= 5
 
 
-@pytest.mark.nightly
 def test_outcomes_of_new_models_agree_with_a_plain_search(new_seeds: NewSeeds):
     _agree(new_seeds)
 

@@ -45,7 +45,6 @@ def test_variants_of_every_starter_keep_its_results(name: str) -> None:
     assert_no_difference(islice(trials(starter(name), Random(name)), 8))
 
 
-@pytest.mark.nightly
 def test_variants_of_new_models_keep_their_results(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         assert_no_difference(trials_of_seed(seed))

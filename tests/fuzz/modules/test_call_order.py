@@ -143,7 +143,6 @@ def test_accepted_calls_equal_those_calls_made_one_by_one() -> None:
     assert all(seen[kind] >= 5 for kind in ("rejected", "loop", "crash", "calls")), seen
 
 
-@pytest.mark.nightly
 def test_new_accepted_calls_equal_those_calls_made_one_by_one(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         agree(seed)

@@ -111,7 +111,6 @@ def test_many_random_protocols_agree_on_all_engines_and_use_every_construct() ->
         assert seen[kind] >= 3, kind
 
 
-@pytest.mark.nightly
 def test_new_random_protocols_agree_with_their_flat_equivalents(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         agree(seed)

@@ -107,7 +107,6 @@ def test_fair_random_processes_are_live_exactly_if_the_interpreter_is(
     assert seen["fails"] and seen["holds"], seen
 
 
-@pytest.mark.nightly
 def test_new_fair_random_processes_agree_with_the_interpreter(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         agree(seed)

@@ -116,7 +116,6 @@ def test_an_observer_of_polling_loops_changes_no_other_verdict() -> None:
     assert all(seen[kind] >= 3 for kind in ("deadlock", "Opens", "more states")), seen
 
 
-@pytest.mark.nightly
 def test_an_observer_of_new_random_processes_changes_no_other_verdict(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         agree(*polling(Random(seed)), "native")

@@ -151,7 +151,6 @@ def test_many_random_processes_agree_and_use_every_construct() -> None:
         assert seen[word] >= 3, word
 
 
-@pytest.mark.nightly
 def test_new_random_processes_agree_with_the_interpreter(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         agree(seed)

@@ -40,13 +40,11 @@ def test_no_proved_goal_of_the_sample_is_false() -> None:
     assert counts["measured goals false or erroneous"] >= 0.2 * counts["measured goals"]
 
 
-@pytest.mark.nightly
 def test_no_proved_goal_of_new_protocols_is_false(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         _compare(seed, whole_pipeline=True)
 
 
-@pytest.mark.nightly
 def test_no_goal_proved_by_inference_is_false(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         drawn = draw(seed)
@@ -63,14 +61,12 @@ def _seed_with_a_shift(seed: int) -> int:
     return next(derived for derived in count(100 * seed) if shift.search(draw(derived).text))
 
 
-@pytest.mark.nightly
 def test_no_goal_proved_at_shifted_positions_is_false(new_seeds: NewSeeds) -> None:
     with tried_first("positions"):
         for seed in new_seeds:
             _compare(_seed_with_a_shift(seed), whole_pipeline=False)
 
 
-@pytest.mark.nightly
 def test_no_goal_proved_with_patterns_by_role_is_false(new_seeds: NewSeeds) -> None:
     with tried_first("roles"):
         for seed in new_seeds:
@@ -87,7 +83,6 @@ def test_no_default_proof_of_the_sample_claims_something_false() -> None:
     assert counts["default proofs with claims"] >= 4
 
 
-@pytest.mark.nightly
 def test_no_default_proof_of_new_protocols_claims_something_false(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         result = compare_default(seed, whole_pipeline=True)
@@ -103,7 +98,6 @@ def test_the_sample_notices_an_unsound_encoding(
         assert any(compare(draw(seed)).counts["false claims"] for seed in SAMPLE)
 
 
-@pytest.mark.nightly
 def test_no_proved_goal_about_counts_is_false(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         result = compare_counts(seed)

@@ -41,7 +41,6 @@ def test_nine_in_ten_inductive_goals_are_proved_and_no_others() -> None:
     assert counts["goals that are not inductive"] >= 0.25 * len(seeds)
 
 
-@pytest.mark.nightly
 def test_no_proved_goal_about_new_records_is_false(new_seeds: NewSeeds) -> None:
     _compare(new_seeds)
 

@@ -38,7 +38,6 @@ def test_a_step_that_changes_a_line_indirectly_is_not_skipped() -> None:
     assert _counts(compare_skipping(load_uncached(INDIRECT), "Any"))[SKIPPED] >= 30
 
 
-@pytest.mark.nightly
 def test_new_protocols_get_the_same_answers_with_shortcuts(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         result = compare_shortcuts(seed)

@@ -32,6 +32,5 @@ def test_a_drawn_protocol_does_what_its_python_program_does(first: int) -> None:
     agree(range(first, first + BATCH))
 
 
-@pytest.mark.nightly
 def test_new_drawn_protocols_do_what_their_python_programs_do(new_seeds: NewSeeds) -> None:
     agree(new_seeds)

@@ -48,7 +48,6 @@ def test_the_time_may_run_out_anywhere(command: Command) -> None:
         stop_by_time(command, limit, 10, Random(limit))
 
 
-@pytest.mark.nightly
 def test_the_time_may_run_out_at_new_places(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         random = Random(seed)
