@@ -56,6 +56,8 @@ def check_of(kind: str, values: int, flying: int) -> Check:
 @pytest.mark.parametrize("values", SIZES)
 def test_a_message_is_taken_and_answered(kind, values, monkeypatch):
     monkeypatch.setattr(in_memory, "_LARGE_LEVEL", 8)  # so that the second thread gets work
+    if values == SIZES[-1]:  # The spot check needs a quarter of a second to unpack so large a map.
+        monkeypatch.setattr("modelcheck.engines.search.spot_check.STATES", 2)
     check = check_of(kind, values, flying=2)
     for threads in (1, 2):
         assert plain_search(check, threads=threads).as_expected
