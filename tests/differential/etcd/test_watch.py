@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -15,9 +16,12 @@ from tests.system.examples.availability import require
 
 from .schedules import record
 
-pytestmark = [pytest.mark.nightly, pytest.mark.xdist_group("etcd")]
+pytestmark = pytest.mark.xdist_group("etcd")
 
 MODEL = Path(__file__).with_name("informers.model")
+
+SAMPLES = (range(5), range(5, 10), range(10, 15))
+"""Each gives a log of its own, so that a mutant is done at the first log that it fails."""
 
 MUTANTS = {
     "the cache never lags": ("Object? = c.cache[k]", "Object? = get(k)"),
@@ -57,24 +61,27 @@ def recorded(path: Path, seeds: Iterable[int]) -> Path:
 
 
 @pytest.fixture(scope="module")
-def samples(tmp_path_factory: pytest.TempPathFactory) -> list[Path]:
-    """Logs of five schedules each, so that a mutant is done at the first log that it fails."""
+def sample(tmp_path_factory: pytest.TempPathFactory) -> Callable[[range], Path]:
+    """Records the log of some seeds when a test first needs it."""
     folder = tmp_path_factory.mktemp("etcd")
-    return [recorded(folder / f"{n}.jsonl", range(n, n + 5)) for n in range(0, 15, 5)]
+    return cache(lambda seeds: recorded(folder / f"{seeds.start}.jsonl", seeds))
 
 
-def test_the_module_explains_what_etcd_does(samples: list[Path]) -> None:
-    for each in samples:
-        result = modelcheck.conform(MODEL, "logs", each)
-        assert result, modelcheck.describe(result)
+@pytest.mark.ci_cases(1)
+@pytest.mark.parametrize("seeds", SAMPLES, ids=str)
+def test_the_module_explains_what_etcd_does(seeds: range, sample: Callable[[range], Path]) -> None:
+    result = modelcheck.conform(MODEL, "logs", sample(seeds))
+    assert result, modelcheck.describe(result)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("name", MUTANTS)
 def test_a_module_that_differs_from_etcd_is_noticed(
-    name: str, samples: list[Path], tmp_path: Path
+    name: str, sample: Callable[[range], Path], tmp_path: Path
 ) -> None:
     model = beside_mutant(MODEL, "watch.model", *MUTANTS[name], tmp_path)
-    assert any(modelcheck.conform(model, "logs", each).verdict == "rejected" for each in samples)
+    logs = map(sample, SAMPLES)
+    assert any(modelcheck.conform(model, "logs", each).verdict == "rejected" for each in logs)
 
 
 @pytest.mark.release

@@ -30,8 +30,8 @@ UNLOGGED = [
 
 # Each mutant is the check whose sample detects it, a text of `topic.model`, and its replacement.
 MUTANTS = {
-    "a batch has one record": ("manual", "< MAX_POLL_RECORDS", "< 1"),
     "no rebalance": ("manual", "when not empty(partitions) and", "when false and"),
+    "a batch has one record": ("manual", "< MAX_POLL_RECORDS", "< 1"),
     "no commit arrives late": ("manual", "offset) and can_commit(c)", "offset) and false"),
     "no record arrives late": (
         "manual",
@@ -54,14 +54,14 @@ def conform(model: Path, check: str, log: Path) -> LogResult:
     return modelcheck.conform(model, check, log, unlogged=UNLOGGED, reporter=NoHints())
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("check", CHECKS)
 def test_the_module_explains_the_recorded_sample(check: str) -> None:
     result = conform(MODEL, check, sample(check))
     assert result, modelcheck.describe(result)
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("name", MUTANTS)
 def test_a_module_that_differs_from_kafka_is_noticed(name: str, tmp_path: Path) -> None:
     check, old, new = MUTANTS[name]

@@ -331,7 +331,7 @@ def compare(database: Database, level: Level, seeds: range, folder: Path) -> Non
         assert counts["uses of abort"] == 0
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("level", Level, ids=lambda level: level.name)
 def test_the_module_follows_a_sample_of_schedules(
     database: Database, level: Level, tmp_path: Path
@@ -367,7 +367,7 @@ def test_skip_locked_fails_on_a_deleted_row_although_its_successor_is_locked(
     assert (counts["serialization failures"], counts["uses of abort"]) == (1, 0)
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(3)
 @pytest.mark.parametrize("name", MUTANTS)
 def test_the_module_follows_a_schedule_that_a_mutant_cannot(
     database: Database, name: str, tmp_path: Path
@@ -387,7 +387,7 @@ def test_only_serializable_prevents_cycles_of_dependencies(name: str) -> None:
     assert outcome.as_expected, modelcheck.describe(outcome)
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("old", "new"),
     [

@@ -14,7 +14,7 @@ from tests.system.examples.availability import require
 from .cluster import running_cluster
 from .schedules import record
 
-pytestmark = [pytest.mark.nightly, pytest.mark.xdist_group("redis")]
+pytestmark = pytest.mark.xdist_group("redis")
 
 MODEL = Path(__file__).with_name("commands.model")
 
@@ -50,6 +50,7 @@ def test_the_module_explains_what_redis_does(sample: Path) -> None:
     assert result, modelcheck.describe(result)
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("name", MUTANTS)
 def test_a_module_that_differs_from_redis_is_noticed(
     name: str, sample: Path, tmp_path: Path
