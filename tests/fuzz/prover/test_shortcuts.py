@@ -44,21 +44,21 @@ def test_new_protocols_get_the_same_answers_with_shortcuts(new_seeds: NewSeeds) 
         assert not result.findings, failure_text(result, draw(seed))
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(("path", "name"), proofs(each for each in SAFE if each.stem in _PROVED))
 def test_a_frozen_proof_gets_the_same_answers_with_shortcuts(path: Path, name: str) -> None:
     _counts(compare_skipping(load_once(path), name))
     assert _counts(compare_edits(path.read_text("utf-8"), 1, 4))[REMEMBERED]
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("path", sweep(FOLDER / f"{each}.model" for each in _CORPUS))
 def test_no_skipped_step_of_the_corpus_breaks_its_line(path: Path) -> None:
     file = loader.load(path)
     _counts(compare_skipped_lines(file[next(iter(file))].model))
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("fault", faults.OF_SKIPPING, ids=lambda fault: fault.__name__)
 def test_wrong_skipping_is_noticed(fault: Callable[[], AbstractContextManager[None]]) -> None:
     with fault():
@@ -67,9 +67,9 @@ def test_wrong_skipping_is_noticed(fault: Callable[[], AbstractContextManager[No
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("fault", faults.OF_REMEMBERING, ids=lambda fault: fault.__name__)
-def test_wrong_remembering_is_noticed(fault: Callable[[], AbstractContextManager[None]]) -> None:
+def test_wrong_remembering_is_noticed() -> None:
     text = Path(__file__).parents[2].joinpath("unit/engines/solver/tokens.model").read_text("utf-8")
     assert not compare_edits(text, 1, 20).findings
-    with fault():
-        assert compare_edits(text, 1, 20).findings
+    for fault in faults.OF_REMEMBERING:
+        with fault():
+            assert compare_edits(text, 1, 20).findings, fault.__name__
