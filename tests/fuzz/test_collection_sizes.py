@@ -28,7 +28,6 @@ def length_in(frame: Frame, name: str) -> int:
     return len(value) if isinstance(value, tuple) else UNKNOWN
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize(
     "seeds", [range(15), pytest.param(range(15, 300), marks=pytest.mark.release)], ids=len
 )

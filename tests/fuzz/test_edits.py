@@ -169,7 +169,7 @@ def _without_field(name: str) -> Callable[[object], str]:
     return lambda part: fingerprint.digest(blanked(part))
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("field", ["operator", "function", "effect"])
 def test_a_key_that_lacks_something_is_noticed(field: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(fragments, "digest", _without_field(field))

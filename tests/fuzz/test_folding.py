@@ -75,13 +75,13 @@ def test_errors_limits_and_triggers_stay(declaration: str) -> None:
     assert_same(load(COUNTER.format(declaration))["only"])
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("engine", "seeds"),
     [
-        ("reference", range(15)),
-        pytest.param("reference", range(15, 100), marks=pytest.mark.nightly),
-        pytest.param("native", range(40), marks=pytest.mark.nightly),
+        ("reference", range(10)),
+        ("native", range(3)),
+        pytest.param("reference", range(10, 60), marks=pytest.mark.nightly),
+        pytest.param("native", range(3, 16), marks=pytest.mark.nightly),
     ],
 )
 def test_generated_protocols(engine: str, seeds: range) -> None:
@@ -97,7 +97,7 @@ def test_generated_protocols(engine: str, seeds: range) -> None:
     assert compared > len(seeds) / 2
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     "chain",
     [

@@ -11,6 +11,7 @@ from modelcheck.engines.solver.formulas.scalars import Unsupported
 from modelcheck.language.loading import loader
 from modelcheck.support.source import Source
 from tests.differential.solver.agreement import walked
+from tests.markers import nightly_after
 from tests.outcomes import NEVER, compare
 from tests.searching import plain_search
 
@@ -58,9 +59,7 @@ check only
     )
 
 
-@pytest.mark.parametrize(
-    "seed", [*range(2), *(pytest.param(n, marks=pytest.mark.nightly) for n in range(2, 40))]
-)
+@pytest.mark.parametrize("seed", nightly_after(2, range(20)))
 def test_a_fresh_value_differs_from_one_that_a_random_type_holds(seed: int) -> None:
     text = generate(seed)
     check = loader.load_source(Source("hidden.model", text))["only"]

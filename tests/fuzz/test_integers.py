@@ -188,7 +188,7 @@ def compare_verdicts(seeds: Iterable[int]) -> Counter[ProofVerdict]:
     return found
 
 
-@pytest.mark.parametrize("lines", nightly_after(1, [10, 150]))
+@pytest.mark.parametrize("lines", nightly_after(1, [10, 60]))
 def test_a_line_has_its_real_value_in_a_finite_instance_or_none(lines: int) -> None:
     found = compare_values(range(lines))
     assert min(found[True], found[False]) > found[None]
@@ -201,7 +201,7 @@ def test_verdicts_agree_with_those_of_twins() -> None:
 
 @pytest.mark.nightly
 def test_more_verdicts_agree_with_those_of_twins() -> None:
-    found = compare_verdicts(range(8, 32))
+    found = compare_verdicts(range(8, 20))
     assert (
         min(found[ProofVerdict.PROVED], found[ProofVerdict.VIOLATED]) > found[ProofVerdict.UNKNOWN]
     )

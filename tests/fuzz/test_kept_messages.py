@@ -140,7 +140,7 @@ def test_new_random_models_get_only_true_claims(new_seeds: Iterable[int]) -> Non
     compare(new_seeds)
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("disabled", ["actions", "properties"])
 def test_without_the_condition_some_claim_is_false(
     disabled: str, monkeypatch: pytest.MonkeyPatch

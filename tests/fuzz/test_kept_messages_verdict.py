@@ -30,6 +30,7 @@ from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import Limits
 from tests.keeping import excludes_errors
 from tests.loading import load
+from tests.markers import nightly_after
 
 # `K` stands for a random number, `S` for a random one of the sets, and `E` for a risky number.
 SETS = ["net.s", "net.s", "net.s", "net.box[0]", "net.box[p.y mod 2]", "n.inbox"]
@@ -303,10 +304,11 @@ def test_500_random_models_get_only_true_claims() -> None:
     assert all(counts[f"ruled out with {name}"] >= 5 for name in FEATURES)
 
 
-@pytest.mark.nightly
-def test_the_engines_rule_out_the_same() -> None:
-    for seed in range(20):
-        assert examine(seed, "native") == examine(seed), seed
+@pytest.mark.parametrize("seeds", nightly_after(1, [range(5), range(5, 20)]), ids=str)
+def test_the_engines_rule_out_the_same(seeds: range) -> None:
+    native = {seed: examine(seed, "native") for seed in seeds}
+    assert native == {seed: examine(seed) for seed in seeds}
+    assert any(counts["ruled out"] for counts in native.values())
 
 
 def test_new_random_models_get_only_true_claims(new_seeds: Iterable[int]) -> None:

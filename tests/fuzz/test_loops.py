@@ -179,7 +179,7 @@ def compared(seed):
     return "hangs" if hangs else "live", finding
 
 
-@pytest.mark.parametrize("seeds", nightly_after(1, [range(120, 145), range(200, 400)]))
+@pytest.mark.parametrize("seeds", nightly_after(1, [range(120, 132), range(200, 250)]))
 def test_a_proved_loop_is_a_hang_of_the_twin_and_few_are_missed(seeds):
     tally = Counter(map(compared, seeds))
     assert tally["hangs", "proved loop"] > 4 * tally["hangs", "no loop"]

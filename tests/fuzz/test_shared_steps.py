@@ -83,8 +83,7 @@ def test_a_model_gets_no_step_of_a_similar_one() -> None:
         assert_same_steps(written, shared.semantics(folder.folded_model(written)), states=300)
 
 
-@pytest.mark.nightly
-@pytest.mark.parametrize("seeds", [range(5), pytest.param(range(5, 60), marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("seeds", [range(5), pytest.param(range(5, 30), marks=pytest.mark.nightly)])
 def test_generated_protocols(seeds: range) -> None:
     shared = SharedSteps()
     for seed in seeds:

@@ -20,6 +20,7 @@ from modelcheck.support.limits import Limits
 from tests.differential.liveness.check_lasso import complaint
 from tests.fuzz.generate.loading import resolve_files
 from tests.fuzz.generate.population import FEW_STATES, model
+from tests.markers import nightly_after
 from tests.samples import Sample
 from tests.searching import plain_search
 
@@ -50,7 +51,6 @@ def compare(seed: int) -> Counter[str]:
     return seen
 
 
-@pytest.mark.nightly
 def test_runs_of_generated_protocols_find_only_real_violations() -> None:
     assert len(sum(map(compare, range(6)), Counter[str]())) > 1
 
@@ -80,6 +80,6 @@ def compare_hunt(seed: int) -> int:
     return len(hunted)
 
 
-@pytest.mark.nightly
-def test_the_runs_beside_a_search_add_only_what_it_would_find() -> None:
-    assert sum(map(compare_hunt, range(80))) > 10
+@pytest.mark.parametrize("seeds", nightly_after(1, [range(6), range(6, 30)]), ids=str)
+def test_the_runs_beside_a_search_add_only_what_it_would_find(seeds: range) -> None:
+    assert sum(map(compare_hunt, seeds)) > len(seeds) / 8

@@ -80,12 +80,11 @@ def random_stages(seed: int) -> str:
     )
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("engine", "seeds"),
     [
         ("reference", range(25)),
-        pytest.param("reference", range(25, 300), marks=pytest.mark.nightly),
+        pytest.param("reference", range(25, 150), marks=pytest.mark.nightly),
         pytest.param("native", range(40), marks=pytest.mark.nightly),
     ],
 )

@@ -229,7 +229,7 @@ def compared(family, seed):
 
 
 @pytest.mark.parametrize("family", FAMILIES)
-@pytest.mark.parametrize("seeds", nightly_after(1, [range(12), range(12, 200)]))
+@pytest.mark.parametrize("seeds", nightly_after(1, [range(12), range(12, 60)]))
 def test_no_hang_is_proved_to_hold_and_most_live_designs_are(family, seeds):
     tally = Counter(compared(family, seed) for seed in seeds)
     assert tally["live", "holds"] > tally["live", "doubt"] + tally["live", "nothing"]

@@ -84,7 +84,6 @@ def decide(graph: Graph, p: str, weak: Collection[str], strong: Collection[str])
     return blocked if blocked is not None else livelocks(graph, owed, goal, weak, strong) or None
 
 
-@pytest.mark.nightly
 def test_an_accepted_write_is_built_on_an_old_value_only_where_a_rule_is_left_out() -> None:
     def loses(before: Values, label: Label, after: Values) -> bool:
         action, arguments = label
@@ -97,7 +96,6 @@ def test_an_accepted_write_is_built_on_an_old_value_only_where_a_rule_is_left_ou
     assert found == {"fenced": None, "read_before_fence": 9, "reused_token": 10}
 
 
-@pytest.mark.nightly
 def test_nobody_in_the_fenced_store_waits_for_ever() -> None:
     graph = fenced_leader.explore(2, 2, 2)
 
@@ -112,7 +110,6 @@ def test_nobody_in_the_fenced_store_waits_for_ever() -> None:
     assert livelocks(graph, waits, answered), "without fairness, stuttering is enough"
 
 
-@pytest.mark.nightly
 def test_atomic_commitment_is_atomic_and_decides() -> None:
     graph = atomic_commit.explore(3)
     assert graph.first(is_split) is None
@@ -121,7 +118,7 @@ def test_atomic_commitment_is_atomic_and_decides() -> None:
     assert decide(graph, "p1", atomic_commit.WEAK, ()) is None
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize(
     ("check", "split", "hasty", "unrefined", "undecided"),
     [
@@ -153,14 +150,12 @@ def test_two_phase_commit_needs_every_rule(
     assert decide(graph, "p1", two_phase.WEAK, two_phase.STRONG) == undecided
 
 
-@pytest.mark.nightly
 def test_two_phase_commit_needs_strong_fairness_where_messages_are_lost() -> None:
     graph = two_phase.explore(2)
     assert graph.deadlocks() == set()
     assert decide(graph, "p1", two_phase.WEAK | two_phase.STRONG, ()) is True
 
 
-@pytest.mark.nightly
 def test_the_classic_two_phase_commit_refines_transaction_commit() -> None:
     def to_abstract(s: Values) -> Values:
         return {name: s[name] for name in ("m1.stage", "m2.stage", "m3.stage")}
@@ -169,7 +164,7 @@ def test_the_classic_two_phase_commit_refines_transaction_commit() -> None:
     assert unmapped(graph, to_abstract, transaction_commit.explore(3)) is None
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("check", "steps"),
     [
@@ -198,7 +193,7 @@ def test_paxos_disagrees_only_where_a_rule_is_left_out(check: str, steps: int | 
         assert blocks(graph, lambda s: True, lambda s: bool(chosen(s))) is None
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
     ("check", "twice", "believers"),
     [
@@ -228,7 +223,6 @@ def test_a_term_has_two_leaders_only_where_a_rule_is_left_out(
     assert graph.first(lambda s: leaders(s) > 1) == believers
 
 
-@pytest.mark.nightly
 def test_the_published_specifications_refine_each_other() -> None:
     tiny, ballots_of_tiny = paxos_tiny.explore(3, 2, 1), voting.explore(3, 2, 1)
     assert unmapped(tiny, lambda s: paxos_tiny.to_voting(s, 3), ballots_of_tiny) is None
@@ -242,7 +236,6 @@ def test_the_published_specifications_refine_each_other() -> None:
     assert unmapped(queues, alternating_bit_classic.to_handover, handover.explore(2)) is None
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize(("hides_promises", "steps"), [(False, None), (True, 3)])
 def test_a_wrong_mapping_is_found(hides_promises: bool, steps: int | None) -> None:
     graph = wrong_mapping.explore(3, 2)
@@ -269,7 +262,6 @@ def is_lossy(s: Values) -> bool:
     return not set(range(1, s["sender.next"])) <= set(received(s))
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("check", "doubled", "disordered", "lossy", "undelivered"),
     [
@@ -306,19 +298,18 @@ def test_the_alternating_bit_needs_both_bits_a_fair_link_and_queues(
     assert (min(steps) if steps else any(verdicts) or None) == undelivered
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("check", "disagree", "undecided"),
     [
-        ("correct", None, None),
+        pytest.param("correct", None, None, marks=pytest.mark.nightly),
         ("four", None, None),
-        ("never_accurate", None, True),
+        pytest.param("never_accurate", None, True, marks=pytest.mark.nightly),
         ("nobody_is_suspected", None, 1),
         ("half_down", None, 1),
-        ("two_of_four_down", None, 2),
+        pytest.param("two_of_four_down", None, 2, marks=pytest.mark.nightly),
         ("tells_once", None, 5),
         ("half_is_enough", 6, None),
-        ("ignores_stamps", 8, True),
+        pytest.param("ignores_stamps", 8, True, marks=pytest.mark.nightly),
         ("fair_weather", None, None),
     ],
 )
@@ -342,7 +333,6 @@ def test_a_wrong_detector_delays_a_decision_and_too_many_crashes_prevent_it(
     assert (min(steps) if steps else for_ever or None) == undecided
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("check", "false_alarm", "undetected"),
     [
@@ -371,13 +361,11 @@ def test_a_ring_notices_the_end_of_work_and_only_then(
         assert not livelocks(graph, idle, detected, termination_ring.WEAK)
 
 
-@pytest.mark.nightly
 def test_the_ring_has_as_many_states_as_published() -> None:
     """tlaplus/Examples, its manifests: ewd840/EWD840 with 3 nodes, EWD840_json with 4."""
     assert termination_ring.explore(2).distinct == 302
     assert termination_ring.explore(3).distinct == 1_566
 
 
-@pytest.mark.nightly
 def test_members_are_numbered_from_one() -> None:
     assert members("n", 2) == ["n1", "n2"]

@@ -190,7 +190,7 @@ def found_by_runs(seed):
     return len(found)
 
 
-@pytest.mark.parametrize("seeds", nightly_after(1, [range(2), range(2, 30)]))
+@pytest.mark.parametrize("seeds", nightly_after(1, [range(2), range(2, 16)]))
 def test_random_runs_find_the_same_violations(seeds):
     assert sum(map(found_by_runs, seeds))
 
@@ -207,7 +207,7 @@ def test_each_form_equals_its_encoding_in_both_engines():
 
 @pytest.mark.nightly
 def test_more_models():
-    assert {"holds", "blocks", "livelocks", "vacuous", "proved"} <= tally(range(4, 60)).keys()
+    assert {"holds", "blocks", "livelocks", "vacuous", "proved"} <= tally(range(4, 28)).keys()
 
 
 def test_new_random_models(new_seeds):

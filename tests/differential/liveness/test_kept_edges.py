@@ -41,7 +41,7 @@ def check_of(text: str) -> Check:
     return loader.load_source(loader.decode("p.model", text.encode()))["c"]
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(("symmetric", "seed"), [(0, 400), (0, 401), (1, 0), (1, 3), (1, 5)])
 def test_any_share_of_the_edges_may_be_kept(
     symmetric: int, seed: int, kept: list[int], monkeypatch: pytest.MonkeyPatch
@@ -134,7 +134,6 @@ def test_edges_give_way_to_memory_that_is_needed(monkeypatch: pytest.MonkeyPatch
     assert seen[0] > 0
 
 
-@pytest.mark.nightly
 def test_a_memory_limit_keeps_fewer_edges(kept: list[int]) -> None:
     check = loader.load(FENCED).instance("three", {"Node": 2, "WRITES": 1})
     ample = plain_search(check, threads=2)

@@ -92,7 +92,6 @@ def counting_stuttering(check: Check) -> Check:
     return evolve(check, model=evolve(check.model, actions=actions))
 
 
-@pytest.mark.nightly
 def test_random_graphs_in_which_self_loops_satisfy_fairness() -> None:
     changed = 0
     for seed in range(400, 406):
@@ -122,7 +121,6 @@ def test_a_store_in_which_everything_collides(seed: int) -> None:
         assert [f.trace for f in ours.results] == [f.trace for f in right.results]
 
 
-@pytest.mark.nightly
 def test_without_room_for_unvisited_successors_they_are_looked_up_again(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
@@ -180,7 +178,6 @@ def test_a_component_of_many_instances_each_taken(tmp_path: Path) -> None:
     assert outcome.stats.distinct == 300
 
 
-@pytest.mark.nightly
 def test_without_fairness_it_stays(tmp_path: Path) -> None:
     outcome = run(tmp_path, ring("", "expect Home livelocks, Away livelocks"), "ring")
     assert outcome.as_expected, outcome.results
@@ -249,7 +246,6 @@ check all
 """
 
 
-@pytest.mark.nightly
 def test_a_walk_as_deep_as_there_are_states(tmp_path: Path) -> None:
     outcome = run(tmp_path, COUNTER, "all")
     assert outcome.as_expected, outcome.results

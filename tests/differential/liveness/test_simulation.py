@@ -85,7 +85,6 @@ def compare_all(seeds: Iterable[int]) -> None:
     assert seen["missed"] <= 0.02 * seen.total(), seen
 
 
-@pytest.mark.nightly
 def test_runs_of_random_graphs_violate_only_what_the_search_finds_violated() -> None:
     compare_all(range(18))
 

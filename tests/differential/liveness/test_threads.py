@@ -73,7 +73,7 @@ def test_threads_that_meet_in_a_component(mark: str, verdict: str, wraps: str) -
     assert (several, several.trace) == (one, one.trace)
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("kept", [0, 1 << 18])
 def test_a_protocol_with_many_components(kept: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(edges, "_CHUNK_BYTES", kept)

@@ -62,7 +62,7 @@ def test_generated_models_agree(block):
         _agrees(seed, _QUICK_DRAFT)
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("block", range(2))
 def test_generated_models_agree_if_no_let_is_inlined(block):
     with every_let_shared():

@@ -65,7 +65,6 @@ def test_few_of_a_million_values_agree():
     )
 
 
-@pytest.mark.nightly
 def test_an_action_for_each_of_a_million_values_agrees():
     many = model("""
         type Big = 0..999999
@@ -84,7 +83,6 @@ def test_an_action_for_each_of_a_million_values_agrees():
     compare_at(many, [(3, 249_999)])
 
 
-@pytest.mark.nightly
 def test_all_values_of_a_record_of_a_million_agree():
     compare(
         model("""
@@ -167,7 +165,6 @@ def test_three_hundred_actions_agree():
     compare(model(f"state\n  v\n    n: 0..10 = 0\n{actions}"), 11)
 
 
-@pytest.mark.nightly
 def test_many_properties_agree():
     properties = "\n".join(
         f"invariant I{i}\n  v.n != {i % 12}\n  v.n < {i % 7 + 5}\nstep S{i}\n  v.n' > v.n - {i % 9}"

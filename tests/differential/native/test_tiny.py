@@ -23,7 +23,7 @@ LOOPING = [family for family in FAMILIES if "n" in family.atoms]
 names = [family.name for family in FAMILIES]
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("family", FAMILIES, ids=names)
 def test_guards_of_one_operator_and_pairs_of_updates_agree(family):
     model = _model(family, level=0)
@@ -31,7 +31,7 @@ def test_guards_of_one_operator_and_pairs_of_updates_agree(family):
     compare_at(model, Random(1).sample(states, min(_SAMPLE, len(states))))
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.sample(2)
 @pytest.mark.parametrize("most", [60, pytest.param(1000, marks=pytest.mark.release)])
 @pytest.mark.parametrize("family", LOOPING, ids=[family.name for family in LOOPING])

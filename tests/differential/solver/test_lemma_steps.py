@@ -135,9 +135,9 @@ def successors(encoding: StepEncoding, solver: Any, made: Model, state: State) -
     solver.pop()
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize(
-    ("text", "sizes"), [(MESSAGES, "Node = 2"), (BAGS, "")], ids=["set", "bag"]
+    ("text", "sizes"), [(BAGS, ""), (MESSAGES, "Node = 2")], ids=["bag", "set"]
 )
 def test_listed_collections_have_the_steps_of_the_reference_engine(text: str, sizes: str) -> None:
     made = model(text, sizes)

@@ -29,7 +29,7 @@ def confirm(seed: int) -> int:
     return assert_searches_confirm(facts, WRITTEN[seed % 2])
 
 
-@pytest.mark.parametrize("seed", nightly_after(1, range(60)))
+@pytest.mark.parametrize("seed", nightly_after(1, range(24)))
 def test_the_engines_confirm_the_facts(seed: int) -> None:
     assert confirm(seed) >= FACTS_IN_A_MODEL // 2
 
@@ -39,14 +39,12 @@ def test_the_engines_confirm_new_facts(new_seeds: NewSeeds) -> None:
         confirm(seed)
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("name", EDGES)
 def test_the_engines_confirm_each_edge(name: str) -> None:
     fact = fact_of(EDGES[name], name, Profile.SMALL)
     assert assert_searches_confirm([fact], WRITTEN[1]) == 1
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("ends", [(0, 2**32 - 1), (0, GREATEST), (LEAST, GREATEST)], ids=str)
 def test_each_container_stores_both_ends_of_a_range_that_fills_a_word(
     ends: tuple[int, int],

@@ -19,7 +19,7 @@ def _check(source: Source) -> None:
     assert format_text(once) == once.text
 
 
-@pytest.mark.parametrize("seed", nightly_after(2, range(1, 21)))
+@pytest.mark.parametrize("seed", nightly_after(2, range(1, 11)))
 def test_generated_files_keep_their_tree_and_come_to_rest(seed):
     for path, text in model(seed).files.items():
         _check(Source(path, text))

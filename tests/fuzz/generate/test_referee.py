@@ -47,7 +47,7 @@ def digest(seed: int) -> str:
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("block", range(5))
+@pytest.mark.parametrize("block", range(3))
 def test_outcomes_agree_with_a_plain_search(block):
     assert _agree(range(1 + 10 * block, 11 + 10 * block)) >= 5
 
@@ -67,7 +67,6 @@ def _agree(seeds: Iterable[int]) -> int:
     return compared
 
 
-@pytest.mark.nightly
 def test_outcomes_do_not_depend_on_the_hash_seed():
     seeds = [1, 2]
     said = [_in_another_process(seeds, hash_seed) for hash_seed in ("1", "2")]

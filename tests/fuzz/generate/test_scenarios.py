@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from random import Random
 
-import pytest
 from attrs import evolve
 
 from modelcheck.checking.scenarios import run_scenarios
@@ -44,7 +43,6 @@ def random_run(of: Model, chance: Random) -> list[str]:
     return steps
 
 
-@pytest.mark.nightly
 def test_a_random_run_is_a_scenario() -> None:
     held = 0
     for seed in SEEDS:

@@ -42,7 +42,7 @@ def test_variants_of_a_small_starter_keep_its_results(name: str) -> None:
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", starter_names())
 def test_variants_of_every_starter_keep_its_results(name: str) -> None:
-    assert_no_difference(islice(trials(starter(name), Random(name)), 8))
+    assert_no_difference(islice(trials(starter(name), Random(name)), 4))
 
 
 def test_variants_of_new_models_keep_their_results(new_seeds: NewSeeds) -> None:

@@ -91,7 +91,7 @@ def agree(seed: int, *, all_engines: bool = False) -> Counter[str]:
 
 @pytest.mark.parametrize("seed", range(4))
 def test_a_random_protocol_agrees_with_its_flat_equivalent(seed: int) -> None:
-    agree(seed)
+    agree(seed, all_engines=True)
 
 
 @pytest.mark.nightly

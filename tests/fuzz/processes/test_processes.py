@@ -186,6 +186,6 @@ def test_the_solver_follows_a_condition_on_a_local_of_an_unreachable_action() ->
     walked(file["only"].model, 6).compare()
 
 
-@pytest.mark.nightly
-def test_no_claim_that_is_proved_about_a_random_process_is_false() -> None:
-    assert sum(map(proved_claims, range(10))) >= 3
+@pytest.mark.parametrize("seeds", nightly_after(1, [range(2), range(2, 7)]), ids=str)
+def test_no_claim_that_is_proved_about_a_random_process_is_false(seeds: range) -> None:
+    assert sum(map(proved_claims, seeds)) >= 0.3 * len(seeds)

@@ -89,7 +89,7 @@ def test_no_default_proof_of_new_protocols_claims_something_false(new_seeds: New
         assert not result.findings, failure_text(result, without_block(seed))
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("fault", FAULTS, ids=lambda fault: fault.__name__)
 def test_the_sample_notices_an_unsound_encoding(
     fault: Callable[[], AbstractContextManager[None]],
@@ -104,7 +104,6 @@ def test_no_proved_goal_about_counts_is_false(new_seeds: NewSeeds) -> None:
         assert not result.findings, failure_text(result, draw_counts(seed))
 
 
-@pytest.mark.nightly
 def test_goals_about_counts_notice_a_false_fact() -> None:
     with nearly_all_is_off_by_one():
         assert any(compare(draw_counts(seed)).counts["false claims"] for seed in range(1, 60))

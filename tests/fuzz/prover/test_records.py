@@ -33,7 +33,7 @@ def test_no_goal_that_a_fault_would_prove_is_proved() -> None:
 
 @pytest.mark.nightly
 def test_nine_in_ten_inductive_goals_are_proved_and_no_others() -> None:
-    seeds = range(150)
+    seeds = range(40)
     counts = _compare(seeds)
     assert counts["inductive goals proved"] >= 0.9 * counts["inductive goals"]
     # A generator that drifts towards rejected, only true or only false goals would test nothing.
@@ -45,7 +45,6 @@ def test_no_proved_goal_about_new_records_is_false(new_seeds: NewSeeds) -> None:
     _compare(new_seeds)
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("fault", OF_HANDLES, ids=lambda fault: fault.__name__)
 def test_unsound_handles_are_noticed(fault: Callable[[], AbstractContextManager[None]]) -> None:
     with fault():

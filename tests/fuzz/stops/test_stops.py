@@ -108,7 +108,7 @@ Runner.{stage} = dying
 """
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.usefixtures("here")
 @pytest.mark.parametrize(
     ("stage", "check"), [("instantiate", "one"), ("search", "two"), ("run_instance", "one")]
