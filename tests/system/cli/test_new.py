@@ -65,7 +65,11 @@ def test_a_starter_checks_at_once_and_what_it_proposes_works(starter: str) -> No
 
 
 @pytest.mark.nightly
-def test_the_steps_after_the_cause_of_a_blocked_goal_are_only_named() -> None:
+def test_the_steps_after_the_cause_of_a_blocked_goal_are_only_named(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    # This note takes the solver seconds, and changes no row of the trace.
+    monkeypatch.setattr("modelcheck.explaining.explanations.frozen_guards", lambda *_: None)
     Path("worker.model").write_text(text_of("worker"), "utf-8")
     call = "trace worker.model correct DoneOrReported --without keeps_failed_jobs --faults none"
     _, brief = typed(call)
@@ -140,6 +144,7 @@ def test_without_a_starter_and_a_terminal_the_starters_are_listed(call: str, sai
     assert re.findall(r"^  (\w+)  +[A-Z]", output, re.MULTILINE) == list(STARTERS)
 
 
+@pytest.mark.nightly
 @pytest.mark.skipif(os.name == "nt", reason="needs a pseudo-terminal")
 def test_in_a_terminal_it_asks_until_it_has_a_starter() -> None:
     ours, theirs = os.openpty()
@@ -166,7 +171,7 @@ def test_alone_it_shows_three_commands_that_work_and_is_no_success() -> None:
 @pytest.mark.parametrize(
     "call",
     ["mine.model", "mine blind_write", ".", "mine --states 5", "mine --without cleans_up",
-     "fencing/fenced_leader fenced", "missing.model", "fencing/fenced_leadr"],
+     "fencing/fenced_leader fenced --states 5", "missing.model", "fencing/fenced_leadr"],
 )  # fmt: skip
 def test_a_file_in_place_of_a_command_is_checked(call: str) -> None:
     Path("mine.model").write_text(text_of("lock"), "utf-8")

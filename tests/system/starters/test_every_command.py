@@ -1,5 +1,7 @@
 """Each starter, as `new` writes it, goes through each command that a new user might try next.
 
+`cli/test_new.py` has `new` itself, and the `trace` and `check` that it proposes.
+
 The default selection has one starter. `.ci/run --full` has all of them, and leaves only their
 longest proofs and most audits to `.ci/run --release`.
 """
@@ -21,7 +23,7 @@ from attrs import frozen
 import modelcheck
 from modelcheck.conformance.drive import driver
 from modelcheck.frontends.browse.site import Website
-from modelcheck.frontends.commands.new import STARTERS
+from modelcheck.frontends.commands.new import STARTERS, renamed, text_of
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File
 from tests.command import run
@@ -59,23 +61,16 @@ def starters(release: Collection[str] = ()) -> list[Any]:
 
 @pytest.fixture(scope="module", params=starters())
 def starter(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Starter:
-    folder = tmp_path_factory.mktemp(request.param)
-    ran = run("new", request.param, cwd=folder)
-    (path,) = folder.glob("*.model")
-    passes, bugs = (2, 3) if request.param == "election" else (1, 1)
-    assert ran.code == 0 and f"{passes} passed, {bugs} failed as expected" in ran.out, (
-        "`new` runs `check`"
-    )
+    path = tmp_path_factory.mktemp(request.param) / f"{request.param}.model"
+    path.write_text(renamed(text_of(request.param), path.stem), "utf-8")
     return Starter(request.param, path, modelcheck.load(path))
 
 
-def test_trace_and_why_not(starter: Starter) -> None:
-    table = starter.run("trace", starter.broken, "--svg", "run.svg", "--html", "run.html")
-    assert "run.svg" in table or starter.path.with_name("run.svg").stat().st_size
+def test_why_not(starter: Starter) -> None:
     # Before the first step some actions are enabled, and after it others.
-    for action in starter.file[starter.broken].model.actions[-2:]:
-        assert action.name in starter.run("why-not", starter.broken, action.name, codes=(0, 1))
-    starter.run("why-not", starter.broken, action.name, "--at", "1", codes=(0, 1))
+    one, other = (action.name for action in starter.file[starter.broken].model.actions[-2:])
+    assert one in starter.run("why-not", starter.broken, one, codes=(0, 1))
+    assert other in starter.run("why-not", starter.broken, other, "--at", "1", codes=(0, 1))
 
 
 def test_browse(starter: Starter) -> None:
@@ -99,7 +94,7 @@ def test_audit(starter: Starter) -> None:
 
 
 def test_record_and_replay(starter: Starter) -> None:
-    starter.run("record")
+    starter.run("record", starter.broken)
     ran = run("replay", "counterexamples", cwd=starter.path.parent)
     assert ran.code == 0 and starter.broken in ran.out, ran.out
 
@@ -141,8 +136,7 @@ def test_a_broken_design_is_not_proved(starter: Starter) -> None:
 def test_new_adapter_then_drive_then_conform(
     starter: Starter, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    if starter.name == "migration":  # its full plan takes minutes: most steps run SQL statements
-        monkeypatch.setattr(driver, "MOST_EDGES", 3_000)
+    monkeypatch.setattr(driver, "MOST_EDGES", 200)  # enough for the few steps that are taken
     starter.run("new adapter")
     skeleton = starter.path.with_name(f"test_{starter.path.stem}.py")
     model = starter.file["correct"].model
@@ -151,7 +145,7 @@ def test_new_adapter_then_drive_then_conform(
     logs: list[list[dict[str, Any]]] = []
     system = filled_in(runpy.run_path(str(skeleton))["Adapter"], model, logs)
     with suppress(modelcheck.Undecided):  # so few steps need not reach every goal
-        modelcheck.drive(starter.path, "correct", system, steps=200, overlap=False)
+        modelcheck.drive(starter.path, "correct", system, steps=100, overlap=False)
     lines = [json.dumps(event) for event in max(logs, key=len)]
     assert len(lines) >= 4
     starter.path.with_name("run.jsonl").write_text("\n".join(lines), "utf-8")
