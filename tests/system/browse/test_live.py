@@ -12,11 +12,11 @@ from urllib.parse import quote, urlsplit
 import pytest
 
 from tests.protocols import catalog
+from tests.system.leader import LEADER
 
 pytestmark = pytest.mark.xdist_group("live")
 
 ROOT = Path(__file__).resolve().parents[3]
-LEADER = (ROOT / "protocols/fencing/fenced_leader.model").read_text("utf-8")
 LOST = quote(
     "acquire(n1)|take_over(n1)|send(n1)|suspect(n1)|acquire(n2)|take_over(n2)|send(n2)"
     "|accept(Write(n1, 1, 1))|accept(Write(n2, 2, 1))"
@@ -145,12 +145,12 @@ def test_the_page_follows_its_file_after_a_cancelled_navigation(tab, address, mo
 def test_the_first_page_leads_to_every_protocol_and_to_its_matrix(tab, address):
     tab.goto(address.partition("run?")[0])
     assert tab.locator("article").count() == 1 + len(catalog.FILES)
-    tab.fill("input", "exactly_once_matrix combinations")
+    tab.fill("input", "registers/clocks combinations")
     # The page waits for the searches of all cells, so only the test's own timeout limits it.
     tab.click("a:text-is('matrix'):visible", timeout=0)
-    tab.click('[value="SparkBatches,false,Deduplicating"]')
+    tab.click('[value="OddAndEven"]')
     tab.click("text=Explore this trace")
-    tab.wait_for_selector("#failure:has-text('RightValues fails after 9 steps')")
+    tab.wait_for_selector("#failure:has-text('Causal fails after 2 steps')")
 
 
 @pytest.mark.nightly

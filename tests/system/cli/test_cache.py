@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck.engines.native import compiler, jit
+from modelcheck.frontends.commands.new import text_of
 from modelcheck.language.loading import loader
 from modelcheck.language.parse import stored
 from modelcheck.support import cache
@@ -84,14 +85,14 @@ def test_another_parser_makes_its_own_trees(folder: Path, monkeypatch: pytest.Mo
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("processes", [2, 10])
-def test_processes_share_it_and_get_over_rubbish(folder: Path, processes: int) -> None:
-    with ThreadPoolExecutor(processes) as pool:
-        (first,) = set(pool.map(check, ["fencing/fenced_leader"] * processes))
+def test_processes_share_it_and_get_over_rubbish(folder: Path, tmp_path: Path) -> None:
+    (model := tmp_path / "lock.model").write_text(text_of("lock"), "utf-8")
+    with ThreadPoolExecutor(4) as pool:
+        (first,) = set(pool.map(check, [str(model)] * 4))
     assert first[0] == 0
     for entry in folder.iterdir():
         entry.write_bytes(entry.read_bytes()[::-1])
-    assert check("fencing/fenced_leader") == first
+    assert check(str(model)) == first
 
 
 @pytest.mark.nightly

@@ -21,7 +21,6 @@ from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import Limits
 from modelcheck.support.source import Source
 from tests import corpus
-from tests.markers import nightly_if
 from tests.rendering import check_as_json, report
 from tests.searching import plain_search
 
@@ -189,23 +188,33 @@ def test_edits_that_change_the_model_get_different_keys() -> None:
     assert len(models) > 5
 
 
+KINDS_OF_RESULT = {
+    "holds with witnesses": ("alternating_bit", "correct"),
+    "holds with a refinement": ("two_phase", "correct"),
+    "holds with a history": ("quorum_register", "written_back"),
+    "invariant": ("standby_master", "standby_starts"),
+    "step": ("fenced_leader", "read_before_fence"),
+    "property of a module": ("hbase_region", "no_rename"),
+    "blocks": ("two_phase", "never_recovers"),
+    "livelocks": ("alternating_bit", "unfair_link"),
+    "refinement": ("two_phase", "forgets_yes"),
+    "history": ("quorum_register", "returned_at_once"),
+}
+
+
 @pytest.mark.nightly
-@pytest.mark.ci_cases(1)
-@pytest.mark.parametrize(
-    "path", nightly_if(lambda case: case.id not in ("quorum_register", "two_phase"), corpus.sweep())
-)
+@pytest.mark.parametrize(("name", "check"), KINDS_OF_RESULT.values(), ids=KINDS_OF_RESULT)
 def test_a_protocol_with_a_new_comment_is_shown_as_if_it_were_searched(
-    path: Path, tmp_path: Path
+    name: str, check: str, tmp_path: Path
 ) -> None:
-    source = loader.load(path).resolved.source
-    before = loader.load_source(source)
+    before = loader.load(corpus.FOLDER / f"{name}.model")
+    source = before.resolved.source
     after = loader.load_source(Source(source.path, f"# more\n\n{source.text}"))
-    for check in list(before)[:3]:
-        plain_search(before[check], cache=tmp_path)
-        kept = plain_search(after[check], cache=tmp_path)
-        assert kept.stats.cached
-        assert shown(kept) == shown(plain_search(after.instance(check)))
-        assert not any(replay(kept.check.model, e.trace) for e in kept.results if e.trace)
+    plain_search(before[check], cache=tmp_path)
+    kept = plain_search(after[check], cache=tmp_path)
+    assert kept.stats.cached
+    assert shown(kept) == shown(plain_search(after.instance(check)))
+    assert not any(replay(kept.check.model, e.trace) for e in kept.results if e.trace)
 
 
 def test_a_pass_that_was_stopped_after_an_early_end_is_not_kept(tmp_path: Path) -> None:

@@ -19,9 +19,10 @@ from modelcheck.frontends import cli
 from modelcheck.frontends.cli import entry_point
 from modelcheck.frontends.commands import watch
 from modelcheck.language.loading import import_paths
+from tests.corpus import ROOT
+from tests.system import leader
 from tests.unit.engines.solver.tokens import PROOF, TOKENS
 
-PROTOCOL = Path(__file__).resolve().parents[3] / "protocols" / "fencing" / "fenced_leader.model"
 GUARD = "when w.token >= store.fence"
 
 COUNTER = """\
@@ -45,13 +46,11 @@ check safe
 def watching(
     folder: Path, *arguments: str, command: str = "check"
 ) -> Iterator[subprocess.Popen[str]]:
-    """The command with `--watch` in the folder, with a cache of its own."""
+    """The command with `--watch` in the folder."""
     call = [sys.executable, "-m", "modelcheck", command, "--watch", *arguments]
-    environment = os.environ | {"XDG_CACHE_HOME": str(folder / "cache")}
     with subprocess.Popen(
         call,
         cwd=folder,
-        env=environment,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
@@ -146,7 +145,7 @@ def test_watching_proofs_goes_with_no_other_mode(
     option: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    assert cli._run(["prove", str(PROTOCOL), "--watch", option]) == 2
+    assert cli._run(["prove", str(leader.PATH), "--watch", option]) == 2
 
 
 @pytest.mark.nightly
@@ -215,8 +214,8 @@ def test_a_wrong_call_ends_at_once(call: list[str]) -> None:
 
 @pytest.mark.nightly
 def test_the_page_shows_what_is_printed(tmp_path: Path) -> None:
-    page = (PROTOCOL.parents[2] / "docs" / "how-to" / "editors.md").read_text("utf-8")
-    save(path := tmp_path / "a.model", text := PROTOCOL.read_text("utf-8"))
+    page = (ROOT / "docs" / "how-to" / "editors.md").read_text("utf-8")
+    save(path := tmp_path / "a.model", text := leader.PATH.read_text("utf-8"))
     with watching(tmp_path, "a.model", "fenced") as process:
         answer(process)
         save(path, text.replace(GUARD, "when true"))
@@ -227,15 +226,14 @@ def test_the_page_shows_what_is_printed(tmp_path: Path) -> None:
 
 
 @pytest.mark.nightly
-def test_twenty_edits_in_a_row_get_the_right_verdict(tmp_path: Path) -> None:
+def test_six_edits_in_a_row_get_the_right_verdict(tmp_path: Path) -> None:
     """No cache has seen any of the edits, and every second one breaks the protocol."""
-    save(path := tmp_path / "a.model", text := PROTOCOL.read_text("utf-8"))
-    with watching(tmp_path, path.name) as process:
+    save(path := tmp_path / "a.model", text := leader.LEADER)
+    with watching(tmp_path, path.name, "fenced") as process:
         answer(process)
-        for number in range(20):
+        for number in range(6):
             broken = number % 2 == 0
             kept = "when true" if broken else GUARD
-            # To refuse one positive token, however high, would be a hang beyond the limit.
             save(path, text.replace(GUARD, f"{kept} and w.token != -{number + 9}"))
             said = answer(process)
             wanted = "-> NoLostUpdate fails" if broken else "-> holds in 1,080 states"

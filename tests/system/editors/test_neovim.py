@@ -14,8 +14,9 @@ from typing import IO, Any
 
 import pytest
 
+from tests.system.leader import LEADER
+
 from .test_colours import ROOT, scopes
-from .test_server import LEADER
 
 HERE = Path(__file__).resolve().parent
 RECORDED = HERE / "neovim.json"

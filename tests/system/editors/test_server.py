@@ -23,14 +23,14 @@ from pygls.uris import to_fs_path
 from modelcheck.language.loading import loader, shipped
 from modelcheck.support.diagnostics import SpecError
 from tests.command import run
-from tests.markers import nightly_after
+from tests.markers import release_after
+from tests.system.leader import LEADER
 from tests.unit.report.diagnostics.documents import MAIN, examples, spelled, write_files
 
 from .client import Editor, position
 
 pytestmark = pytest.mark.xdist_group("editor")
 
-LEADER = (shipped.protocols_directory() / "fencing/fenced_leader.model").read_text("utf-8")
 LIBRARY = "## Twice as much.\nlet double(x: int) = x + x\n"
 USER = """\
 protocol User
@@ -150,7 +150,8 @@ def _no_search(*_: object, **__: object) -> None:
 
 
 @pytest.mark.ci_cases(1)
-@pytest.mark.parametrize("id", nightly_after(5, WITH_SEARCH))
+@pytest.mark.sample(5)
+@pytest.mark.parametrize("id", release_after(12, WITH_SEARCH))
 def test_what_takes_a_search_is_at_the_same_place_after_a_run(
     id: str, editor: Editor, tmp_path: Path
 ) -> None:
@@ -358,6 +359,7 @@ def test_a_lens_proves(editor: Editor, tmp_path: Path, most: int, verdict: str) 
     assert [each.title for each in lenses(editor, path, "Always")] == [verdict]
 
 
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("by", ["lens", "edit"])
 def test_a_run_blocks_nothing_and_is_never_green_if_stopped(
     editor: Editor, tmp_path: Path, by: str
@@ -387,6 +389,7 @@ def searches_of(path: Path) -> list[psutil.Process]:
     return found
 
 
+@pytest.mark.nightly
 def test_a_cancelled_request_ends_its_search(editor: Editor, tmp_path: Path) -> None:
     endless = USER.replace("0..4", "0..1000000000000").replace(":= 2", "+= 1")
     (tmp_path / "library.model").write_text(LIBRARY)
@@ -402,7 +405,7 @@ def test_a_cancelled_request_ends_its_search(editor: Editor, tmp_path: Path) -> 
     assert [lens.title for lens in lenses(editor, path, "small")] == ["Run"]
 
 
-@pytest.mark.ci_cases(1)
+@pytest.mark.nightly
 @pytest.mark.parametrize("shuts_down", [True, False])
 def test_the_server_follows_the_protocol_on_shutdown_and_exit(shuts_down: bool) -> None:
     messages = [{"id": 1, "method": "initialize", "params": {"capabilities": {}}}]
@@ -421,7 +424,7 @@ def test_the_server_follows_the_protocol_on_shutdown_and_exit(shuts_down: bool) 
         assert (last["id"], last["error"]["code"]) == (3, lsp.ErrorCodes.InvalidRequest)
 
 
-@pytest.mark.ci_cases(1)
+@pytest.mark.nightly
 @pytest.mark.parametrize("to_main_thread", [True, False])
 def test_a_signal_ends_the_server_while_its_input_is_open(to_main_thread: bool) -> None:
     if not to_main_thread and sys.platform != "linux":

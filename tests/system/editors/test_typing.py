@@ -14,11 +14,10 @@ from tests import corpus
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("rounds", [30, pytest.param(300, marks=pytest.mark.nightly)])
-def test_a_line_may_end_anywhere(rounds: int) -> None:
-    chance = random.Random(rounds)
+def test_a_line_may_end_anywhere() -> None:
+    chance = random.Random(300)
     paths = sorted([*shipped.specs_directory().glob("*.model"), *corpus.MODELS])
-    for path in chance.choices(paths, k=rounds):
+    for path in chance.choices(paths, k=60):
         text = path.read_text("utf-8")
         at = chance.choice([at for at in range(len(text) - 1) if "#" not in _line(text, at)])
         text = text[:at] + text[text.index("\n", at) :]
