@@ -7,14 +7,17 @@ import shutil
 import pytest
 
 
-@pytest.fixture(scope="module")
-def browser():
+def launch_browser():
+    """The body of a fixture. Until it ends, Playwright's event loop runs in this thread."""
     program = shutil.which("chromium") or shutil.which("google-chrome")
     if program is None:
         pytest.skip("there is no chromium")
     api = pytest.importorskip("playwright.sync_api")
     with api.sync_playwright() as playwright:
         yield playwright.chromium.launch(executable_path=program)
+
+
+browser = pytest.fixture(launch_browser, scope="package", name="browser")
 
 
 @pytest.fixture

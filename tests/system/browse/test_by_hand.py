@@ -14,8 +14,6 @@ from tests.searching import plain_search
 from .serving import edit, rows, serving, starter, take
 from .stock import MARKUP, data_of
 
-pytestmark = pytest.mark.xdist_group("by hand")
-
 LATE_WRITE = (
     *("get_lease(n1)", "send(n1)", "lease_expires(n1)", "get_lease(n2)", "send(n2)"),
     *("accept(Write(n2, 2))", "send(n2)"),

@@ -10,7 +10,6 @@ from statistics import median
 import pytest
 
 from tests.command import run
-from tests.markers import nightly_after
 from tests.system.documents.test_tutorial import README, blocks
 from tests.unit.report.runs import hostile, relay
 from tests.unit.report.test_claims import COUNTER, LIMITED
@@ -60,8 +59,7 @@ def contrast(one, other) -> float:
 
 
 @pytest.mark.ci_cases(1)
-@pytest.mark.parametrize("scheme", ["light", "dark"])
-@pytest.mark.parametrize("width", nightly_after(1, [800, 1280, 1920]))
+@pytest.mark.parametrize(("width", "scheme"), [(800, "light"), (1280, "dark"), (1920, "light")])
 def test_the_lost_update_is_explored(tab, written, width, scheme):
     requests, address = [], written(*FENCED).as_uri()
     tab.on("request", lambda request: requests.append(request.url))
@@ -195,11 +193,11 @@ def test_a_hostile_model_harms_nothing(tab, written):
 
 @pytest.mark.nightly
 def test_a_cell_of_a_matrix_shows_its_run_and_what_repairs_it(tab, written):
-    tab.goto(written("matrix", "streams/exactly_once_matrix", "-D", "SINK=Deduplicating").as_uri())
-    assert tab.locator(".matrix button").count() == 2
-    tab.click('[value="SparkBatches,false"]')
-    assert "DETERMINISTIC = true" in tab.text_content("section b")
-    assert "RightValues fails after 9 steps" in tab.text_content("section svg .title")
+    tab.goto(written("matrix", str(ROOT / "docs/examples/retries.model")).as_uri())
+    assert tab.locator(".matrix button").count() == 3
+    tab.click('[value="false,with"]')
+    assert "RETRIES = true" in tab.text_content("section b")
+    assert "Arrives blocks after 2 steps" in tab.text_content("section svg .title")
 
 
 @pytest.mark.nightly

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from contextlib import closing
 from http.client import HTTPConnection
 from pathlib import Path
@@ -18,7 +17,7 @@ from modelcheck.frontends.running.runner import Runner
 from tests.command import run
 from tests.unit.engines.proving.lemmas.test_failure import BLOCK, THIRDS
 
-from .serving import edit, serving, starter
+from .serving import edit, serving
 from .stock import HOPEFUL, data_of, statuses
 from .test_report import IS_ON_SCREEN
 
@@ -69,6 +68,15 @@ liveness Top
   eventually hill.height == 3
 proof Any
   Top by rank hill.height
+"""
+DUPLICATING = """\
+protocol Clicks
+import "pipeline.model"
+use Events() as clicks
+use Consumer(input = clicks.output) as app
+use JdbcSink(input = app.output) as table
+check plain
+  expect holds
 """
 
 
@@ -249,8 +257,6 @@ def test_a_proof_turns_green_when_its_lemma_is_saved(tab, tmp_path):
 
 @pytest.mark.nightly
 def test_the_proof_of_a_broken_pipeline_has_the_runs_of_its_check(tmp_path):
-    text = starter(tmp_path, "pipeline").read_text("utf-8")
-    broken = re.findall(r"(?m)^check (\w+)", text)[-1]
-    overview, *runs = pages_of(tmp_path, re.sub(r"expect .*fails.*", "expect holds", text), broken)
+    overview, *runs = pages_of(tmp_path, DUPLICATING, "plain")
     assert overview["status"] == "failed" and runs
     assert len(overview["addresses"]) == 1 + len(runs)

@@ -11,8 +11,6 @@ from tests.command import run
 
 from .serving import edit, serving, starter
 
-pytestmark = pytest.mark.xdist_group("statuses")
-
 COUNTER = """\
 protocol Counter
 

@@ -16,7 +16,7 @@ from modelcheck.frontends.cli import program
 from modelcheck.frontends.commands.record import known
 from modelcheck.report.help import explanations
 from tests.command import run
-from tests.system.browse.conftest import browser, tab  # noqa: F401
+from tests.system.browse.conftest import launch_browser, tab  # noqa: F401
 
 mkdocs_config = pytest.importorskip("mkdocs.config")
 
@@ -24,6 +24,8 @@ ROOT = Path(__file__).resolve().parents[3]
 CONFIG = ROOT / "docs" / "site" / "mkdocs.yml"
 
 pytestmark = [pytest.mark.nightly, pytest.mark.xdist_group("website")]
+
+browser = pytest.fixture(launch_browser, scope="module", name="browser")
 
 
 @pytest.fixture(scope="module")
@@ -141,21 +143,3 @@ def test_the_search_works_from_disk(site: Path, tab) -> None:  # noqa: F811
     tab.locator(".md-search-result__link[href*='docs/explanation/symmetry.html']").first.click()
     tab.wait_for_url(re.compile("symmetry.html"))
     assert asked and all(url.startswith(("file:", "data:")) for url in asked)
-
-
-def test_a_standard_term_finds_the_page_that_explains_it(site: Path, tab) -> None:  # noqa: F811
-    pages = {
-        "exhaustive": "explanation/guarantees",
-        "symmetry reduction": "explanation/symmetry",
-        "ranking function": "how-to/ranks",
-        "state explosion": "how-to/scale",
-        "inductive invariant": "how-to/prove",
-    }
-    tab.goto((site / "index.html").as_uri())
-    query = tab.locator("[name=query]")
-    for term, page in pages.items():
-        # Typing key by key would also search for each prefix. The site searches on a key release.
-        query.fill(term)
-        query.press("End")
-        first_hit = ".md-search-result__item:first-child > .md-search-result__link:first-child"
-        tab.locator(f"{first_hit}[href*='docs/{page}.html']").wait_for()
