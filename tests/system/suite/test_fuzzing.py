@@ -68,6 +68,7 @@ def test_the_command_reports_each_failure_with_a_command_that_repeats_it(
     repeated.stdout.fnmatch_lines(["pytest '*::test_fails' --seed 9"])
 
 
+@pytest.mark.nightly
 def test_the_seed_is_not_lost_with_its_process() -> None:
     turn = fuzz.take_turn("tests/unit/test_drawing.py::test_dies", 7, seconds=500)
     assert turn.failure is not None and turn.last_seed == 9

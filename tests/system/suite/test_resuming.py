@@ -24,22 +24,23 @@ def _tests(project: pytest.Pytester) -> None:
 
 
 def run(project: pytest.Pytester, *arguments: str) -> pytest.RunResult:
-    return project.runpytest_subprocess("-rp", "--record=passed.json", *arguments)
+    return project.runpytest_inprocess("-rp", "--record=passed.json", *arguments)
 
 
 def files_run(result: pytest.RunResult) -> set[str]:
     return set(re.findall(r"^PASSED \S+/test_(\w+)\.py", result.stdout.str(), re.MULTILINE))
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("how", "workers", "repeats_parent"),
     [
         ("interruption", "-n1", True),
-        pytest.param("death", "-n0", True, marks=pytest.mark.nightly),
-        pytest.param("death", "-n1", False, marks=pytest.mark.nightly),
-        pytest.param("failure", "-n2", False, marks=pytest.mark.nightly),
-        pytest.param("teardown", "-n0", False, marks=pytest.mark.nightly),
-        pytest.param("collection", "-n1", False, marks=pytest.mark.nightly),
+        ("death", "-n0", True),
+        ("death", "-n1", False),
+        ("failure", "-n2", False),
+        ("teardown", "-n0", False),
+        ("collection", "-n1", False),
     ],
 )
 def test_only_the_directories_that_have_not_passed_run_again(
@@ -48,7 +49,7 @@ def test_only_the_directories_that_have_not_passed_run_again(
     (project.path / "passed.json").write_text('{"checks/b/inner": "an older commit"}')
     last = project.path / "checks/b/inner/test_last.py"
     last.write_text(BROKEN[how])
-    broken = run(project, "checks", workers)
+    broken = project.runpytest_subprocess("--record=passed.json", "checks", workers)  # it may die
     assert broken.ret != 0
     broken.stdout.no_fnmatch_line("checks/b/inner * passed at *")
 

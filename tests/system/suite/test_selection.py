@@ -70,7 +70,7 @@ def _tests(project: pytest.Pytester) -> None:
 def test_only_markers_and_the_command_line_decide_what_runs(
     project: pytest.Pytester, arguments: list[str], expected: set[str]
 ) -> None:
-    run = project.runpytest_subprocess("-rp", *arguments)
+    run = project.runpytest_inprocess("-rp", *arguments)
     assert run.ret == 0
     assert set(re.findall(r"^PASSED \S+::(\S+)", run.stdout.str(), re.MULTILINE)) == expected
 
@@ -105,6 +105,7 @@ def test_inside(tier, sample):
 """
 
 
+@pytest.mark.nightly
 def test_a_sample_depends_only_on_the_seed_and_cuts_only_release_cases(
     project: pytest.Pytester,
 ) -> None:
