@@ -39,6 +39,7 @@ def ambiguous_names(texts: Mapping[str, str], public: Collection[str]) -> dict[s
     }
 
 
+@pytest.mark.nightly
 def test_no_class_name_is_ambiguous() -> None:
     texts = {
         path.relative_to(PACKAGE).as_posix(): path.read_text("utf-8")

@@ -23,6 +23,7 @@ def lines_with_fillers(text: str) -> list[int]:
     return lines
 
 
+@pytest.mark.nightly
 def test_no_variable_of_the_package_or_the_examples_is_named_by_a_filler() -> None:
     paths = [*ROOT.glob("modelcheck/**/*.py"), *ROOT.glob("examples/**/*.py")]
     assert paths

@@ -430,6 +430,7 @@ def test_a_bug_of_ours_is_called_one(here: Path) -> None:
     assert "Traceback" in debug.stderr
 
 
+@pytest.mark.nightly
 @POSIX
 def test_a_reader_that_goes_away_is_no_error(here: Path) -> None:
     process = subprocess.Popen(

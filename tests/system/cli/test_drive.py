@@ -152,7 +152,7 @@ def test_a_command_that_does_not_exist_is_an_error(folder: Path) -> None:
     assert ran.code == 2 and "cannot start `./missing`" in ran.out
 
 
-@pytest.mark.ci_cases(1)
+@pytest.mark.nightly
 @pytest.mark.parametrize("then", ["pass", "time.sleep(600)"])
 def test_an_interrupt_stops_the_process_group(folder: Path, then: str) -> None:
     once = "releases and not os.path.exists('sent') and open('sent', 'w')"

@@ -293,6 +293,7 @@ def test_without_time_no_command_claims_success(here: Path, command: str) -> Non
     assert (process.returncode, err.strip()) == (3, "stopped by --total-seconds")
 
 
+@pytest.mark.nightly
 def test_what_is_done_in_time_is_not_disturbed(here: Path) -> None:
     process = started(here, "-m", "modelcheck", "short.model", "--total-seconds", "inf")
     assert (process.communicate(timeout=120)[1], process.returncode) == ("", 0)
@@ -362,6 +363,7 @@ def test_the_progress_line_says_what_is_judged(monkeypatch: pytest.MonkeyPatch) 
 # --- a trace that is asked for ------------------------------------------------------------------
 
 
+@pytest.mark.nightly
 def test_a_trace_ends_the_search_as_soon_as_it_is_known(here: Path) -> None:
     """All 10^9 states would take minutes, and more memory than there is."""
     process = started(here, "-m", "modelcheck", "trace", "long.model", "all", "Hoisted")

@@ -224,7 +224,8 @@ def test_the_cache_sees_an_edit_beyond_the_first_inferred_bounds(here: Path) -> 
     assert codes == [0, 1]
 
 
-@pytest.mark.parametrize("expected", ["holds", "Late fails"])
+@pytest.mark.ci_cases(1)
+@pytest.mark.parametrize("expected", ["Late fails", "holds"])
 def test_an_unfinished_search_offers_a_line_that_passes(here: Path, expected: str) -> None:
     text = LOCK.partition("check large")[0] + "reachable Held\n  exists n in Node: n.holds\n"
     if expected != "holds":

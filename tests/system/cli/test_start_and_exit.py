@@ -94,6 +94,7 @@ def test_a_check_loads_only_what_it_needs(
     assert set(done.stderr.split()) & (_FOR_OTHER_COMMANDS | _FOR_FAILURES) == needed
 
 
+@pytest.mark.nightly
 @pytest.mark.skipif(sys.platform != "linux", reason="workers are forked only on Linux")
 def test_workers_inherit_what_their_reports_need(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch

@@ -101,7 +101,7 @@ def test_only_the_first_unfinished_check_gets_a_smaller_instance_even_if_it_is_l
     assert ran == run(*arguments)
 
 
-@pytest.mark.ci_cases(1)
+@pytest.mark.nightly
 @pytest.mark.parametrize(("checks", "forks"), [("ac", False), ("abc", True)])
 def test_two_checks_of_a_small_model_need_no_workers(checks: str, forks: bool) -> None:
     as_shipped = "schedule._SMALL_MODEL_CHARACTERS = small_model"

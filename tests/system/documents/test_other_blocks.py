@@ -24,6 +24,7 @@ def output(*words: object) -> str:
     return run(*[str(word) for word in words]).out
 
 
+@pytest.mark.nightly
 def test_the_long_simulation_runs_with_less_time() -> None:
     command = block("how-to/simulate.md", "sh").replace("--seconds 60", "--seconds 0.5")
     result = run(*command.split()[1:])
@@ -31,7 +32,8 @@ def test_the_long_simulation_runs_with_less_time() -> None:
 
 
 def test_the_search_on_disk_runs_on_a_small_check(tmp_path: Path) -> None:
-    filled = {"FILE": "fencing/fenced_leader", "CHECK": "fenced", "/scratch": str(tmp_path)}
+    model = ROOT / "docs/examples/retries.model"
+    filled = {"FILE": str(model), "CHECK": "correct", "/scratch": str(tmp_path)}
     words = block("how-to/scale.md", "sh").split()[1:]
     assert "--disk" in words
     result = run(*[filled.get(word, word) for word in words])

@@ -155,7 +155,10 @@ def sessions() -> dict[str, list[Command]]:
 
 SESSIONS = sessions()
 
-EXPENSIVE = re.compile(r"pipelines\.md|pictures\.md: build/|BALLOTS=5|epoch_log|pytest ")
+EXPENSIVE = re.compile(
+    r"pipelines\.md|(pictures|ci|counterexamples|tla)\.md: build/|BALLOTS=5|epoch_log|pytest "
+    r"|terms\.model|kafka_transactions|check fencing/fenced_leader fenced$"
+)
 """The ids of the sessions that take more than two seconds."""
 
 

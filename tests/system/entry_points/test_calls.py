@@ -107,7 +107,7 @@ def test_a_simulation_without_an_initial_state_is_an_error_as_in_the_command() -
         modelcheck.simulate(FILE, "small")
 
 
-@pytest.mark.ci_cases(1)
+@pytest.mark.nightly
 @pytest.mark.parametrize(("function", "name"), [("simulate", "small"), ("prove", "First")])
 def test_the_time_limit_ends_the_evaluation_of_a_constant(function: str, name: str) -> None:
     endless = "forall a in 0..999, b in 0..999, c in 0..999, d in 0..999: a + b + c + d >= 0"

@@ -155,6 +155,7 @@ def test_a_run_without_specifications_loads_no_more_than_the_plugin(
     project.runpytest_subprocess("-p", "no:hypothesispytest").assert_outcomes(passed=1)
 
 
+@pytest.mark.nightly
 def test_pytest_rewrites_the_asserts_of_the_user_and_not_ours(lamp: pytest.Pytester) -> None:
     """pytest marks the package of an installed wheel for rewriting, as `marks` does here."""
     lamp.makepyfile(

@@ -115,6 +115,7 @@ check million
 """
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_a_search_continues_on_disk_unless_that_is_off(project: pytest.Pytester) -> None:
     project.makefile(".model", tree=TREE)

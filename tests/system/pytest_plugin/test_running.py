@@ -146,7 +146,7 @@ def test_an_interruption_between_two_lines_ends_the_run(lamp: pytest.Pytester) -
     run.stdout.fnmatch_lines(["*KeyboardInterrupt*"])
 
 
-@pytest.mark.ci_cases(1)
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("member", "call"),
     [

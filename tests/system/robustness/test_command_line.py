@@ -197,7 +197,7 @@ def test_a_limit_that_is_met_at_once_leaves_the_check_undecided(
     assert ran.out.startswith("UNDECIDED")
 
 
-@pytest.mark.ci_cases(1)
+@pytest.mark.nightly
 @pytest.mark.parametrize("option", [["--states", "500"], ["--seconds", "1"]])
 def test_initial_states_without_end_meet_the_limit(here: Path, option: list[str]) -> None:
     ran = run(here, "check", "crowded.model", *option)
@@ -230,7 +230,7 @@ def test_format_answers_whatever_comes_on_the_standard_input(
     assert bool(ran.out) == (code == 0)
 
 
-@pytest.mark.ci_cases(1)
+@pytest.mark.nightly
 @POSIX
 @pytest.mark.parametrize(
     ("arguments", "code"),
@@ -285,7 +285,7 @@ def test_a_reader_who_leaves_ends_the_program_quietly(here: Path) -> None:
     process.stderr.close()
 
 
-@pytest.mark.ci_cases(1)
+@pytest.mark.nightly
 @POSIX
 @pytest.mark.parametrize("redirection", [">&-", "2>&-", ">&- 2>&-"])
 def test_closed_streams_change_no_exit_code(here: Path, redirection: str) -> None:

@@ -109,7 +109,7 @@ def with_other_words(path: Path, rng: random.Random) -> bytes:
 
 @pytest.mark.nightly
 @pytest.mark.sample(3)
-@pytest.mark.parametrize("seed", release_after(4, range(10)))
+@pytest.mark.parametrize("seed", release_after(1, range(10)))
 def test_a_damaged_file_is_read_or_refused(seed: int) -> None:
     read_damaged_files(seed)
 

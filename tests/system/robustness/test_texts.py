@@ -236,7 +236,7 @@ CROWDED = {
 @pytest.mark.ci_cases(3)
 @pytest.mark.parametrize("text", CROWDED.values(), ids=CROWDED)
 @pytest.mark.parametrize(
-    "limits", [Limits(seconds=1), Limits(states=100, seconds=3), Limits(seconds=0.01)], ids=str
+    "limits", [Limits(seconds=0.5), Limits(states=100, seconds=3), Limits(seconds=0.01)], ids=str
 )
 def test_initial_states_without_end_meet_the_limit(text: str, limits: Limits) -> None:
     assert answer(text, limits=limits) == {"undecided"}
