@@ -109,7 +109,8 @@ def test_a_shipped_proof_proves(path: Path, name: str) -> None:
         for line in proof["arguments"]:
             assert {query["answer"] for query in line["queries"]} == {"proved"}
     else:
-        proof_checks.is_proved(path, name)
+        proved = proof_checks.is_proved(path, name)
+        assert proved, proved.caveats  # with a gap, the command would be UNDECIDED
 
 
 @pytest.mark.parametrize(

@@ -119,6 +119,7 @@ class Proof(Documented):
               by hand. These too are assumed only if they succeed
     chosen    if the file has no `proof` block: how this proof was chosen
     uncovered  the properties that no proof of the file has as a goal or lemma
+    set_limits  the text of a `limit`, with the value of each of `fixed_settings` that it depends on
     """
 
     name: str
@@ -149,6 +150,7 @@ class Proof(Documented):
     limit_lemmas: tuple[ProofStep, ...] = field(default=(), repr=False)
     chosen: ChosenScope | None = None
     uncovered: tuple[str, ...] = ()
+    set_limits: frozenset[tuple[str, int]] = field(default=frozenset(), repr=False)
 
     @property
     def fixed_settings(self) -> Settings:

@@ -1,7 +1,7 @@
 """Tries a finished proof without its *fixed limits*: those that read no open parameter.
 
 `limit term < MAX` hides nothing from a proof for any `MAX`, but `limit term < 3` hides every later
-term. A limit that names one of the proof's own settings is no fixed limit: the result states them.
+term. A limit that reads one of the proof's own settings is no fixed limit: the result states them.
 """
 
 from __future__ import annotations
@@ -60,15 +60,16 @@ def without_fixed_limits(
 
 def _fixed_limits(proof: Proof) -> tuple[str, ...]:
     open_numbers = {number.name for number in proof.numbers}
-    stated = proof.fixed_settings.values.items()
 
-    def is_fixed(condition: Term) -> bool:
+    def is_fixed(limit: str | None, condition: Term) -> bool:
         # A condition without a number, such as `pool != {}`, gets weaker as a sort grows.
         has_number = any(isinstance(node, Compare | Number) for node in walk(condition))
-        is_stated = any(number in stated for number in named_numbers(condition))
+        # A module has its own name for a setting that it is given, so only the value is compared.
+        is_stated = any((limit, value) in proof.set_limits for _, value in named_numbers(condition))
         return has_number and not is_stated and open_numbers.isdisjoint(dependencies(condition))
 
     actions = (action for action in proof.model.actions if action.at_most != 0)
     guards = (guard for action in actions for guard in limits_of(action))
-    fixed = {guard.limit for guard in guards if any(map(is_fixed, conjuncts(guard.condition)))}
+    parts = ((guard.limit, part) for guard in guards for part in conjuncts(guard.condition))
+    fixed = {limit for limit, part in parts if is_fixed(limit, part)}
     return tuple(text for text in proof.model.limits if text in fixed)

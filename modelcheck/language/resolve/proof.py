@@ -16,6 +16,7 @@ from modelcheck.language.parse import tree
 from modelcheck.language.resolve.file import CheckInfo, ResolvedFile
 from modelcheck.language.resolve.instance import model_with, sizes_and_budgets
 from modelcheck.language.resolve.proof_model import elaborate_proof
+from modelcheck.language.resolve.sizes import limit_parameters
 from modelcheck.language.resolve.symbols.names import ParameterEntity
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.source import Source, Span
@@ -35,8 +36,17 @@ def open_proof(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = (
     """
     proof = elaborate_proof(file.proof_table, name, None, others)
     checked = (tuple(check.settings.excluding_faults().numbers.items()) for check in file.checks)
+    fixed = proof.fixed_settings.excluding_faults().numbers
+    set_limits = (
+        (limit, value)
+        for limit in (proof.model.limits if fixed else ())
+        for value in limit_parameters(fixed, file.module, {limit}).values()
+    )
     return evolve(
-        proof, checked=tuple(dict.fromkeys(checked)), uncovered=file.proof_table.uncovered()
+        proof,
+        checked=tuple(dict.fromkeys(checked)),
+        uncovered=file.proof_table.uncovered(),
+        set_limits=frozenset(set_limits),
     )
 
 

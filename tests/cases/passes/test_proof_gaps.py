@@ -89,3 +89,28 @@ def test_a_limit_that_the_proof_sets_is_no_gap():
     assert result and "with MAX = 3" in str(result)
     both = text.replace("last < MAX", "last < 3 and server.last <= MAX")
     assert proved(both + UNIQUE).status is Status.UNDECIDED
+
+
+SUPPLY = """\
+protocol Supply
+import "fresh.model" (Fresh)
+param IDS, MAX: int
+use Fresh(MAX = IDS) as ids
+action take
+  limit ids.available
+  ids.take()
+invariant Counts
+  ids.last >= 0
+check two
+  IDS = 2, MAX = 2
+  expect holds
+proof All
+  with IDS = 2, MAX = 2
+  Counts by induction
+"""
+
+
+def test_a_setting_counts_where_a_module_gets_it_and_not_where_only_its_name_is():
+    assert proved(SUPPLY)
+    (gap,) = gaps(proved(SUPPLY.replace("MAX = IDS", "MAX = 2")))
+    assert "beyond the limit `ids.available`" in gap

@@ -43,7 +43,7 @@ def proofs(paths: Iterable[Path], marks: Callable[[Path], Any] = lambda path: ()
     ]
 
 
-def is_proved(path: Path, name: str) -> None:
+def is_proved(path: Path, name: str) -> ProofResult:
     (proved,) = run_proofs(load_once(path), name, SETTINGS)
     if proved.verdict is not ProofVerdict.PROVED:
         still_open = [q for line in proved.steps for q in line.queries if q.answer != "proved"]
@@ -52,6 +52,7 @@ def is_proved(path: Path, name: str) -> None:
     for each in proved.goal_results:
         assert each.queries
         assert all(query.answer == "proved" for query in each.queries)
+    return proved
 
 
 @frozen
