@@ -1,6 +1,7 @@
 """A pytest plugin that reports the processor time of the costliest tests, and of each directory.
 
 A test is charged for its fixtures, its threads, and the child processes that it has waited for.
+The solver's process serves many tests, so all its time goes to the one during which it ends.
 Unlike the times of `--durations`, these hardly depend on what else the machine is doing.
 """
 
