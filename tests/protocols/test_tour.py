@@ -56,7 +56,6 @@ def test_a_section_shows_a_run_and_its_change_comes_out_as_expected(section: Sec
 
 
 @pytest.mark.ci_cases(1)
-@pytest.mark.sample(15)
 @pytest.mark.parametrize(
     "command", release_after(SAMPLE, dict.fromkeys(each.then for each in ENGLISH))
 )
