@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Literal, NamedTuple
 
 from modelcheck.core.model.model import Action, Model
 from modelcheck.core.model.statements import Guard
 from modelcheck.core.model.terms import Term
 from modelcheck.core.model.types import Bag, Int, Range, Seq, Set
+from modelcheck.core.model.visit import conjuncts
 from modelcheck.support.lazy_attrs import frozen
 
 
@@ -62,3 +63,19 @@ class OpenModel:
 def limits_of(action: Action) -> list[Guard]:
     """Return the `limit` lines of an action."""
     return [line for line in action.body if isinstance(line, Guard) and line.limit]
+
+
+class LimitPart(NamedTuple):
+    """Names a conjunct of a `limit` line, by its position in the line."""
+
+    action: str
+    limit: str
+    position: int
+
+
+def limit_parts(actions: Iterable[Action]) -> Iterator[tuple[LimitPart, Term]]:
+    """Yield each conjunct of the `limit` lines of some actions."""
+    for action in actions:
+        for guard in limits_of(action):
+            for position, condition in enumerate(conjuncts(guard.condition)):
+                yield LimitPart(action.name, guard.limit or "", position), condition

@@ -15,6 +15,7 @@ from attrs import evolve, field
 
 from modelcheck.core.model.capacities import WINDOW, Inferred
 from modelcheck.core.model.model import Action, Invariant, Model, StepProperty, is_lemma
+from modelcheck.core.model.open_model import LimitPart
 from modelcheck.core.model.proof_scope import ChosenScope
 from modelcheck.core.model.rank import Ranking
 from modelcheck.core.model.settings import Settings
@@ -119,7 +120,7 @@ class Proof(Documented):
               by hand. These too are assumed only if they succeed
     chosen    if the file has no `proof` block: how this proof was chosen
     uncovered  the properties that no proof of the file has as a goal or lemma
-    set_limits  the text of a `limit`, with the value of each of `fixed_settings` that it depends on
+    set_limits  the parts of `limit` lines that depend on one of `fixed_settings`
     """
 
     name: str
@@ -150,7 +151,7 @@ class Proof(Documented):
     limit_lemmas: tuple[ProofStep, ...] = field(default=(), repr=False)
     chosen: ChosenScope | None = None
     uncovered: tuple[str, ...] = ()
-    set_limits: frozenset[tuple[str, int]] = field(default=frozenset(), repr=False)
+    set_limits: frozenset[LimitPart] = field(default=frozenset(), repr=False)
 
     @property
     def fixed_settings(self) -> Settings:

@@ -14,12 +14,11 @@ from attrs import evolve
 from modelcheck.core.analysis.limits import without_limits
 from modelcheck.core.analysis.search_bounds import limits_on_arguments
 from modelcheck.core.model.model import Invariant
-from modelcheck.core.model.open_model import limits_of
+from modelcheck.core.model.open_model import limit_parts
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.terms import Compare, Number, Term
-from modelcheck.core.model.visit import conjuncts, dependencies, walk
+from modelcheck.core.model.visit import dependencies, walk
 from modelcheck.core.results.proof import FixedLimits
-from modelcheck.core.results.proof_assumptions import named_numbers
 from modelcheck.engines.proving.election import ElectionClaim, proved_queries
 from modelcheck.engines.solver.engine import try_induction
 from modelcheck.engines.solver.formulas.symbols import Unsupported
@@ -61,15 +60,11 @@ def without_fixed_limits(
 def _fixed_limits(proof: Proof) -> tuple[str, ...]:
     open_numbers = {number.name for number in proof.numbers}
 
-    def is_fixed(limit: str | None, condition: Term) -> bool:
+    def is_fixed(condition: Term) -> bool:
         # A condition without a number, such as `pool != {}`, gets weaker as a sort grows.
         has_number = any(isinstance(node, Compare | Number) for node in walk(condition))
-        # A module has its own name for a setting that it is given, so only the value is compared.
-        is_stated = any((limit, value) in proof.set_limits for _, value in named_numbers(condition))
-        return has_number and not is_stated and open_numbers.isdisjoint(dependencies(condition))
+        return has_number and open_numbers.isdisjoint(dependencies(condition))
 
-    actions = (action for action in proof.model.actions if action.at_most != 0)
-    guards = (guard for action in actions for guard in limits_of(action))
-    parts = ((guard.limit, part) for guard in guards for part in conjuncts(guard.condition))
-    fixed = {limit for limit, part in parts if is_fixed(limit, part)}
+    parts = limit_parts(action for action in proof.model.actions if action.at_most != 0)
+    fixed = {part.limit for part, term in parts if part not in proof.set_limits and is_fixed(term)}
     return tuple(text for text in proof.model.limits if text in fixed)

@@ -266,7 +266,7 @@ class LoadedCheck(Check):
 
     def limit_parameters(self, limits: Collection[str]) -> dict[str, int]:
         """Return the number parameters on which the `limit` lines with these texts depend."""
-        return limit_parameters(self.numbers, self.file.resolved.module, limits)
+        return limit_parameters(self, self.file.resolved.module, limits)
 
     def growth(self) -> Growth:
         """Return the sizes to raise for a larger instance."""

@@ -2,21 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cache
 
 from attrs import evolve
 
 from modelcheck.core.model.model import ExpectProperty, Model
+from modelcheck.core.model.open_model import LimitPart, limit_parts
 from modelcheck.core.model.proof import CheckModels, CheckScope, Instances, Proof
 from modelcheck.core.model.settings import LINES, WITH, Settings, value_text
+from modelcheck.core.model.terms import Number
 from modelcheck.core.model.types import INT, Option, Union
+from modelcheck.core.model.visit import walk
 from modelcheck.language.parse import tree
 from modelcheck.language.resolve.file import CheckInfo, ResolvedFile
 from modelcheck.language.resolve.instance import model_with, sizes_and_budgets
 from modelcheck.language.resolve.proof_model import elaborate_proof
-from modelcheck.language.resolve.sizes import limit_parameters
 from modelcheck.language.resolve.symbols.names import ParameterEntity
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.source import Source, Span
@@ -36,18 +38,41 @@ def open_proof(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = (
     """
     proof = elaborate_proof(file.proof_table, name, None, others)
     checked = (tuple(check.settings.excluding_faults().numbers.items()) for check in file.checks)
-    fixed = proof.fixed_settings.excluding_faults().numbers
-    set_limits = (
-        (limit, value)
-        for limit in (proof.model.limits if fixed else ())
-        for value in limit_parameters(fixed, file.module, {limit}).values()
-    )
     return evolve(
         proof,
         checked=tuple(dict.fromkeys(checked)),
         uncovered=file.proof_table.uncovered(),
-        set_limits=frozenset(set_limits),
+        set_limits=frozenset(_set_limits(file, proof, others)),
     )
+
+
+def _set_limits(
+    file: ResolvedFile, proof: Proof, others: Sequence[tree.Setting]
+) -> Iterator[LimitPart]:
+    """Yield the parts of limits whose numbers change with a setting of the proof.
+
+    Names do not tell: a module has its own for what it is given, and may have one of the file's.
+    """
+    before = _numbers_in_limits(proof.model)
+    in_limits = {number for numbers in before.values() for number in numbers}
+    for name, value in proof.fixed_settings.excluding_faults().numbers.items():
+        if value not in in_limits:
+            continue
+        rest = [setting for setting in others if setting.name.name != name]
+        for other in value + 1, value - 1:
+            with suppress(SpecError):
+                changed = (*rest, _setting(name, other, is_boolean=False))
+                varied = elaborate_proof(file.proof_table, proof.name, None, changed)
+                after = _numbers_in_limits(varied.model)
+                yield from (p for p in before.keys() & after.keys() if before[p] != after[p])
+                break
+
+
+def _numbers_in_limits(model: Model) -> dict[LimitPart, list[int]]:
+    return {
+        part: [node.value for node in walk(condition) if isinstance(node, Number)]
+        for part, condition in limit_parts(model.actions)
+    }
 
 
 def check_scopes(file: ResolvedFile, proof: Proof) -> list[CheckScope]:

@@ -104,10 +104,8 @@ def growth_of(
     return Growth(sizes, tuple(left_alone), read)
 
 
-def limit_parameters(
-    numbers: Mapping[str, int], module: SymbolTable, limits: Container[str]
-) -> dict[str, int]:
-    """Return those of some parameters, with their values, on which some `limit` lines depend.
+def limit_parameters(check: Check, module: SymbolTable, limits: Container[str]) -> dict[str, int]:
+    """Return the number parameters, with their values, on which some `limit` lines depend.
 
     limits  the texts of these lines, as in `Guard.limit`
     """
@@ -123,7 +121,7 @@ def limit_parameters(
     names = _dependencies(module, lines_in, ranges=False)
     return {
         name: value
-        for name, value in numbers.items()
+        for name, value in check.numbers.items()
         if name in names and isinstance(module.upper[name], ParameterEntity)
     }
 

@@ -96,11 +96,13 @@ protocol Supply
 import "fresh.model" (Fresh)
 param IDS, MAX: int
 use Fresh(MAX = IDS) as ids
+let has_room = ids.available
+let two = 2
 action take
   limit ids.available
   ids.take()
 invariant Counts
-  ids.last >= 0
+  ids.last <= 3
 check two
   IDS = 2, MAX = 2
   expect holds
@@ -110,7 +112,19 @@ proof All
 """
 
 
-def test_a_setting_counts_where_a_module_gets_it_and_not_where_only_its_name_is():
-    assert proved(SUPPLY)
-    (gap,) = gaps(proved(SUPPLY.replace("MAX = IDS", "MAX = 2")))
-    assert "beyond the limit `ids.available`" in gap
+@pytest.mark.parametrize(
+    ("old", "new", "passes"),
+    [
+        ("", "", True),
+        ("IDS = 2, MAX = 2", "IDS = 2, MAX = 5", True),
+        ("MAX = IDS", "MAX = IDS + 1", True),
+        ("take\n  limit ids.available", "take\n  limit has_room", True),
+        ("MAX = IDS", "MAX = 2", False),
+        ("MAX = IDS) as ids", "MAX = 2) as ids\nuse Fresh(MAX = IDS) as others", False),
+        ("limit ids.available", "limit ids.available and ids.last < two", False),
+    ],
+)
+def test_a_limit_is_set_by_the_proof_only_if_a_setting_reaches_it(old, new, passes):
+    assert old in SUPPLY
+    result = proved(SUPPLY.replace(old, new))
+    assert [gap.name for gap in result.caveats.open] == ([] if passes else ["limit"])
