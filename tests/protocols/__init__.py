@@ -16,7 +16,7 @@ The exactly-once matrix and a few small protocols of `streams/` are pipelines of
 `specs/pipeline/`. If you change a stage, generate their records and pages again.
 
 To change a section of the tour, edit `docs/tour.toml` and run `python -m tests.protocols.tour`.
-`test_tour.py` runs every section, but only some of the commands that answer their questions.
+`test_tour.py` runs every section. Most commands that answer their questions are `release` tests.
 
 To run a test on every shipped protocol, parametrise it with `catalog.sweep()`. That marks all but a
 sample as nightly. A test of the tool belongs elsewhere, and uses `tests/corpus`.

@@ -107,7 +107,7 @@ def test_with_paths_only_a_missing_directory_is_not_taken_for_a_check() -> None:
     assert result.code == 2 and "no file `leases`" in result.both
 
 
-@pytest.mark.nightly
+@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("arguments", ["./fencing", "--paths-only fencing"])
 def test_a_shipped_directory_does_not_stand_in_for_a_missing_local_one(arguments: str) -> None:
     assert call("list fencing").code == 0

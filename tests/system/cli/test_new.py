@@ -49,7 +49,8 @@ def test_a_starter_checks_at_once_and_what_it_proposes_works(starter: str) -> No
     assert len(lines) <= (12 if starter in ("pipeline", "election") else 5)
     most_steps = 12 if starter == "pipeline" else 8  # each of its stages runs to its end
     trace, without, browse = proposed(output)
-    code, output = typed(trace)
+    code, output = typed(f"{trace} --svg run.svg --html run.html")
+    assert Path("run.svg").is_file() and Path("run.html").is_file()
     steps = re.search(r"XFAIL .* (?:fails|blocks) after (\d+) steps", output)
     assert code == 0 and steps and int(steps[1]) <= most_steps
     code, output = typed(without)

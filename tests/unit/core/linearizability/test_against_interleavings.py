@@ -64,7 +64,7 @@ def test_both_say_the_same_and_at_the_same_event(of: Object) -> None:
     assert abandoned >= 0.2 * EACH, abandoned
 
 
-@pytest.mark.nightly
+@pytest.mark.slow
 def test_both_say_the_same_of_new_histories(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         for of in OBJECTS:

@@ -541,7 +541,7 @@ def test_an_instance_of_a_proof_does_not_go_through_many_choices() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("most", [1, pytest.param(70_000, marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("most", [1, 70_000])
 def test_an_instance_in_which_a_choice_has_no_value_is_refused(most: int) -> None:
     text = box(DOWN, "0", "forall i in 0..MAX where [true][i]: eventually box.x == 0")
     assert came(proved(text)) == "unknown"
@@ -655,7 +655,7 @@ def test_no_drawn_rank_proves_what_the_search_refutes() -> None:
     assert True in results.values()
 
 
-@pytest.mark.nightly
+@pytest.mark.slow
 def test_no_new_drawn_rank_proves_what_the_search_refutes(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         assert judged(seed) is not False

@@ -142,7 +142,7 @@ def test_a_benchmark_model_in_sixteen_parts(model: str, name: str) -> None:
     assert outcome.as_expected and machines(outcome).count == 16
 
 
-@pytest.mark.nightly
+@pytest.mark.slow
 def test_new_generated_models(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         for check in drawn(seed):

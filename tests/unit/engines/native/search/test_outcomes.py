@@ -116,7 +116,7 @@ def test_generated_models(seed: int) -> None:
         compare(check, *EARLY[1:], *FAR, threads=(1, 2))
 
 
-@pytest.mark.nightly
+@pytest.mark.slow
 def test_new_generated_models(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         for check in drawn(seed):
