@@ -70,7 +70,9 @@ def compare(seed: int) -> Counter[str]:
             # As a livelock, the trace must be fair. Replaying it also checks the constraint.
             livelock = evolve(ours, verdict=Verdict.LIVELOCKS)
             assert complaint(check.model, each.obligations[0], livelock) is None, (seed, each.name)
-            assert ours.steps <= ours.origin.steps
+            if ours.steps > ours.origin.steps:  # only to do without a fault of the run as found
+                assert any(action.fault for action in check.model.actions)
+                assert sum(step.action.fault for step in ours.trace.steps) < ours.origin.steps
             seen["stutters" if ours.trace.loop == len(ours.trace.steps) else "loops"] += 1
         else:
             assert ours.verdict is Verdict.UNDECIDED
