@@ -1,13 +1,8 @@
-"""What pytest loads wherever modelcheck is installed: the plugin, if pytest is new enough for it.
-
-An older pytest must still start, since its project may have nothing to do with modelcheck.
-"""
+"""What pytest loads wherever modelcheck is installed: the plugin, with its stored bytecode."""
 
 import sys
 from importlib.machinery import ModuleSpec, PathFinder
 from typing import Any
-
-import pytest
 
 
 class _PlainImports:
@@ -21,11 +16,5 @@ class _PlainImports:
         return PathFinder.find_spec(name, path, target) if name.startswith("modelcheck.") else None
 
 
-if hasattr(pytest, "StashKey"):  # since pytest 7
-    sys.meta_path.insert(0, _PlainImports)
-    pytest_plugins = ["modelcheck.frontends.pytest_plugin"]
-else:
-
-    def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-        """Say that models are left out, which a green run would not show (a pytest hook)."""
-        terminalreporter.write_line("modelcheck needs pytest 7 or later to collect .model files")
+sys.meta_path.insert(0, _PlainImports)
+pytest_plugins = ["modelcheck.frontends.pytest_plugin"]

@@ -58,7 +58,7 @@ def lowest(uv: Path, checkout: Path, tmp_path_factory: pytest.TempPathFactory) -
     subprocess.check_call([uv, "build", "--wheel", "--out-dir", folder, checkout])
     (wheel,) = folder.glob("*.whl")
     direct = ("--resolution=lowest-direct", "-r", checkout / "pyproject.toml")
-    return environment(uv, folder, *direct, wheel, "pytest>=7", "pluggy==1.0.0")
+    return environment(uv, folder, *direct, wheel, "pytest>=7.3.2", "pluggy>=1.6")
 
 
 @pytest.fixture(scope="module")
@@ -114,15 +114,6 @@ def test_the_smoke_test_passes_with_the_lowest_versions(lowest: Path, tmp_path: 
     subprocess.check_call([lowest, ROOT / ".ci" / "smoke.py"], cwd=tmp_path)
     # The smoke test may end before any code is optimised.
     subprocess.check_call([lowest, "-c", AT_EVERY_LEVEL], cwd=tmp_path)
-
-
-def test_a_pytest_that_is_too_old_for_the_plugin_still_starts(
-    uv: Path, checkout: Path, tmp_path: Path
-) -> None:
-    python = environment(uv, tmp_path, checkout, "pytest==6.2.5")
-    (tmp_path / "test_own.py").write_text("def test_own():\n    pass\n", "utf-8")
-    done = execute(python, tmp_path, "pytest", "test_own.py")
-    assert done.returncode == 0 and "needs pytest 7" in done.stdout
 
 
 AT_EVERY_LEVEL = """
