@@ -10,7 +10,7 @@ from attrs import evolve
 
 from modelcheck.checking.search import search
 from modelcheck.core.model.model import Check, ExpectHolds
-from modelcheck.core.results.outcome import Verdict
+from modelcheck.core.results.outcome import Outcome, Verdict
 from modelcheck.core.results.reasons import NeedsAllInMemory, Stopped
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.shape import Tuning
@@ -20,6 +20,12 @@ from tests.fuzz.generate.drawn import draft
 from tests.markers import release_after
 from tests.outcomes import written_once
 from tests.seeds import NewSeeds
+
+
+def open_hangs(outcome: Outcome) -> set[str]:
+    """The hangs at a limit whose second search, for one that needs no limit, has no answer."""
+    at_limits = {each.name: each.at_limit for each in outcome.results if each.at_limit}
+    return {name for name, at_limit in at_limits.items() if at_limit.all_rely_on_limit is None}
 
 
 @written_once()
@@ -42,9 +48,10 @@ def agrees(seed: int) -> bool:
         cramped = evolve(tuning, capacity=capacity)
         found = search(check, evolve(how, tuning=cramped, threads=threads, disk=True))
         stopped = (each.reason.stops for each in found.results if isinstance(each.reason, Stopped))
-        if all(stop.reason is not StopReason.MEMORY for stop in chain(found.limits, *stopped)):
+        fits = all(stop.reason is not StopReason.MEMORY for stop in chain(found.limits, *stopped))
+        if fits and open_hangs(found) <= open_hangs(right):
             break
-        # The initial states, the successors of one state, or a search for liveness did not fit.
+        # The initial states, the successors of one state, or a search for hangs did not fit.
         assert found.stats.distinct <= right.stats.distinct, seed
         capacity += capacity // 2
     assert (found.stats, found.limits) == (right.stats, right.limits), seed

@@ -96,13 +96,13 @@ def of_pytest(project: pytest.Pytester, *options: str, fails: bool) -> set[str]:
 def agreed_report(project: pytest.Pytester, files: list[str]) -> Ran:
     """Take files through all five entry points, and return what the command has printed."""
     command = run("check", *files, "-j1")
-    assert command.code in (0, 1), command.both
+    assert command.code in (0, 1, 3), command.both  # some cases hold only vacuously
     expected = lines(command.out)
     # Not standard error, which has notes about a search only if that takes long.
     in_workers = run_forking("check", *files, "-j2")
     assert (in_workers.code, in_workers.out) == (command.code, command.out)
     assert Path("forked").exists() == (sys.platform == "linux")
-    fails = command.code == 1
+    fails = command.code != 0
     with patch("os.fork", side_effect=AssertionError("only the command line may fork")):
         assert set().union(*map(of_api, files)) == expected
         assert of_pytest(project, *files, fails=fails) == expected

@@ -47,6 +47,7 @@ def test_a_line_of_the_page_on_installing_works(tool: str, checkout: Path, tmp_p
     environment = {k: v for k, v in os.environ.items() if k != "PYTHONPATH"} | homes
     # Otherwise the command of the environment that runs the tests would stand in.
     environment["PATH"] = os.defpath
+    environment["UV_PYTHON"] = sys.executable  # uv would download one, as that PATH may have none
     done = subprocess.run(
         ["sh", "-ec", script], cwd=tmp_path, env=environment, capture_output=True, check=False
     )
