@@ -26,6 +26,9 @@ _KEYWORDS = {
 }  # fmt: skip
 """Keywords of the language that have two words. They are also the tags of `Literal` types."""
 
+_MODEL_TEXT = ("let given ", "check given")
+"""The parser reads a lone expression or setting as the rest of such a declaration."""
+
 _OPTIONAL_TYPE = re.compile(r"\w+ \| None")
 """The builder of syntax trees looks up the annotations of fields by their text."""
 
@@ -45,7 +48,9 @@ _LLVM = re.compile(
 
 
 def _is_code(text: str, module: str) -> bool:
-    """Whether a literal is a keyword, the annotation of an optional type, or LLVM IR."""
+    """Whether a literal is text of the language, the annotation of an optional type, or LLVM IR."""
+    if text.startswith(_MODEL_TEXT):
+        return True
     if text in _KEYWORDS or _OPTIONAL_TYPE.fullmatch(text) or module.startswith(_LLVM_MODULES):
         return True
     return module.startswith("engines.native.") and _LLVM.search(text) is not None
