@@ -74,8 +74,8 @@ class LimitPart(NamedTuple):
 
 
 def limit_parts(actions: Iterable[Action]) -> Iterator[tuple[LimitPart, Term]]:
-    """Yield each conjunct of the `limit` lines of some actions."""
+    """Yield each conjunct of the `limit` lines of some actions, also of their `let`s."""
     for action in actions:
         for guard in limits_of(action):
-            for position, condition in enumerate(conjuncts(guard.condition)):
+            for position, condition in enumerate(conjuncts(guard.condition, called=True)):
                 yield LimitPart(action.name, guard.limit or "", position), condition

@@ -98,6 +98,7 @@ param IDS, MAX: int
 use Fresh(MAX = IDS) as ids
 let has_room = ids.available
 let two = 2
+let both = ids.available and ids.last < 2
 action take
   limit ids.available
   ids.take()
@@ -122,6 +123,7 @@ proof All
         ("MAX = IDS", "MAX = 2", False),
         ("MAX = IDS) as ids", "MAX = 2) as ids\nuse Fresh(MAX = IDS) as others", False),
         ("limit ids.available", "limit ids.available and ids.last < two", False),
+        ("limit ids.available", "limit both", False),
     ],
 )
 def test_a_limit_is_set_by_the_proof_only_if_a_setting_reaches_it(old, new, passes):
