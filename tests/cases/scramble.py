@@ -29,6 +29,9 @@ _KEYWORDS = {
 _MODEL_TEXT = ("let given ", "check given")
 """The parser reads a lone expression or setting as the rest of such a declaration."""
 
+_PYTHON = re.compile(r"(?m)^import sys$")
+"""The program that starts the solver's process."""
+
 _OPTIONAL_TYPE = re.compile(r"\w+ \| None")
 """The builder of syntax trees looks up the annotations of fields by their text."""
 
@@ -48,8 +51,8 @@ _LLVM = re.compile(
 
 
 def _is_code(text: str, module: str) -> bool:
-    """Whether a literal is text of the language, the annotation of an optional type, or LLVM IR."""
-    if text.startswith(_MODEL_TEXT):
+    """Whether a literal is source text, the annotation of an optional type, or LLVM IR."""
+    if text.startswith(_MODEL_TEXT) or _PYTHON.search(text):
         return True
     if text in _KEYWORDS or _OPTIONAL_TYPE.fullmatch(text) or module.startswith(_LLVM_MODULES):
         return True
