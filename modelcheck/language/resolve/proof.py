@@ -51,7 +51,9 @@ def _set_limits(
 ) -> Iterator[LimitPart]:
     """Yield the parts of limits whose numbers change with a setting of the proof.
 
-    Names do not tell: a module has its own for what it is given, and may have one of the file's.
+    Names cannot decide this: a module may call a setting by another name, or have a parameter with
+    the name of an unrelated one. So the proof is built again for each setting whose value occurs
+    in a limit.
     """
     before = _numbers_in_limits(proof.model)
     in_limits = {number for numbers in before.values() for number in numbers}
@@ -59,7 +61,7 @@ def _set_limits(
         if value not in in_limits:
             continue
         rest = [setting for setting in others if setting.name.name != name]
-        for other in value + 1, value - 1:
+        for other in value + 1, value - 1:  # the type of the parameter may reject the first
             with suppress(SpecError):
                 changed = (*rest, _setting(name, other, is_boolean=False))
                 varied = elaborate_proof(file.proof_table, proof.name, None, changed)
