@@ -20,7 +20,7 @@ from modelcheck.explaining.file_advisers import FileAdvice
 from modelcheck.support.stopping import OutOfTime
 from tests.command import run
 from tests.corpus import ROOT
-from tests.markers import nightly_after
+from tests.markers import nightly_after, release_after
 
 from .test_grow import protocol
 
@@ -186,9 +186,16 @@ MODELS = [
     "tests/corpus/savepoint_failover",
     "tests/corpus/standby_master",
 ]
+FURTHER_MODELS = [
+    model
+    for folder in sorted({Path(each).parent for each in MODELS})
+    for path in sorted((ROOT / folder).rglob("*.model"))
+    if (model := path.relative_to(ROOT).with_suffix("").as_posix()) not in MODELS
+]
 
 
-@pytest.mark.parametrize("model", nightly_after(1, MODELS))
+@pytest.mark.sample(10)
+@pytest.mark.parametrize("model", [*nightly_after(1, MODELS), *release_after(0, FURTHER_MODELS)])
 def test_without_advisers_every_property_keeps_its_verdict(model, monkeypatch):
     path = ROOT / f"{model}.model"
     advised = verdicts(path)

@@ -147,6 +147,8 @@ def test_the_false_step_of_a_broken_ring_election_is_not_proved() -> None:
     variants = list(broken_variants(WITH_LEMMAS["ring_election"]))
     assert variants
     assert [each.name for each in variants if last_step_is_proved(each)] == []
+    unbroken = evolve(variants[0], file=loader.load_file(WITH_LEMMAS["ring_election"]))
+    assert last_step_is_proved(unbroken, seconds=20)
 
 
 @pytest.mark.release

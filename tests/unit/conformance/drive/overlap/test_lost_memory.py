@@ -170,10 +170,8 @@ PLACES = [
 
 @pytest.mark.ci_cases(4)
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("place", "is_async"),
-    [*((place, False) for place in PLACES), *((place, True) for place in PLACES[::4])],
-)
+@pytest.mark.parametrize("is_async", [False, True])
+@pytest.mark.parametrize("place", PLACES)
 def test_a_key_in_memory_is_lost(place: Callable[[], Callable[[], str]], is_async: bool) -> None:
     assert failures(charging(place(), is_async=is_async), schedule=KILL) == ["handle/kill"]
 
