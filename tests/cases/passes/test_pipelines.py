@@ -34,7 +34,6 @@ def applied(text: str, edits: list[tuple[str, str]]) -> str:
     return text
 
 
-@pytest.mark.nightly
 @pytest.mark.slow
 def test_the_crash_of_a_producer_fails_the_command_pytest_and_the_api(
     project: pytest.Pytester,
@@ -127,8 +126,8 @@ def test_a_crash_that_is_left_out_is_named_as_assumed(chain: str, tmp_path: Path
     assert ASSUMED[chain] in [each["description"] for each in assumptions]
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("writer", ["KafkaProducer", "Debezium", "Consumer | KafkaProducer"])
+@pytest.mark.slow
 def test_the_defaults_of_a_writer_leave_out_no_routine_failure(writer: str) -> None:
     model = check_of(f"{writer} | KafkaTopic | Reader").model
     assert not missing_failures(model)

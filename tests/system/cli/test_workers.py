@@ -140,7 +140,6 @@ def test_a_death_is_in_json_and_sarif_and_keeps_an_earlier_verdict() -> None:
     assert f"c: {DIED}" in Path("ci.sarif").read_text("utf-8")
 
 
-@pytest.mark.nightly
 def test_the_cell_of_a_dead_worker_is_undecided() -> None:
     dying = """
 from modelcheck.frontends.commands import matrix

@@ -93,10 +93,10 @@ def of_pytest(project: pytest.Pytester, *options: str, fails: bool) -> set[str]:
     return lines(said.read_text("utf-8"))
 
 
-def agreed_report(project: pytest.Pytester, files: list[str]) -> Ran:
+def agreed_report(project: pytest.Pytester, files: list[str], codes=(0, 1)) -> Ran:
     """Take files through all five entry points, and return what the command has printed."""
     command = run("check", *files, "-j1")
-    assert command.code in (0, 1, 3), command.both  # some cases hold only vacuously
+    assert command.code in codes, command.both
     expected = lines(command.out)
     # Not standard error, which has notes about a search only if that takes long.
     in_workers = run_forking("check", *files, "-j2")
@@ -125,7 +125,7 @@ def test_all_entry_points_agree_on_the_cases(project: pytest.Pytester, batch: in
     folder = corpus.FOLDER.with_name("cases")
     shutil.copytree(folder, ".", dirs_exist_ok=True, ignore=shutil.ignore_patterns("*.py", "__*"))
     names = sorted(path.name for path in folder.glob("*.model"))
-    agreed_report(project, names[batch::BATCHES])
+    agreed_report(project, names[batch::BATCHES], (0, 1, 3))  # some hold only vacuously
 
 
 @pytest.mark.nightly
@@ -208,7 +208,6 @@ def test_a_vacuity_error_fails_the_result(name: str | None) -> None:
     assert "2 vacuity errors" in repr(result)
 
 
-@pytest.mark.nightly
 def test_vacuity_as_an_error_is_undecided_after_a_limit(
     project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
 ) -> None:

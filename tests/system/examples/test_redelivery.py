@@ -131,7 +131,6 @@ def test_a_connection_that_is_never_opened_again_is_no_failure(servers: Servers)
     assert [each.name for each in result.gaps] == ["handle.reconnect"]
 
 
-@pytest.mark.nightly
 def test_what_a_handler_does_after_a_kill_at_its_commit_is_no_failure(servers: Servers) -> None:
     class AlertsOnAnyError(Shop):
         def setup(self) -> None:

@@ -11,7 +11,6 @@ import pytest
 import modelcheck
 from modelcheck import Status
 from modelcheck.conformance.drive import campaign
-from tests.markers import nightly_after
 from tests.system.documents import test_readme
 
 from .availability import require
@@ -59,7 +58,6 @@ def drive(stacks, tmp_path, monkeypatch):
     return result_of
 
 
-@pytest.mark.ci_cases(1)
 @pytest.mark.parametrize("has_model", [True, False], ids=["model", "no model"])
 @pytest.mark.parametrize("stack", STACKS)
 def test_the_race_is_found_with_its_statement_and_line(drive, stack: str, has_model: bool) -> None:
@@ -71,8 +69,7 @@ def test_the_race_is_found_with_its_statement_and_line(drive, stack: str, has_mo
     assert paused.stack[-1].function.startswith("book") and "(READ)" in str(result)
 
 
-@pytest.mark.nightly
-@pytest.mark.parametrize("stack", nightly_after(1, STACKS))
+@pytest.mark.parametrize("stack", STACKS)
 def test_the_repair_passes(drive, stack: str) -> None:
     result = drive(stack, locks=True)
     assert result, str(result)

@@ -37,7 +37,6 @@ def with_a_fast_clock(command: str, path: Path) -> subprocess.CompletedProcess[s
     return subprocess.run(arguments, cwd=ROOT, capture_output=True, text=True, check=False)
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("command", "path"),
     nightly_after(

@@ -237,7 +237,6 @@ def test_no_shell_reads_the_inputs_of_the_action():
     assert not Path("x").exists()
 
 
-@pytest.mark.nightly
 @pytest.mark.slow
 def test_neither_the_action_nor_the_hook_takes_a_directory_for_a_check():
     """`small` is a check that passes in the first directory, and also the second directory."""
@@ -309,7 +308,8 @@ RECIPES = [
 ]
 
 
-@pytest.mark.nightly
+@pytest.mark.slow
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize("recipe", RECIPES)
 def test_a_deleted_lemma_fails_the_build(recipe):
     Path("models/counter.model").write_text(LACKS_LEMMA)
@@ -317,7 +317,6 @@ def test_a_deleted_lemma_fails_the_build(recipe):
     assert done.returncode == 1 and "PASS  small" in done.stdout and "FAIL  Any" in done.stdout
 
 
-@pytest.mark.nightly
 @pytest.mark.slow
 def test_the_report_of_the_action_is_red_if_only_a_proof_fails():
     Path("models/counter.model").write_text(LACKS_LEMMA)

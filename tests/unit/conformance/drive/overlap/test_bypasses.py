@@ -236,7 +236,6 @@ def test_sending_on_an_open_connection_is_a_gap(drive_alone, request, method, is
     assert "modelcheck.through" in result.gaps[0].help
 
 
-@pytest.mark.nightly
 @pytest.mark.slow
 def test_outside_linux_an_open_connection_of_c_code_is_a_gap(drive_alone, server, outside_linux):
     with closing(socket.SocketType()) as connection:  # the class in C has no hooks

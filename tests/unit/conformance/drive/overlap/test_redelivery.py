@@ -144,7 +144,7 @@ def test_a_waiver_hides_no_other_effect() -> None:
     modelcheck.drive(Logs, waive=["log.repeated", "db.charges.lost"])
 
 
-@pytest.mark.nightly
+@pytest.mark.slow
 def test_a_message_that_was_never_stopped_is_not_exactly_once() -> None:
     class Atomic(MarksFirst):
         atomic = ("handle",)
@@ -155,7 +155,7 @@ def test_a_message_that_was_never_stopped_is_not_exactly_once() -> None:
     assert "no failure in 1 " in str(modelcheck.drive(MarksFirst, schedule=duplicate))
 
 
-@pytest.mark.nightly
+@pytest.mark.slow
 def test_a_message_without_contacts_is_not_told_to_be_atomic() -> None:
     class InMemory(WithKey):
         def handle(self, w: str) -> None:
@@ -168,7 +168,7 @@ def test_a_message_without_contacts_is_not_told_to_be_atomic() -> None:
     assert gap.name == "handle.unseen" and "atomic" not in gap.help
 
 
-@pytest.mark.nightly
+@pytest.mark.slow
 def test_a_message_with_parallel_requests_is_not_told_to_be_atomic() -> None:
     both_have_arrived = threading.Barrier(2)
 
@@ -471,7 +471,7 @@ def test_a_lease_expires_before_any_redelivery() -> None:
     assert failure.schedule == ("handle(w1) [pause 2] expire",)
 
 
-@pytest.mark.nightly
+@pytest.mark.slow
 def test_a_worker_is_overtaken_after_its_lease_has_expired(tmp_path: Path) -> None:
     fcntl = pytest.importorskip("fcntl")
 
@@ -540,7 +540,7 @@ def test_a_duplicate_gets_the_rounds_that_it_needs_to_show() -> None:
     assert failures(Delays) == ["handle/duplicate"]
 
 
-@pytest.mark.nightly
+@pytest.mark.slow
 def test_a_cancellation_runs_the_cleanup_that_a_kill_does_not() -> None:
     class Cancelled(WithKey):
         interrupts = {"handle": "cancellation"}

@@ -293,7 +293,7 @@ def test_replies_that_differ_from_run_to_run_give_no_verdict(drive_alone, fresh)
     assert "write/write" in open_gaps(result) and "two serial runs" in " ".join(str(result).split())
 
 
-@pytest.mark.nightly
+@pytest.mark.slow
 def test_a_reply_with_few_random_values_is_no_race(drive_alone):
     class Tossing:
         def __init__(self, coin):

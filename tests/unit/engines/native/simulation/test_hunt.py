@@ -199,7 +199,6 @@ def test_a_run_that_outgrows_an_inferred_bound_is_no_violation() -> None:
     assert hunted(texts.HEALTHY_LOG).verdict == "undecided"
 
 
-@pytest.mark.nightly
 @pytest.mark.slow
 def test_a_violation_is_reported_although_a_value_keeps_growing() -> None:
     grows = "action grow\n  when box.x == 0\n  box.drops := 1000 * box.drops + 1"
