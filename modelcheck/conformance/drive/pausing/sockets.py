@@ -79,11 +79,12 @@ class LinuxSockets:
                 with suppress(OSError):  # it has been closed
                     mask = select.EPOLLIN | select.EPOLLOUT | select.EPOLLET
                     self._events.register(descriptor, mask)
-        # The garbage collector may shut an old connection down during any call.
+        # Another thread may have closed a descriptor and got it again before it was registered, so
+        # events can be of any socket. The garbage collector may shut an old one down at any time.
         return [
             self._known[descriptor]
             for descriptor, events in self._events.poll(0)
-            if descriptor in self._known and (descriptor in new or not events & select.EPOLLHUP)
+            if descriptor in peers and (descriptor in new or not events & select.EPOLLHUP)
         ]
 
     def close(self) -> None:

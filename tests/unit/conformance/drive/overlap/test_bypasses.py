@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import math
+import os
 import socket
 import sqlite3
 import ssl
@@ -15,7 +16,7 @@ from itertools import count
 import pytest
 
 import modelcheck
-from modelcheck.conformance.drive.pausing import bypasses
+from modelcheck.conformance.drive.pausing import bypasses, sockets
 
 from .subjects import COUNTER, Counter
 from .test_blind_spots import assumes, gaps
@@ -193,6 +194,27 @@ def test_ending_an_old_connection_is_no_use_of_it(server):
         old.shutdown(socket.SHUT_RDWR)
         watched.attribute_to(None)
     assert watched.by_action() == {}
+
+
+@on_linux
+def test_a_mock_servers_socket_is_no_use_although_it_got_a_clients_descriptor(monkeypatch):
+    with (
+        socket.create_server(("127.0.0.1", 0)) as listener,
+        socket.create_connection(listener.getsockname()) as client,
+        listener.accept()[0] as accepted,
+        client.dup() as reused,
+        closing(sockets.LinuxSockets()) as watched,
+    ):
+        listed = sockets._socket_inodes
+
+        def reused_during_the_poll():
+            yield from listed()
+            os.dup2(accepted.fileno(), reused.fileno())
+
+        monkeypatch.setattr(sockets, "_socket_inodes", reused_during_the_poll)
+        assert listener.getsockname() in [each.peer for each in watched.used()]
+        client.sendall(b"request")
+        assert client.getsockname() not in [each.peer for each in watched.used()]
 
 
 class Handler(Using):
