@@ -38,6 +38,7 @@ Module = tuple[str, int, Sequence[str]]
 def modules() -> list[Module]:
     """Each kernel file, and all that a check compiles, with and without optimisation."""
     check = load_once(Path(corpus.TWO_PHASE))["correct"]
+    background_compile.compile_ir.cache_clear()  # an earlier test may have searched this check
     with (
         patch.dict("os.environ", MODELCHECK_CACHE="off"),
         patch.object(background_compile, "object_code", wraps=jit.object_code) as compiler,
