@@ -53,10 +53,10 @@ def end_and_await_descendants(program: str, ending: signal.Signals | None) -> li
     ) as owner:
         line = owner.stdout.readline()
         descendants = psutil.Process(owner.pid).children(recursive=True)
-        if ending is None:
-            owner.stdin.close()
-        else:
+        if ending is not None:
             owner.send_signal(ending)
+        # Python handles a signal that arrives just before its read only when that read returns.
+        owner.stdin.close()
         owner.wait()
     assert len(descendants) >= 2
     deadline = time.monotonic() + 120
