@@ -141,8 +141,11 @@ def facts(data: object, path: str = "") -> Iterator[str]:
 
 
 @pytest.mark.parametrize("name", [*REPORTS, "alerts.sarif"])
-@pytest.mark.usefixtures("no_proof_without_limits")
-def test_a_report_keeps_its_keys_and_meanings(version: str, name: str) -> None:
+def test_a_report_keeps_its_keys_and_meanings(
+    version: str, name: str, request: pytest.FixtureRequest
+) -> None:
+    if version in ("0.1.0", "0.2.0"):  # they have no such proof, which decides the check `short`
+        request.getfixturevalue("no_proof_without_limits")
     old = json.loads(Path(name).read_text("utf-8"))
     if name in REPORTS:
         new = json.loads(run(*REPORTS[name]).out)
