@@ -77,13 +77,14 @@ NEEDS_LEMMAS = frozenset(
         "ring_buffer",
         "sealed_ledgers",
         "selective_repeat",
-        "sharded_store_retransmit",
         "single_decree_paxos",
         "termination_detection",
         "window_watermarks",
     }
 )
-"""The protocols that the inference does not prove. The runner fails if another loses its proof."""
+"""The protocols that the inference does not prove, or only near the time limit.
+
+The runner fails if another loses its proof."""
 
 _FILE = "protocol.model"
 _COLUMNS = ("verdict", "lemmas", "open action")
