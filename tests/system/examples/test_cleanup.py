@@ -18,6 +18,15 @@ from .catalog import FOLDER
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="needs Linux's parent-death signal")
 
+# Python would handle a signal that arrives just before a read only when that read returns.
+PRELUDE = """
+from select import select
+def fail_at_end_of_input():
+    while not select([0], [], [], 0.1)[0]:
+        pass
+    raise EOFError
+"""
+
 PAUSED_WORKER = """
 from examples.sqlite_sink import sink
 from examples.support.processes import Launcher
@@ -25,7 +34,7 @@ with Launcher(sink) as launcher:
     pause = launcher.start(list).paused()
     pause.__enter__()
     print(flush=True)
-    raise SystemExit(input())
+    fail_at_end_of_input()
 """
 
 SERVERS = """
@@ -34,7 +43,7 @@ with running_etcd() as etcd, running_postgres() as postgres, running_redis() as 
     postgres.kill()
     postgres.start()
     print(etcd.folder, postgres.folder, redis.folder, flush=True)
-    raise SystemExit(input())
+    fail_at_end_of_input()
 """
 
 ENDINGS = pytest.mark.parametrize(
@@ -45,7 +54,7 @@ ENDINGS = pytest.mark.parametrize(
 def end_and_await_descendants(program: str, ending: signal.Signals | None) -> list[str]:
     """End a program once it has printed a line, and return the words of that line."""
     with subprocess.Popen(
-        [sys.executable, "-c", program],
+        [sys.executable, "-c", PRELUDE + program],
         cwd=FOLDER.parent,
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
@@ -53,10 +62,10 @@ def end_and_await_descendants(program: str, ending: signal.Signals | None) -> li
     ) as owner:
         line = owner.stdout.readline()
         descendants = psutil.Process(owner.pid).children(recursive=True)
-        if ending is not None:
+        if ending is None:
+            owner.stdin.close()
+        else:
             owner.send_signal(ending)
-        # Python handles a signal that arrives just before its read only when that read returns.
-        owner.stdin.close()
         owner.wait()
     assert len(descendants) >= 2
     deadline = time.monotonic() + 120
