@@ -75,7 +75,6 @@ NEEDS_LEMMAS = frozenset(
         "paxos_commit",
         "reusable_barrier",
         "ring_buffer",
-        "sealed_ledgers",
         "selective_repeat",
         "single_decree_paxos",
         "termination_detection",
