@@ -127,16 +127,6 @@ class _Driver:
 
     def __init__(self, address: str) -> None:
         self.address = address
-        environment = os.environ | {
-            "PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path)),
-            "RAY_ADDRESS": address,
-            "RAY_USAGE_STATS_ENABLED": "0",
-            # Otherwise Ray reads 127.0.0.1 as the address that this machine has in the network.
-            "RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER": "0",
-        }
-        environment.setdefault("RAY_gcs_rpc_server_reconnect_timeout_s", "20")  # for a lost head
-        if environment.get("RAY_AUTH_MODE", "").lower() != "disabled":
-            environment["RAY_AUTH_MODE"] = "token"
         self.pipe, theirs = Pipe()
         with theirs:
             self.process = subprocess.Popen(
@@ -144,7 +134,7 @@ class _Driver:
                 stdin=theirs.fileno(),
                 stdout=subprocess.DEVNULL,
                 stderr=subprocess.DEVNULL,
-                env=environment,
+                env=driver_environment(address),
                 start_new_session=True,
             )
 
@@ -168,6 +158,24 @@ class _Driver:
         self.pipe.close()
         self.process.kill()
         self.process.wait()
+
+
+def driver_environment(address: str) -> dict[str, str]:
+    """Return the environment variables of the child process that connects to `address`."""
+    environment = os.environ | {
+        "PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path)),
+        "RAY_ADDRESS": address,
+        "RAY_USAGE_STATS_ENABLED": "0",
+        # Otherwise Ray reads 127.0.0.1 as the address that this machine has in the network.
+        "RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER": "0",
+        # Under `uv run`, Ray would upload the current directory, which the child changes to `/`.
+        "RAY_ENABLE_UV_RUN_RUNTIME_ENV": "0",
+    }
+    environment.pop("RAY_RUNTIME_ENV_HOOK", None)  # it can name the same hook, or one like it
+    environment.setdefault("RAY_gcs_rpc_server_reconnect_timeout_s", "20")  # for a lost head
+    if environment.get("RAY_AUTH_MODE", "").lower() != "disabled":
+        environment["RAY_AUTH_MODE"] = "token"
+    return environment
 
 
 _idle: dict[str, _Driver] = {}
