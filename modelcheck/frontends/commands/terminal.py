@@ -11,6 +11,7 @@ import sys
 import traceback
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
+from functools import cache
 from typing import IO, TYPE_CHECKING, Any
 
 from modelcheck.frontends.commands.interruption import interruption
@@ -212,16 +213,25 @@ def _bar(label: str, bar_format: str) -> Iterator[Any]:
     if not sys.stderr.isatty():
         yield None
         return
+    how = {"delay": _QUIET_SECONDS, "leave": False, "miniters": 0, "file": sys.stderr}
+    with _bar_class()(desc=label, bar_format=bar_format, **how) as bar:
+        yield bar
+
+
+@cache
+def _bar_class() -> Any:
+    """Return a subclass of tqdm that starts no thread and no process."""
+    from threading import RLock
+
     from tqdm import tqdm  # type: ignore[import-untyped]
 
-    how = {"delay": _QUIET_SECONDS, "leave": False, "miniters": 0, "file": sys.stderr}
-    monitor = tqdm.monitor_interval
-    tqdm.monitor_interval = 0  # a thread would rule out `fork`
-    try:
-        with tqdm(desc=label, bar_format=bar_format, **how) as bar:
-            yield bar
-    finally:
-        tqdm.monitor_interval = monitor
+    class Bar(tqdm):  # type: ignore[misc]
+        monitor_interval = 0  # a thread would rule out `fork`
+
+    # The default lock is that of multiprocessing. It starts a resource tracker with `python -c`,
+    # which imports modules from the current directory.
+    Bar.set_lock(RLock())
+    return Bar
 
 
 @contextmanager
