@@ -9,6 +9,7 @@ if the proof is to hold for all its values. The model has an open set or map as 
 never changes.
 """
 
+from modelcheck.engines.solver.library import load_z3
 from modelcheck.support.address_space import left_in_address_space
 
 _LEAST_BYTES = 96 << 20
@@ -18,3 +19,5 @@ _LEAST_BYTES = 96 << 20
 # crashes. Several modules create the main context on import, and this line runs before all of them.
 if (_left := left_in_address_space()) is not None and _left < _LEAST_BYTES:
     raise MemoryError("the limit on the address space is too low for the solver")
+
+load_z3()  # here, it precedes the `import z3` of every module, also in a solver's process
