@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import re
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
@@ -115,10 +115,12 @@ def position(text: str, offset: int) -> lsp.Position:
 
 
 @contextmanager
-def started(root: Path) -> Iterator[Editor]:
+def started(
+    root: Path, program: Sequence[str] = (sys.executable, "-m", "modelcheck")
+) -> Iterator[Editor]:
     loop = asyncio.new_event_loop()
     editor = Editor(loop)
-    editor.wait(editor.client.start_io(sys.executable, "-m", "modelcheck", "lsp"))
+    editor.wait(editor.client.start_io(*program, "lsp"))
     able = lsp.ClientCapabilities(
         lsp.WorkspaceClientCapabilities(code_lens=lsp.CodeLensWorkspaceClientCapabilities(True)),
         window=lsp.WindowClientCapabilities(show_document=lsp.ShowDocumentClientCapabilities(True)),

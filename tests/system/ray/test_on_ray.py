@@ -24,6 +24,7 @@ import pytest
 if find_spec("ray") is None or sys.platform != "linux":
     pytest.skip("needs Ray, and Linux", allow_module_level=True)
 
+from tests.system.robustness.decoys import Decoys, installed, needs_decoys
 from tests.unit.engines.native.cluster.same import ROOT, timeless
 
 from .network import LOOPBACK
@@ -82,6 +83,19 @@ def test_a_malformed_address_is_refused_for_a_small_check_too() -> None:
 def test_histories_and_traces_are_those_of_one_machine() -> None:
     call = "registers/quorums repairs_later"
     assert result(taken_over(f"{call} --cluster auto --hand-over 1"))[0] == result(start(call))[0]
+
+
+@needs_decoys
+@pytest.mark.usefixtures("nodes")
+def test_no_process_of_a_cluster_loads_from_the_current_directory(
+    here: Path, tmp_path_factory: pytest.TempPathFactory
+) -> None:
+    decoys = Decoys(tmp_path_factory.mktemp("decoys"))
+    decoys.plant(here)
+    call = "check fencing/fenced_leader fenced --cluster auto --hand-over 1"
+    done = subprocess.run([installed("modelcheck"), *call.split()], capture_output=True, text=True)
+    assert decoys.loaded() == []
+    assert done.returncode == 0 and " over at depth" in done.stderr, done.stdout + done.stderr
 
 
 @pytest.mark.usefixtures("nodes", "interruptible")
