@@ -8,9 +8,11 @@ state `ORDERS <= 3`.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from math import gcd
 from operator import add, mul, sub
+
+from attrs import evolve
 
 from modelcheck.core.model.model import Model
 from modelcheck.core.model.terms import (
@@ -28,11 +30,14 @@ from modelcheck.core.model.terms import (
 from modelcheck.core.model.types import INT, Int, Map, Range, Sort, Type, Union
 from modelcheck.core.model.visit import conjuncts, dependence, walk
 from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Span, Spanned
 
 
 @frozen
-class SizeCondition:
+class SizeCondition(Spanned):
     """The condition `low <= high`, in which at least one side depends on something open.
+
+    Its span is that of the range, the capacity or the variable that needs it.
 
     >>> orders = Parameter("ORDERS", type=Int())
     >>> print(SizeCondition.at_least(0, Arithmetic("-", literal(3), orders, type=Int())))
@@ -43,9 +48,18 @@ class SizeCondition:
     high: Term
 
     @classmethod
-    def at_least(cls, least: int, term: Term) -> SizeCondition:
+    def at_least(cls, least: int, term: Term, span: Span | None = None) -> SizeCondition:
         """Return the condition `term >= least`."""
-        return cls(literal(least), term)
+        return cls(literal(least), term, span=span)
+
+    def comes_from(self, files: Container[str]) -> bool:
+        """Return true if the text that needs the condition is in a file with one of these paths."""
+        return self.span is not None and self.span.source.real_path in files
+
+    @property
+    def term(self) -> Term:
+        """The condition as an expression."""
+        return Compare("<=", (self.low,), (self.high,))
 
     def is_met(self, sizes: Mapping[str, int]) -> bool:
         """Evaluate a condition of `assumed_ranges` for the sizes of an instance."""
@@ -84,7 +98,8 @@ def implied_conditions(model: Model, parameters: Iterable[Parameter]) -> Iterato
                 needed.append(SizeCondition(low, high))
             case Values(Universe(type_)):
                 needed += _for_a_value(type_)
-        yield from _unless_without_keys(variable.owner.key, needed)
+        for condition in _unless_without_keys(variable.owner.key, needed):
+            yield evolve(condition, span=variable.span)
 
 
 def _for_a_value(type_: Type) -> list[SizeCondition]:

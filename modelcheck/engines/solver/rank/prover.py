@@ -12,7 +12,7 @@ from typing import Literal
 from attrs import Factory, evolve
 
 from modelcheck.core.analysis.members import is_unbounded
-from modelcheck.core.analysis.search_bounds import is_infinite
+from modelcheck.core.analysis.rising import is_infinite
 from modelcheck.core.model.model import Action, Invariant
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.rank import Ranking, RankObligation, Reliable
