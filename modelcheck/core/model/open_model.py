@@ -5,12 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Literal, NamedTuple
 
+from attrs import evolve
+
 from modelcheck.core.model.model import Action, Model
 from modelcheck.core.model.statements import Guard
-from modelcheck.core.model.terms import Term
+from modelcheck.core.model.terms import And, Call, Forall, Function, If, Implies, Let, Term, Truth
 from modelcheck.core.model.types import Bag, Int, Range, Seq, Set
-from modelcheck.core.model.visit import conjuncts
+from modelcheck.support.identity_cache import cached_by_identity
 from modelcheck.support.lazy_attrs import frozen
+
+_MOST_PARTS = 16
 
 
 class TypeBound(NamedTuple):
@@ -74,8 +78,44 @@ class LimitPart(NamedTuple):
 
 
 def limit_parts(actions: Iterable[Action]) -> Iterator[tuple[LimitPart, Term]]:
-    """Yield each conjunct of the `limit` lines of some actions, also of their `let`s."""
+    """Yield each conjunct of the `limit` lines of some actions."""
     for action in actions:
         for guard in limits_of(action):
-            for position, condition in enumerate(conjuncts(guard.condition, called=True)):
-                yield LimitPart(action.name, guard.limit or "", position), condition
+            yield from parts_of_limit(action, guard).items()
+
+
+def parts_of_limit(action: Action, guard: Guard) -> dict[LimitPart, Term]:
+    """Return the conjuncts of one `limit` line, also those inside the `let`s that it calls."""
+    parts = enumerate(_split(guard.condition))
+    return {LimitPart(action.name, guard.limit or "", position): part for position, part in parts}
+
+
+def _split(condition: Term) -> list[Term]:
+    """Return conditions whose conjunction is this one. Each has its own copy of what is around."""
+    match condition:
+        case And(operands):
+            return [part for operand in operands for part in _split(operand)]
+        case Call(function):
+            calls: list[Term] = [evolve(condition, function=f) for f in _split_function(function)]
+            return calls or [condition]
+        case Let(body=body) | Forall(body=body):
+            return [evolve(condition, body=part) for part in _split(body)]
+        case Implies(_, right):
+            return [evolve(condition, right=part) for part in _split(right)]
+        # The limit of an operation that is called in a branch.
+        case If(_, then, Truth(True)):
+            return [evolve(condition, then=part) for part in _split(then)]
+        case If(_, Truth(True), otherwise):
+            return [evolve(condition, otherwise=part) for part in _split(otherwise)]
+        case _:
+            return [condition]
+
+
+@cached_by_identity
+def _split_function(function: Function) -> tuple[Function, ...]:
+    """Return a function for each conjunct of the body; nothing if it stays whole."""
+    parts = _split(function.body)
+    # A chain of `let`s that each call the next one twice has exponentially many parts.
+    if not 1 < len(parts) <= _MOST_PARTS:
+        return ()
+    return tuple(evolve(function, body=part) for part in parts)

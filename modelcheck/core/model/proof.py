@@ -102,6 +102,7 @@ class Proof(Documented):
     defaults  the parameters that the proof does not mention, with their default values
     size_conditions  what the types, capacities and divisors of the model require of the open names
     nonempty_ranges  those of them that every query assumes, so that no declared range is empty
+    added_files  the real paths of the design's proof file, and of the files that only it imports
     fixed     the variables of `model` that stand for parameters, by position
     numbers   the numeric parameters that are left open
     checked   the sizes and values that each check of the file sets
@@ -120,7 +121,7 @@ class Proof(Documented):
               by hand. These too are assumed only if they succeed
     chosen    if the file has no `proof` block: how this proof was chosen
     uncovered  the properties that no proof of the file has as a goal or lemma
-    set_limits  the parts of `limit` lines that depend on one of `fixed_settings`
+    set_limits  the parts of `limit` lines that raising one of `fixed_settings` would remove
     """
 
     name: str
@@ -147,6 +148,7 @@ class Proof(Documented):
     defaults: Settings = Settings()
     size_conditions: tuple[SizeCondition, ...] = field(default=(), repr=False)
     nonempty_ranges: tuple[SizeCondition, ...] = field(default=(), repr=False)
+    added_files: frozenset[str] = field(default=frozenset(), repr=False)
     module_lemmas: tuple[ProofStep, ...] = field(default=(), repr=False)
     limit_lemmas: tuple[ProofStep, ...] = field(default=(), repr=False)
     chosen: ChosenScope | None = None
@@ -195,6 +197,12 @@ class Proof(Documented):
         goals = (goal for step in self.steps for goal in step.goals)
         names = (goal.name for goal in goals if not is_lemma(goal))
         return tuple(dict.fromkeys(names))
+
+    @property
+    def claims(self) -> tuple[object, ...]:
+        """What the proof says of the design: the goals except for lemmas, and liveness lines."""
+        goals = (goal for step in self.steps for goal in step.goals if not is_lemma(goal))
+        return (*goals, *(ranking.obligation for step in self.steps for ranking in step.rankings))
 
     def can_name(self, name: str, type_: Type) -> bool:
         """Return true if in the file the name means this type, or a variant of it.

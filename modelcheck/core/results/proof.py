@@ -284,25 +284,32 @@ class StepResult:
 
 @frozen
 class FixedLimits:
-    """The limits that no open parameter of a proof can raise, and the goals that rely on them.
+    """The goals that rely on limits which the parameters of a proof do not remove.
 
+    limits    the texts of these limits
+    needless  the texts of the limits without which the goals are proved too
     may_exceed_a_type  true if only a runtime error keeps the goals from being proved without them
+    is_shared  true if open parameters raise the limits, but change the design as well
     """
 
     limits: tuple[str, ...] = ()
     goals: tuple[str, ...] = ()
+    needless: tuple[str, ...] = ()
     may_exceed_a_type: bool = False
+    is_shared: bool = False
 
     def gaps(self) -> Iterator[Gap]:
         """Yield the gap of these goals, if there are any."""
         if self.goals:
             limits = " and ".join(f"`{text}`" for text in self.limits)
             why = ", where a step may exceed a type" if self.may_exceed_a_type else ""
+            why += ", whose parameter the design uses too" if self.is_shared else ""
             yield Gap(
                 "limit",
                 f"{listing(self.goals)} beyond the limit {limits}{why}",
-                "write a parameter in place of the bound, in the types too, and prove it `for any`"
-                " value; if the real system stops there, write `when` and declare an `assumption`",
+                "write the limit like `n < MAX`, with a parameter that only limits and types use,"
+                " and prove it `for any` value, without an upper bound; if the real system stops"
+                " there, write `when` and declare an `assumption`",
             )
 
 
@@ -322,6 +329,7 @@ class ProofResult(PublicResult):
                     is among the counterexamples
     size_conditions  what the types and initial values require of the open parameters, as far as it
                     does not follow from the axioms
+    added_sizes     the conditions that only the proof file needs, and that narrow the theorem
     module_results  the proof steps of `Proof.module_lemmas` and `Proof.limit_lemmas` that are
                     proved
     unproved_module_steps  those of modules that were tried in vain. Nothing assumes them
@@ -349,6 +357,7 @@ class ProofResult(PublicResult):
     only: tuple[str, ...] = ()
     fixed_limits: FixedLimits = FixedLimits()
     untriggered: tuple[Gap, ...] = ()
+    added_sizes: tuple[SizeCondition, ...] = ()
 
     @property
     def steps(self) -> tuple[StepResult, ...]:
@@ -375,15 +384,25 @@ class ProofResult(PublicResult):
         if self.verdict is not ProofVerdict.PROVED:
             return Caveats()
         gaps = () if self.proof.chosen is None else tuple(_gaps(self.proof.chosen))
-        gaps += (*self.failing_checks, *self.fixed_limits.gaps(), *self.untriggered)
-        needless = () if self.fixed_limits.goals else self.fixed_limits.limits
-        assumed = tuple(assumptions(self.proof, self.size_conditions, needless))
+        gaps += (*self.failing_checks, *map(_excluded_sizes, self.added_sizes))
+        gaps += (*self.fixed_limits.gaps(), *self.untriggered)
+        assumed = tuple(assumptions(self.proof, self.size_conditions, self.fixed_limits.needless))
         return Caveats(gaps, assumed, self.waivers)
 
     def _status_of_verdict(self) -> Status:
         if self.verdict is ProofVerdict.UNKNOWN:
             return Status.UNDECIDED
         return Status.PASS if self.verdict is ProofVerdict.PROVED else Status.FAIL
+
+
+def _excluded_sizes(condition: SizeCondition) -> Gap:
+    return Gap(
+        "sizes",
+        f"the sizes without `{condition}`, which the proof file needs and the design does not",
+        "widen the type, for example to `int`; if the design is meant only for these sizes, write"
+        f" `{condition}` in an `axiom`",
+        at=condition.span,
+    )
 
 
 def _gaps(scope: ChosenScope) -> Iterator[Gap]:

@@ -13,7 +13,8 @@ A proof is `proved` if all of this has happened:
    error. So this is not circular.
 4. The self-check has found no violation in small instances. Only tests switch it off.
 
-A goal that is proved only below a fixed limit is then a gap: `fixed_limits.py`.
+A goal that is proved only below a limit that no parameter removes is then a gap: `fixed_limits.py`.
+So are the sizes that only a type of the proof file excludes: `solver/assumed_sizes.py`.
 
 The other modules of this package choose what to try and with how much work, and explain failures.
 They call this one, and never hand it an answer: it asks the solver itself.
@@ -44,7 +45,7 @@ from modelcheck.engines.proving.non_vacuity import live_instance
 from modelcheck.engines.proving.obligations import Obligations
 from modelcheck.engines.proving.self_check import self_check
 from modelcheck.engines.solver import engine
-from modelcheck.engines.solver.assumed_sizes import assumed_sizes
+from modelcheck.engines.solver.assumed_sizes import added_sizes, assumed_sizes
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.options import SolverEffort
 from modelcheck.engines.solver.queries import ask, ask_by_cases, ask_cheaply
@@ -92,6 +93,7 @@ class Decision:
     _unproved_modules: list[ProofStep] = Factory(list)
     _alive: dict[str, int] | None = None
     _sizes: tuple[SizeCondition, ...] = ()
+    _added_sizes: tuple[SizeCondition, ...] = ()
     _initial_values: StepResult | None = None
     _has_begun_self_check: bool = False
     _is_concluded: bool = False
@@ -259,6 +261,7 @@ class Decision:
         """
         if self._alive is None or not all(result.is_proved for result in self.step_results()):
             return False
+        self._added_sizes = added_sizes(self._task.proof, self._task.options)
         self._fixed_limits = without_fixed_limits(self._task, self.inferred, self._election_claims)
         if self._task.options.self_check:
             self._has_begun_self_check = True
@@ -316,6 +319,7 @@ class Decision:
             alive=None if self._alive is None else self._task.proof.shown(self._alive),
             stopped=stopped,
             size_conditions=self._sizes,
+            added_sizes=self._added_sizes,
             fixed_limits=self._fixed_limits,
             module_results=tuple(built_in),
             unproved_module_steps=tuple(self._unproved_modules),

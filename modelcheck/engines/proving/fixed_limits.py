@@ -1,23 +1,26 @@
-"""Tries a finished proof without its *fixed limits*: those that read no open parameter.
+"""Tries a finished proof without the limits that its parameters do not remove.
 
 `limit term < MAX` hides nothing from a proof for any `MAX`, but `limit term < 3` hides every later
-term. A limit that reads one of the proof's own settings is no fixed limit: the result states them.
+term, and `limit empty(in_flight)` every second message. `core/analysis/raised_limits.py` tells them
+apart, and defines fixed and shared parts of limits.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Container, Sequence
 from contextlib import suppress
 
 from attrs import evolve
 
-from modelcheck.core.analysis.limits import without_limits
+from modelcheck.core.analysis.definedness import all_of
+from modelcheck.core.analysis.raised_limits import unraised_limits
 from modelcheck.core.analysis.search_bounds import limits_on_arguments
-from modelcheck.core.model.model import Invariant
-from modelcheck.core.model.open_model import limit_parts
+from modelcheck.core.model.model import Action, Invariant
+from modelcheck.core.model.open_model import LimitPart, limit_parts, parts_of_limit
 from modelcheck.core.model.proof import Proof
-from modelcheck.core.model.terms import Compare, Number, Term
-from modelcheck.core.model.visit import dependencies, walk
+from modelcheck.core.model.statements import Guard, Statement
+from modelcheck.core.model.terms import Compare, Number
+from modelcheck.core.model.visit import walk
 from modelcheck.core.results.proof import FixedLimits
 from modelcheck.engines.proving.election import ElectionClaim, proved_queries
 from modelcheck.engines.solver.engine import try_induction
@@ -31,40 +34,78 @@ from modelcheck.engines.solver.task import Task
 def without_fixed_limits(
     task: Task, inferred: Sequence[Invariant], elections: Sequence[ElectionClaim]
 ) -> FixedLimits:
-    """Repeat the inductions without the fixed limits, and return the goals that need those.
+    """Repeat the inductions without the fixed and shared limits; return the goals that need those.
 
     inferred, elections  the lemmas and the arguments that inference has found within the limits
     """
-    goals = [goal.name for step in task.proof.steps for goal in step.goals]
-    limits = _fixed_limits(task.proof) if goals else ()
-    # The range of an argument would bound the search in the place of its limit.
-    if not limits or not limits_on_arguments(task.proof).isdisjoint(limits):
-        return FixedLimits(limits, tuple(goals) if limits else ())
-    task.on_progress("proving the goals without the limits")
-    proof = evolve(task.proof, model=without_limits(task.proof.model, limits))
-    task = evolve(task, proof=proof, options=evolve(task.options, effort=SolverEffort.USUAL))
-    known: tuple[Invariant, ...] = ()
-    for claim in elections:
-        with suppress(Unsupported):
-            if proved_queries(task, claim, known) is not None:
-                known += tuple(goal for goal in claim.goals if isinstance(goal, Invariant))
-    again = repeated_inductions(task, inferred, known)
-    failed = {name for step in again.failed for name in step.names}
-    unproved = tuple(name for name in goals if name in failed)
-    # A step that exceeds a type is not taken, so the type would do what the limit did.
-    if try_induction(task, proof.runtime_errors, again.known, ask) is None:
-        return FixedLimits(limits, tuple(goals), may_exceed_a_type=not unproved)
-    return FixedLimits(limits, unproved)
+    proof = task.proof
+    goals = tuple(goal.name for step in proof.steps for goal in step.goals)
+    if not goals:
+        return FixedLimits()
+    fixed, shared = unraised_limits(proof)
+    task = evolve(task, options=evolve(task.options, effort=SolverEffort.USUAL))
+
+    def repeated(task: Task) -> tuple[tuple[str, ...], tuple[Invariant, ...]]:
+        """Return the goals that are not proved again, and the invariants that are."""
+        task.on_progress("proving the goals without the limits")
+        known: tuple[Invariant, ...] = ()
+        for claim in elections:
+            with suppress(Unsupported):
+                if proved_queries(task, claim, known) is not None:
+                    known += tuple(goal for goal in claim.goals if isinstance(goal, Invariant))
+        again = repeated_inductions(task, inferred, known)
+        failed = {name for step in again.failed for name in step.names}
+        return tuple(name for name in goals if name in failed), again.known
+
+    unfixed = evolve(task, proof=_without(proof, fixed))
+    if limits := _texts(proof, fixed):
+        if _bound_an_argument(proof, fixed):
+            return FixedLimits(limits, goals)
+        unproved, known = repeated(unfixed)
+        # A step that exceeds a type is not taken, so the type would do what the limit did.
+        if try_induction(unfixed, proof.runtime_errors, known, ask) is None:
+            return FixedLimits(limits, goals, may_exceed_a_type=not unproved)
+        if unproved:
+            return FixedLimits(limits, unproved)
+    # Here a type may take the limit's place, since the parameter raises both. But then the goals
+    # are not proved for all runs, so such a limit stays among the assumptions.
+    if shared and (unproved := repeated(evolve(task, proof=_without(proof, fixed | shared)))[0]):
+        return FixedLimits(_texts(proof, shared), unproved, is_shared=True)
+    enabled = (action for action in unfixed.proof.model.actions if action.at_most != 0)
+    remaining = {part.limit for part, _ in limit_parts(enabled)}
+    return FixedLimits(needless=tuple(text for text in limits if text not in remaining))
 
 
-def _fixed_limits(proof: Proof) -> tuple[str, ...]:
-    open_numbers = {number.name for number in proof.numbers}
+def _texts(proof: Proof, parts: Collection[LimitPart]) -> tuple[str, ...]:
+    texts = {part.limit for part in parts}
+    return tuple(text for text in proof.model.limits if text in texts)
 
-    def is_fixed(condition: Term) -> bool:
-        # A condition without a number, such as `pool != {}`, gets weaker as a sort grows.
-        has_number = any(isinstance(node, Compare | Number) for node in walk(condition))
-        return has_number and open_numbers.isdisjoint(dependencies(condition))
 
-    parts = limit_parts(action for action in proof.model.actions if action.at_most != 0)
-    fixed = {part.limit for part, term in parts if part not in proof.set_limits and is_fixed(term)}
-    return tuple(text for text in proof.model.limits if text in fixed)
+def _bound_an_argument(proof: Proof, fixed: Container[LimitPart]) -> bool:
+    """Return true if the range of an argument would bound the search in the place of its limit."""
+    others = {
+        part
+        for part, condition in limit_parts(proof.model.actions)
+        if part not in fixed
+        or not any(isinstance(node, Compare | Number) for node in walk(condition))
+    }
+    return bool(limits_on_arguments(_without(proof, others)))
+
+
+def _without(proof: Proof, removed: Container[LimitPart]) -> Proof:
+    """Return the proof without some parts of limits. The other parts of their lines stay."""
+
+    def weakened(action: Action, line: Statement) -> Statement | None:
+        if not (isinstance(line, Guard) and line.limit):
+            return line
+        parts = parts_of_limit(action, line)
+        kept = [condition for part, condition in parts.items() if part not in removed]
+        if len(kept) == len(parts):
+            return line
+        return evolve(line, condition=all_of(*kept)) if kept else None
+
+    actions = (
+        evolve(action, body=tuple(filter(None, (weakened(action, line) for line in action.body))))
+        for action in proof.model.actions
+    )
+    return evolve(proof, model=evolve(proof.model, actions=tuple(actions)))

@@ -1,7 +1,7 @@
 """Determines the conditions on its open parameters that the verdict of a proof has to state.
 
 A variable of the type `1..N` makes sense only if `N >= 1`, so a proof for any `N` assumes that, and
-must say so.
+must say so. If only its proof file has that variable, the proof does not cover the whole design.
 """
 
 from __future__ import annotations
@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
+from modelcheck.core.analysis.rising import becomes_true
+from modelcheck.core.analysis.search_bounds import search_bounds
 from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Proof
 from modelcheck.core.model.size_conditions import SizeCondition
 from modelcheck.core.results.query_subject import BaseCase
@@ -38,6 +40,26 @@ def assumed_sizes(proof: Proof, options: ProofOptions) -> tuple[SizeCondition, .
     return tuple(kept)
 
 
+def added_sizes(proof: Proof, options: ProofOptions) -> tuple[SizeCondition, ...]:
+    """Return the conditions of a proof file that may exclude runs of the design.
+
+    Cost: one short query for each condition of that file.
+    """
+    if not proof.added_files:
+        return ()
+    found = (*proof.size_conditions, *_for_initial_values(proof, options))
+    of_design = [condition for condition in found if not condition.comes_from(proof.added_files)]
+    added = {str(c): c for c in reversed(found) if c.comes_from(proof.added_files)}
+    # A run within a low search bound is also one within a high one, so `1..MAX` loses nothing.
+    bounds = search_bounds(proof, proof.claims)
+    return tuple(
+        condition
+        for condition in reversed(added.values())
+        if not becomes_true(condition.term, bounds)
+        and not _follows(condition, of_design, proof, options)
+    )
+
+
 def _for_initial_values(proof: Proof, options: ProofOptions) -> Iterator[SizeCondition]:
     """Yield `N >= 1` for each parameter without which an initial value may not fit its type.
 
@@ -46,7 +68,8 @@ def _for_initial_values(proof: Proof, options: ProofOptions) -> Iterator[SizeCon
     """
     with suppress(Unsupported):  # the proof of the initial values reports it
         for misfit in initial_values.misfits(proof):
-            needed = [SizeCondition.at_least(1, parameter) for parameter in misfit.parameters]
+            span = misfit.variable.span
+            needed = [SizeCondition.at_least(1, number, span) for number in misfit.parameters]
             for condition in needed[:]:
                 others = [c for c in needed if c is not condition]
                 query = misfit.query([*proof.size_conditions, *others])

@@ -70,7 +70,7 @@ def record_observations(protocol: Protocol, checks: CheckLines) -> None:
             lines = (observations for span, observations in of_lines.items() if span.contains(read))
             next(lines, common).add_read(local, read)
 
-    for instance in protocol.terms.notes.asking_modules:
+    for instance in {question.instance for question in protocol.terms.notes.usage_questions}:
         usage = Usage(protocol, instance)
         used = usage.of_protocol((checks.own_init, checks.own_constraint), checks.own_lets)
         common.add(Observations(used=used))

@@ -5,16 +5,19 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cache
+from typing import Any
 
 from attrs import evolve
 
+from modelcheck.core.analysis.rising import becomes_true
 from modelcheck.core.model.model import ExpectProperty, Model
 from modelcheck.core.model.open_model import LimitPart, limit_parts
 from modelcheck.core.model.proof import CheckModels, CheckScope, Instances, Proof
 from modelcheck.core.model.settings import LINES, WITH, Settings, value_text
-from modelcheck.core.model.terms import Number
-from modelcheck.core.model.types import INT, Option, Union
-from modelcheck.core.model.visit import walk
+from modelcheck.core.model.terms import Number, Parameter, Term
+from modelcheck.core.model.types import INT, Option, Type, Union
+from modelcheck.core.model.variables import Variable
+from modelcheck.core.model.visit import rebuilt, walk
 from modelcheck.language.parse import tree
 from modelcheck.language.resolve.file import CheckInfo, ResolvedFile
 from modelcheck.language.resolve.instance import model_with, sizes_and_budgets
@@ -49,32 +52,50 @@ def open_proof(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = (
 def _set_limits(
     file: ResolvedFile, proof: Proof, others: Sequence[tree.Setting]
 ) -> Iterator[LimitPart]:
-    """Yield the parts of limits whose numbers change with a setting of the proof.
+    """Yield the parts of limits that raising a setting of the proof would remove.
 
     Names cannot decide this: a module may call a setting by another name, or have a parameter with
     the name of an unrelated one. So the proof is built again for each setting whose value occurs
     in a limit.
     """
-    before = _numbers_in_limits(proof.model)
-    in_limits = {number for numbers in before.values() for number in numbers}
+    before = dict(limit_parts(proof.model.actions))
+    in_limits = {number.value for number in _numbers(tuple(before.values()))}
     for name, value in proof.fixed_settings.excluding_faults().numbers.items():
         if value not in in_limits:
             continue
         rest = [setting for setting in others if setting.name.name != name]
-        for other in value + 1, value - 1:  # the type of the parameter may reject the first
+        for change in 1, -1:  # the type of the parameter may reject the first
             with suppress(SpecError):
-                changed = (*rest, _setting(name, other, is_boolean=False))
+                changed = (*rest, _setting(name, value + change, is_boolean=False))
                 varied = elaborate_proof(file.proof_table, proof.name, None, changed)
-                after = _numbers_in_limits(varied.model)
-                yield from (p for p in before.keys() & after.keys() if before[p] != after[p])
+                for part, after in limit_parts(varied.model.actions):
+                    if part in before and _is_lifted(before[part], after, change):
+                        yield part
                 break
 
 
-def _numbers_in_limits(model: Model) -> dict[LimitPart, list[int]]:
-    return {
-        part: [node.value for node in walk(condition) if isinstance(node, Number)]
-        for part, condition in limit_parts(model.actions)
-    }
+def _is_lifted(limit: Term, varied: Term, change: int) -> bool:
+    """Return true if a limit becomes true as the numbers rise that have followed a setting.
+
+    varied  the limit after `change` has been added to the setting
+    """
+    pairs = zip(_numbers(limit), _numbers(varied), strict=False)
+    moved = {id(old) for old, new in pairs if (new.value - old.value) * change > 0}
+    setting = Parameter("<setting>", type=INT)
+    done: dict[int, Any] = {}
+
+    def opened(part: Any) -> Any:
+        if isinstance(part, Variable | Type):
+            return part
+        if id(part) not in done:
+            done[id(part)] = setting if id(part) in moved else rebuilt(part, opened)
+        return done[id(part)]
+
+    return bool(moved) and becomes_true(opened(limit), {setting.name})
+
+
+def _numbers(part: object) -> list[Number]:
+    return [node for node in walk(part) if isinstance(node, Number)]
 
 
 def check_scopes(file: ResolvedFile, proof: Proof) -> list[CheckScope]:

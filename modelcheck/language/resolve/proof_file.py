@@ -3,12 +3,12 @@
 A theorem of the merged file is one of the design as it is written, for these reasons:
 
 - The design is resolved alone first, so it needs no name of the proof file. Nor can it see one:
-  `reject_hiding` rules that out for declarations, and `footprint.py` for variables.
+  `reject_hiding` rules that out for declarations, and `footprint.py` for variables and `used`.
 - The proof file declares nothing that makes or restricts a step or an initial state (`_ALLOWED`).
 - Its updates write only its own `proof` variables, and cannot wait (`validate_added_block`).
   A runtime error in one would disable a step, but every proof shows that there is none.
-- Its axioms are listed in the result, like those of the design. So is a condition on the sizes
-  without which one of its types would be empty.
+- Its axioms are listed in the result, like those of the design.
+- A condition on the sizes that only its types need is a gap (`engines/solver/assumed_sizes.py`).
 """
 
 from __future__ import annotations
@@ -56,12 +56,14 @@ def resolve_any(
         _reject_stray_extensions(file)
         return resolve(source, file, read, names, uses, is_verified)
     checked: list[Protocol] = []
-    resolve(*design, read, names, UNWANTED, is_verified, checked.append)
+    own_sources = resolve(*design, read, names, UNWANTED, is_verified, checked.append).sources
     syntax = _merged(design[1], file, read)
     resolved = resolve(source, syntax, read, names, uses, is_verified, checked.append)
     alone, merged = checked
-    validate_footprint(alone, merged, file.span)
-    return resolved
+    validate_footprint(alone, merged, file)
+    added = {s.real_path for s in resolved.sources} - {s.real_path for s in own_sources}
+    table = evolve(resolved.proof_table, added_files=frozenset(added))
+    return evolve(resolved, proof_table=table)
 
 
 def named_proof_file(design: tree.File, read: Read) -> Parsed | None:

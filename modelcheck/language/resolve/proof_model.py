@@ -181,8 +181,15 @@ class _Proving:
         called = {node.span for node in walk(model) if isinstance(node, Function)}
         types = self.instantiation.terms.types
         implied = tuple(implied_conditions(model, numbers))
-        axioms = (line for axiom in protocol.axioms for line in axiom.parts)
-        nonempty_ranges = assumed_ranges(types.open_ranges, axioms, implied)
+        axioms = [line for axiom in protocol.axioms for line in axiom.parts]
+        added = self.table.added_files
+        # First those of the design alone, so that an equal one of its proof file displaces none.
+        nonempty_ranges = assumed_ranges(
+            (condition for condition in types.open_ranges if not condition.comes_from(added)),
+            axioms,
+            (condition for condition in implied if not condition.comes_from(added)),
+        )
+        nonempty_ranges += assumed_ranges(types.open_ranges, axioms, (*implied, *nonempty_ranges))
         proof = Proof(
             name=self.declared.name.name,
             general=general,
@@ -202,6 +209,7 @@ class _Proving:
             defaults=self._defaults(),
             size_conditions=(*implied, *nonempty_ranges, *types.size_conditions),
             nonempty_ranges=nonempty_ranges,
+            added_files=added,
             module_lemmas=self._module_lemmas(model, steps),
             limit_lemmas=tuple(ProofStep((b,), (), "induction", span=b.span) for b in bounds),
             doc=self.declared.doc,

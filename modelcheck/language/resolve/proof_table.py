@@ -33,6 +33,7 @@ class ProofTable:
     added_axioms  those of a default proof, which the file does not declare
     is_default    whether its only proof is the default one, which the user has not written
     given_faults  the caller's budgets, which override those of every proof; None if there are none
+    added_files   the real paths of the design's proof file, and of the files that only it imports
     """
 
     checks: CheckTable
@@ -43,6 +44,7 @@ class ProofTable:
     added_axioms: tuple[tree.Axiom, ...] = ()
     is_default: bool = False
     given_faults: tuple[tree.Budget, ...] | None = None
+    added_files: frozenset[str] = frozenset()
 
     def __attrs_post_init__(self) -> None:
         seen: dict[str, Span] = {}

@@ -87,7 +87,7 @@ def test_a_limit_that_the_proof_sets_is_no_gap():
     )
     result = proved(text + UNIQUE)
     assert result and "with MAX = 3" in str(result)
-    both = text.replace("last < MAX", "last < 3 and server.last <= MAX")
+    both = text.replace("last < MAX", "last < 3 and server.last <= MAX + 5")
     assert proved(both + UNIQUE).status is Status.UNDECIDED
 
 
@@ -122,11 +122,16 @@ proof All
         ("take\n  limit ids.available", "take\n  limit has_room", True),
         ("MAX = IDS", "MAX = 2", False),
         ("MAX = IDS) as ids", "MAX = 2) as ids\nuse Fresh(MAX = IDS) as others", False),
-        ("limit ids.available", "limit ids.available and ids.last < two", False),
-        ("limit ids.available", "limit both", False),
     ],
 )
 def test_a_limit_is_set_by_the_proof_only_if_a_setting_reaches_it(old, new, passes):
     assert old in SUPPLY
     result = proved(SUPPLY.replace(old, new))
     assert [gap.name for gap in result.caveats.open] == ([] if passes else ["limit"])
+
+
+@pytest.mark.parametrize("limit", ["ids.available and ids.last < two", "both"])
+def test_a_setting_does_not_excuse_the_other_part_of_a_limit(limit):
+    text = SUPPLY.replace("MAX = IDS", "MAX = IDS + 5")
+    result = proved(text.replace("limit ids.available", f"limit {limit}"))
+    assert gaps(result) == [f"`Counts` beyond the limit `{limit}`"]

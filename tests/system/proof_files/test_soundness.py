@@ -242,11 +242,107 @@ def test_an_initial_value_that_does_not_fit_excludes_no_initial_state() -> None:
     assert run("prove", PROOF, "-j", "1").code in (1, 2)
 
 
-def test_what_the_proof_file_assumes_is_in_the_result() -> None:
-    append(PROOF, "axiom Several\n  LAST >= 2\nstate\n  past\n    proof rest: 0..3 - LAST = 0")
+def test_an_axiom_of_the_proof_file_is_in_the_result() -> None:
+    append(PROOF, "axiom Several\n  LAST >= 2")
     ran = run("prove", DESIGN, "-j", "1")
-    assert ran.code == 0
-    assert "assumed: LAST <= 3; axiom Several" in ran.out
+    assert ran.code == 0 and "assumed: axiom Several" in ran.out
+
+
+def gaps() -> list[tuple[str | None, str]]:
+    (result,) = run_proofs(modelcheck.load(PROOF), options=ProofOptions(suggest=False, threads=1))
+    assert result.verdict.value == "proved"
+    return [(gap.name, gap.description) for gap in result.caveats.open]
+
+
+def test_an_axiom_that_caps_the_parameter_of_a_limit_leaves_that_limit_fixed() -> None:
+    append(DESIGN, "invariant Few\n  office.issued <= 5")
+    edit(PROOF, "  History by induction", "  Few by induction")
+    append(PROOF, "axiom Small\n  LAST <= 5")
+    assert gaps() == [("limit", "`Few` beyond the limit `office.issued < LAST`")]
+
+
+def with_variable(type_and_value: str) -> str:
+    return f"state\n  past\n    proof more: {type_and_value}"
+
+
+@pytest.mark.ci_cases(3)
+@pytest.mark.parametrize(
+    ("added", "condition"),
+    [
+        (with_variable("0..3 - LAST = 0"), "LAST <= 3"),
+        ("type Slot = 1..LAST\n" + with_variable("Slot? = none"), "LAST >= 1"),
+        (with_variable("seq of int up to 3 - LAST = []"), "LAST <= 3"),
+        (with_variable("0..LAST = 1"), "LAST >= 1"),
+        (
+            "type Pair(low: LAST..3, high: int)\n" + with_variable("set of Pair = {}"),
+            "LAST <= 3",
+        ),
+        ("type Slot = LAST..3\nstate\n  each Slot\n    proof seen: bool = false", "LAST <= 3"),
+        (
+            "let kept(k: LAST..3) = k\nextend drop\n  let more = if LAST < 4 then kept(3) else 0",
+            "LAST <= 3",
+        ),
+    ],
+    ids=["range", "option", "capacity", "initial", "field", "group", "parameter"],
+)
+def test_sizes_that_only_the_proof_file_excludes_are_a_gap(added: str, condition: str) -> None:
+    edit(DESIGN, "  limit office", "  when office")
+    edit(DESIGN, "issued: int", "issued: 0..LAST")
+    append(PROOF, added)
+    ((name, description),) = gaps()
+    assert name == "sizes" and f"without `{condition}`" in description
+
+
+@pytest.mark.ci_cases(2)
+@pytest.mark.parametrize(
+    ("guard", "in_design", "added"),
+    [
+        ("limit", "", ""),
+        ("when", "type Ticket = 1..LAST\nlemma Typed\n  forall t in Ticket: t > 0", ""),
+        ("when", "", "axiom Some\n  LAST >= 1"),
+    ],
+    ids=["a higher limit covers it", "the design has the range", "an axiom says so"],
+)
+def test_a_range_that_excludes_no_run_is_no_gap(guard: str, in_design: str, added: str) -> None:
+    edit(DESIGN, "  limit office", f"  {guard} office")
+    append(DESIGN, in_design)
+    append(PROOF, f"{added}\n{with_variable('1..LAST = 1')}")
+    if in_design:
+        edit(PROOF, "  History by", "  History, Typed by")
+    assert not gaps()
+
+
+GATE = """\
+template Gate
+  state
+    gate
+      open: bool = false
+      level: int = 0
+  let is_open = gate.open
+  let doubled = 2 * gate.level
+  action leak
+    when not used(is_open, level)
+    gate.open := true
+use Gate as gate
+"""
+
+
+@pytest.mark.parametrize(
+    "added",
+    [
+        "lemma Shut\n  not gate.is_open",
+        "let is_shut = not gate.is_open",
+        "lemma Even\n  gate.doubled >= 0",
+        "extend take\n  past.drops := gate.level",
+    ],
+    ids=["lemma", "let", "indirect", "update"],
+)
+def test_an_addition_cannot_switch_a_feature_of_a_module(added: str) -> None:
+    append(DESIGN, GATE)
+    append(PROOF, added)
+    rejection("makes `used(is_open, level)` true")
+    append(DESIGN, "invariant Counts\n  gate.level >= 0")
+    assert modelcheck.load(PROOF).is_proof_file
 
 
 @pytest.mark.nightly

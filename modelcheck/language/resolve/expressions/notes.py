@@ -6,6 +6,7 @@ from attrs import Factory, evolve
 
 from modelcheck.core.model.removed_rules import RemovedRule, Replacement
 from modelcheck.language.parse import tree
+from modelcheck.language.resolve.symbols.facts import Declared
 from modelcheck.language.resolve.symbols.names import SymbolTable
 from modelcheck.support.lazy_attrs import define
 from modelcheck.support.source import Span
@@ -18,14 +19,14 @@ class ElaborationNotes:
     bindings          where each name was last bound, even if it is now out of scope
     removed           the places of the named rules that `without` has removed
     absent            the false condition of each `use ... if`, by symbol table and name
-    asking_modules    the module instances in which a `used(...)` has been elaborated
+    usage_questions   for each `used(...)` of a module instance, the declarations that it names
     has_fresh_values  whether a `fresh(T)` has been elaborated, whose placeholder must be expanded
     """
 
     bindings: dict[str, Span] = Factory(dict)
     removed: dict[Span, RemovedRule] = Factory(dict)
     absent: dict[tuple[SymbolTable, str], Span] = Factory(dict)
-    asking_modules: set[str] = Factory(set)
+    usage_questions: dict[Declared, set[Declared]] = Factory(dict)
     has_fresh_values: bool = False
 
     def for_message(self) -> ElaborationNotes:
@@ -45,9 +46,9 @@ class ElaborationNotes:
         """Note that the settings rule out a `use ... if`."""
         self.absent[table, name] = condition
 
-    def add_asking_module(self, instance: str) -> None:
+    def add_usage_question(self, question: Declared, named: set[Declared]) -> None:
         """Note a `used(...)`."""
-        self.asking_modules.add(instance)
+        self.usage_questions[question] = named
 
     def add_fresh_value(self) -> None:
         """Note a `fresh(T)`."""

@@ -184,7 +184,7 @@ def _divisor(e: ElaborationContext, term: core.Term, span: Span) -> core.Term:
     if value is not None and intervals.constant(term.type) is None:
         return core.Number(value, type=Range(value, value), span=span)
     if value is None and e.general:
-        e.types.require_divisor(term)
+        e.types.require_divisor(term, span)
     return term
 
 

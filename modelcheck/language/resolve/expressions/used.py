@@ -27,11 +27,11 @@ def is_used(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
         )
     for argument, places in declared.items():
         e.uses.add(argument, places[0])
+    wanted = {Declared(module.instance, place) for places in declared.values() for place in places}
     if module.state.is_in_protocol:
-        e.notes.add_asking_module(module.instance)
+        e.notes.add_usage_question(Declared(module.instance, term.span), wanted)
     if not (e.purpose.instantiated and module.state.is_in_protocol):
         return core.Truth(True, span=term.span)
-    wanted = {Declared(module.instance, place) for places in declared.values() for place in places}
     return core.Truth(not wanted.isdisjoint(module.state.observed.used), span=term.span)
 
 

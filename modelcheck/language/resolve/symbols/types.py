@@ -131,9 +131,9 @@ class TypeTable:
     widening: Widening | None = None
     """In the open model of a check: the written bounds that become hidden parameters."""
 
-    def require_divisor(self, divisor: Term) -> None:
+    def require_divisor(self, divisor: Term, span: Span) -> None:
         """In a proof, note that a divisor which is left open must be positive."""
-        self.size_conditions.append(SizeCondition.at_least(1, divisor))
+        self.size_conditions.append(SizeCondition.at_least(1, divisor, span))
 
     def require_argument(self, argument: Term, declared: Range) -> None:
         """In a proof, note that an argument of a module must not be below its range."""
@@ -207,7 +207,7 @@ class TypeTable:
             self._without_up_to[id(made)] = made
         elif ref.bound is not None and made.bound is None and self.general:
             capacity = self.bound_term(ref.bound, module)
-            self.size_conditions.append(SizeCondition.at_least(0, capacity))
+            self.size_conditions.append(SizeCondition.at_least(0, capacity, ref.bound.span))
             return kind(made.element, open_bound=capacity)
         elif self.widening and ref.bound is not None and made.bound is not None:
             wider = self.widening.widened(TypeBound("capacity", made.bound), ref.bound)
@@ -295,15 +295,14 @@ class TypeTable:
         if lowest is not None and highest is not None and not (lower or higher):
             return Range(lowest, highest)
         if self.general:
-            return self._between(
-                lower or self.bound_term(low, module), higher or self.bound_term(high, module)
-            )
+            ends = lower or self.bound_term(low, module), higher or self.bound_term(high, module)
+            return self._between(*ends, low.span.to(high.span))
         return NOTHING if self.instantiated else INT
 
-    def _between(self, low: Term, high: Term) -> Type:
+    def _between(self, low: Term, high: Term, span: Span) -> Type:
         if isinstance(low.type, Nothing) or isinstance(high.type, Nothing):
             return NOTHING
-        self.open_ranges.append(SizeCondition(low, high))
+        self.open_ranges.append(SizeCondition(low, high, span=span))
         return Int(low, high)
 
     def bound(self, term: tree.Term | None, module: SymbolTable) -> int | None:
