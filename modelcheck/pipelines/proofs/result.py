@@ -54,6 +54,7 @@ class PipelineProofResult(ProofResult):
     def _gaps(self) -> Iterator[Gap]:
         for sink in self.sinks:
             yield from (Gap(sink.name, _description(sink, gap), at=gap.at) for gap in sink.gaps)
+        yield from self.fixed_limits.gaps()
         for name in self.unattempted:
             yield Gap(name, f"`{name}`, because the stages have lemmas only for their sinks")
 

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 
 from attrs import evolve
 
 from modelcheck.checking.search import search
+from modelcheck.core.analysis.raised_limits import unraised_limits
 from modelcheck.core.model.model import Check, ExpectHolds, Model
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.settings import Settings, SettingsLike
@@ -15,7 +16,7 @@ from modelcheck.core.model.view import outermost
 from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.progress import Snapshot
-from modelcheck.core.results.proof import ProofResult
+from modelcheck.core.results.proof import FixedLimits, ProofResult
 from modelcheck.core.results.result import Status
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.solver.options import ProofOptions
@@ -125,6 +126,7 @@ def _prove_check(
         result = prove_stages(
             proof, finite, plan.lines, plan.sinks, options, progress, plan.sample_sizes
         )
+        result = evolve(result, fixed_limits=_unraised_bounds(proof, result.sinks))
     uncovered = tuple(
         property_name
         for property_name in file.resolved.proof_table.uncovered()
@@ -136,6 +138,26 @@ def _prove_check(
         outcome=outcome,
         unattempted=unattempted,
         trusted=plan.trusted,
+    )
+
+
+def _unraised_bounds(proof: Proof, sinks: Sequence[SinkProof]) -> FixedLimits:
+    """Return the sinks that are proved only below a `limit` which no open size raises."""
+    bounded = [sink for sink in sinks if sink.properties and sink.bounds]
+    if not bounded:
+        return FixedLimits()
+    # A shared limit stays a mere bound: the library computes with the capacity of a stream too.
+    fixed = unraised_limits(proof).fixed
+    unraised = {(outermost(part.action), f"limit {part.limit}"): part for part in fixed}
+    found = [
+        (sink.name, unraised[bound].limit)
+        for sink in bounded
+        for bound in sink.bounds
+        if bound in unraised
+    ]
+    return FixedLimits(
+        limits=tuple(dict.fromkeys(limit for _, limit in found)),
+        goals=tuple(dict.fromkeys(name for name, _ in found)),
     )
 
 

@@ -165,14 +165,34 @@ def test_a_stage_behaves_as_in_the_check_although_a_sink_that_uses_it_is_cut_awa
 
 def test_a_fixed_limit_is_a_bound_whatever_the_extension_covers() -> None:
     edit("stages", "    let next", "    limit sender.sent < 5\n    let next")
-    (sink,) = prove(write()).sinks
+    result = prove(write())
+    (sink,) = result.sinks
     assert sink.bounds == (("source", "limit sender.sent < 5"),) and not sink.covers
+    assert result.status is Status.UNDECIDED
+    assert "not examined: `table` beyond the limit `sender.sent < 5`" in str(result)
 
 
 def test_a_limit_of_the_user_is_a_bound_although_it_mentions_an_open_size() -> None:
     edit("stages", "    let next", "    limit events < 5\n    let next")
     (sink,) = prove(write()).sinks
     assert sink.bounds == (("source", "limit events < 5"),) and not sink.covers
+
+
+@pytest.mark.ci_cases(2)
+@pytest.mark.parametrize(
+    ("limit", "gaps"),
+    [
+        ("sender.sent < room", []),
+        ("sender.sent < room and sender.copies[1] != 2", ["limit"]),
+        ("sender.sent < min(room, 5)", ["limit"]),
+    ],
+)
+def test_a_limit_of_the_user_is_a_gap_unless_an_open_size_raises_it(limit: str, gaps) -> None:
+    edit("stages", "    let next", f"    limit {limit}\n    let next")
+    edit("stages", "let events = 2", "let events = 2\nlet room = 2")
+    edit("lemmas", "param A:", "param ROOM: int = 3\nreplace let room = ROOM\nparam A:")
+    result = prove(write())
+    assert proved(result) == TABLE and [gap.name for gap in result.caveats.open] == gaps
 
 
 def test_an_init_of_the_file_does_not_restrict_the_sizes() -> None:
