@@ -9,7 +9,21 @@ from attrs import evolve
 
 from modelcheck.core.model.model import Action, Model
 from modelcheck.core.model.statements import Guard
-from modelcheck.core.model.terms import And, Call, Forall, Function, If, Implies, Let, Term, Truth
+from modelcheck.core.model.terms import (
+    And,
+    Call,
+    Compare,
+    Forall,
+    Function,
+    If,
+    Implies,
+    In,
+    Let,
+    Term,
+    Truth,
+    Universe,
+    literal,
+)
 from modelcheck.core.model.types import Bag, Int, Range, Seq, Set
 from modelcheck.support.identity_cache import cached_by_identity
 from modelcheck.support.lazy_attrs import frozen
@@ -107,8 +121,16 @@ def _split(condition: Term) -> list[Term]:
             return [evolve(condition, then=part) for part in _split(then)]
         case If(_, Truth(True), otherwise):
             return [evolve(condition, otherwise=part) for part in _split(otherwise)]
+        case In(number, Universe(Range(low, high))):
+            return _within(literal(low), number, literal(high))
+        case In(number, Universe(Int(first, last))) if first is not None and last is not None:
+            return _within(first, number, last)
         case _:
             return [condition]
+
+
+def _within(low: Term, number: Term, high: Term) -> list[Term]:
+    return [Compare("<=", (low,), (number,)), Compare("<=", (number,), (high,))]
 
 
 @cached_by_identity

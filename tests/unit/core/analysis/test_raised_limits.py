@@ -118,6 +118,11 @@ def test_each_conjunct_counts_alone(limit: str) -> None:
     assert unraised(limit) == ([0], [])
 
 
+@pytest.mark.parametrize("high", ["MAX", "FIXED"])
+def test_only_the_lower_end_of_a_range_type_is_fixed(high: str) -> None:
+    assert unraised("s.n + 1 in Token", f"type Token = 0..{high}") == ([0], [])
+
+
 def test_the_limit_of_an_operation_in_a_branch_is_split_too() -> None:
     module = (
         "template Queue(MOST: int)\n  state\n    queue\n"
