@@ -8,6 +8,8 @@ import pytest
 
 import modelcheck
 from modelcheck.core.results.result import Status
+from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.frontends.running.proofs import run_proofs
 from tests.command import run
 from tests.loading import load
 
@@ -16,9 +18,9 @@ from .files import path_of
 pytestmark = pytest.mark.slow
 
 SLIPS = {
-    "proved_below_a_limit_without": "`InOrder` beyond the limit `empty(net.in_flight)`",
     "type_in_a_proof_file_design": "the sizes without `LAST <= 9`",
     "module_use_proof": "the proof file makes `used(peek)` true in the module `gate`",
+    "proved_below_a_limit_without": "`InOrder` beyond the limit `empty(net.in_flight)`",
 }
 REJECTED = "module_use_proof"
 
@@ -29,6 +31,7 @@ def test_the_command_does_not_pass(name):
     assert ran.code == (2 if name == REJECTED else 3) and SLIPS[name] in ran.both
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize("name", SLIPS)
 def test_the_api_does_not_pass(name):
     if name == REJECTED:
@@ -40,6 +43,7 @@ def test_the_api_does_not_pass(name):
         assert result.caveats.open[0].description.startswith(SLIPS[name])
 
 
+@pytest.mark.ci_cases(2)
 @pytest.mark.parametrize("name", SLIPS)
 def test_pytest_does_not_pass(name, project: pytest.Pytester):
     for other in ("module_use_design", "type_in_a_proof_file_proof", name):
@@ -59,7 +63,7 @@ COUNTED = (
 
 
 def proved(text):
-    (result,) = modelcheck.prove(load(text), threads=1)
+    (result,) = run_proofs(load(text), options=ProofOptions(self_check=False, threads=1))
     assert result.verdict.value == "proved"
     return result
 

@@ -249,7 +249,8 @@ def test_an_axiom_of_the_proof_file_is_in_the_result() -> None:
 
 
 def gaps() -> list[tuple[str | None, str]]:
-    (result,) = run_proofs(modelcheck.load(PROOF), options=ProofOptions(suggest=False, threads=1))
+    options = ProofOptions(self_check=False, threads=1)
+    (result,) = run_proofs(modelcheck.load(PROOF), options=options)
     assert result.verdict.value == "proved"
     return [(gap.name, gap.description) for gap in result.caveats.open]
 
