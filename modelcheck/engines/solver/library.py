@@ -5,7 +5,6 @@ from __future__ import annotations
 import builtins
 import os
 import sys
-from importlib import import_module
 from importlib.util import find_spec
 
 
@@ -20,7 +19,7 @@ def load_z3() -> None:
     # ".". A list that the user's program has set stays in force.
     chosen = vars(builtins).setdefault("Z3_LIB_DIRS", ours)
     try:
-        import_module("z3")
+        import z3  # noqa: F401
     finally:
         if chosen is ours:
             del vars(builtins)["Z3_LIB_DIRS"]
