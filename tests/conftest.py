@@ -155,6 +155,25 @@ def _the_suite_is_no_users_program(request: pytest.FixtureRequest) -> Iterator[N
         yield
 
 
+@pytest.fixture
+def second_process() -> None:
+    """A test of redelivery is run again in a new pytest, as a user's is."""
+
+
+@pytest.fixture(autouse=True)
+def _redelivery_stays_in_this_process(request: pytest.FixtureRequest) -> Iterator[None]:
+    """Save the seconds of that in the tests of other things. They do not request `second_process`.
+
+    `pytest -o usefixtures=second_process` gives it to all of them.
+    """
+    with pytest.MonkeyPatch.context() as patch:
+        if "second_process" not in request.fixturenames:
+            package = "modelcheck.conformance.drive.redelivery.second_process"
+            patch.setattr(f"{package}.comparison.Comparison.gaps", lambda *_: [])
+            patch.setattr(f"{package}.comparison.Comparison.doubt", lambda *_: None)
+        yield
+
+
 @pytest.fixture(autouse=True, scope="module")
 def _old_objects_aside() -> None:
     """A search that has taken much memory looks for cycles: not among what earlier tests keep."""

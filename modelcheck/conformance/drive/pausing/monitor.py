@@ -60,6 +60,7 @@ class CallMonitor:
 
     on_hold       is called, in the thread of the contact, when the call reaches a stop
     on_contact    is called, in the thread of the contact, before each one is recorded
+    on_data       is called, in a thread of the proxy, with the bytes that the call sends
     hold          where the call is being held; None if it is not
     is_killed     true if nothing that the call does may reach the outside any more
     is_closed     true once the call has ended
@@ -82,6 +83,7 @@ class CallMonitor:
     ):
         self.points: list[ContactPoint] = []
         self.on_contact: Callable[[Contact], None] = lambda _: None
+        self.on_data: Callable[[bytes], None] = lambda _: None
         self.hold: Hold | None = None
         self.is_killed = False
         self.is_parallel = False

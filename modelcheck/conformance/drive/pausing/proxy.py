@@ -111,6 +111,7 @@ class _Link:
         if (monitor := self._monitor()) is None:
             send(piece.data)
             return
+        monitor.on_data(piece.data)
         if piece.request is not None:
             self._announce(monitor, piece.request)
         monitor.has_encrypted_commits |= self._framing.is_encrypted_postgres

@@ -89,6 +89,12 @@ def staged() -> Iterator[Stage]:
             _stage = outer
 
 
+def proxied_servers() -> frozenset[str]:
+    """Return the host and port of each server that has a proxy."""
+    with _proxies_lock:
+        return frozenset(_proxies)
+
+
 def is_in_system() -> bool:
     """Return true if the running code belongs to a system whose calls are watched."""
     return (stage := _stage) is not None and stage.is_in_system
@@ -102,6 +108,12 @@ def is_in_loop() -> bool:
 def current_monitor() -> CallMonitor | None:
     """Return the monitor of the call that is running, if there is one."""
     return None if (stage := _stage) is None else stage.monitor
+
+
+def is_in_worker() -> bool:
+    """Return true during a call, except in a mock server that the call is waiting for."""
+    monitor = current_monitor()
+    return monitor is not None and (CURRENT.get() is not None or not monitor.waits_for_reply)
 
 
 def contact(kind: Contact, shape: str, describe: Callable[[], str]) -> CallMonitor | None:

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
-from contextlib import ExitStack, contextmanager, nullcontext
+from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
 from typing import NamedTuple
 
 from attrs import Factory
@@ -125,6 +125,7 @@ class RedeliveringBroker:
     """Makes runs, each on a new system. Its methods may raise AdapterFailure.
 
     current  the latest run, for the report if one of its calls hangs
+    around   encloses the calls of each run, once its adapter has been created
     """
 
     def __init__(
@@ -136,6 +137,7 @@ class RedeliveringBroker:
         memory: WorkerMemory,
     ) -> None:
         self.current = DeliveryRun()
+        self.around: Callable[[], AbstractContextManager[object]] = nullcontext
         self._system = system
         self._adapter = adapter
         self._workers = workers
@@ -209,7 +211,7 @@ class RedeliveringBroker:
                 except AdapterFailure as failure:
                     if is_first or failure.fatal or not attempts_left:
                         raise
-            with self._memory.following():
+            with self._memory.following(), self.around():
                 self._make(run, prefix)
                 yield run
 

@@ -7,7 +7,6 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from attrs import evolve
 
-from modelcheck.conformance.drive.pausing.stacks import short_place
 from modelcheck.conformance.drive.pausing.wire import hidden
 from modelcheck.conformance.drive.races.timeline import timeline
 from modelcheck.conformance.drive.redelivery.broker import (
@@ -16,7 +15,7 @@ from modelcheck.conformance.drive.redelivery.broker import (
     has_called_acknowledge,
     has_returned,
 )
-from modelcheck.conformance.drive.redelivery.memory.worker_memory import Loss, memory_waiver
+from modelcheck.conformance.drive.redelivery.memory.worker_memory import memory_waiver
 from modelcheck.conformance.drive.redelivery.schedules import DeliverySchedule
 from modelcheck.conformance.drive.result import (
     CallSegment,
@@ -67,26 +66,14 @@ def failed_run(
     )
 
 
-def lost_memory(variables: Sequence[str], loss: Loss) -> Iterator[str]:
+def lost_memory(variables: Sequence[str]) -> str:
     """Say what a failed run would have needed from the first worker's process."""
-    if forgotten := [name for name in variables if name not in loss.renewed]:
-        yield (
-            f"the second worker is a new process, which has lost what was in "
-            f"{listed(f'`{name}`' for name in forgotten)}; if that stands for something outside "
-            f"the process, keep it with `waive={_waivers(forgotten)}`"
-        )
-    for name in variables:
-        if (origin := loss.renewed.get(name)) and origin.line:
-            yield (
-                f"the second worker is a new process, in which `{origin.source}` returns something "
-                f"else ({short_place(origin.line)}); derive a key from the message alone, as with "
-                f"`hashlib.sha256`; if all workers get the same value, keep it with "
-                f"`waive={_waivers([name])}`"
-            )
-
-
-def _waivers(variables: Iterable[str]) -> str:
-    return json.dumps(list(map(memory_waiver, variables)), ensure_ascii=False)
+    waivers = json.dumps(list(map(memory_waiver, variables)), ensure_ascii=False)
+    return (
+        f"the second worker is a new process, which has lost what was in "
+        f"{listed(f'`{name}`' for name in variables)}; if that stands for something outside "
+        f"the process, keep it with `waive={waivers}`"
+    )
 
 
 def segment(call: CallRecord, detail: str, role: Role = Role.ORDINARY) -> CallSegment:

@@ -11,7 +11,6 @@ from collections.abc import Iterator, Sequence
 from modelcheck.conformance.drive.pausing.pauses import Contact
 from modelcheck.conformance.drive.pausing.stacks import short_place
 from modelcheck.conformance.drive.redelivery.broker import DeliveryRun, during_pause, was_killed
-from modelcheck.conformance.drive.redelivery.memory.start_values import ValueSource
 from modelcheck.conformance.drive.redelivery.memory.worker_memory import memory_waiver
 from modelcheck.conformance.drive.schedule import CallRecord, Raised
 from modelcheck.core.results.caveats import Gap
@@ -73,18 +72,6 @@ def unclear_memory(variable: str, action: str, *, fails_if_lost: bool) -> Gap:
         "a worker's memory or a mock of something outside",
         "if it is a worker's, keep it in the database; if it is a mock's, change it in a function "
         "that calls `modelcheck.pause()` before and afterwards",
-    )
-
-
-def renewed_value(variable: str, action: str, origin: ValueSource) -> Gap:
-    """Return the gap for a value that decides a run, and may differ from process to process."""
-    place = "" if origin.line is None else f" ({short_place(origin.line)})"
-    return Gap(
-        memory_waiver(variable),
-        f"the effects of `{action}` depend on `{variable}`{place}, which comes from "
-        f"`{origin.source.removeprefix('builtins.')}`, so the next process may have another value",
-        "derive a key from the message alone, or store it in the database; waive this if the value "
-        "is part of the test's message or of a mock, or is the same for all workers",
     )
 
 

@@ -74,6 +74,7 @@ class CleanRunOracle:
     coverage           the stops that were reached. Unlike a racer's, it includes failed runs
     has_spared_a_call  true if a kill was left out, because it would have hit a blocked call too
     deciding_memory    the variables whose loss has changed the verdict of a run
+    last_doubt         is asked before a schedule counts as failed, and may return a gap instead
     """
 
     def __init__(
@@ -94,6 +95,7 @@ class CleanRunOracle:
         self.coverage = RaceCoverage()
         self.has_spared_a_call = False
         self.deciding_memory: Final[set[str]] = set()
+        self.last_doubt: Callable[[DeliverySchedule], Gap | None] = lambda _: None
         self.tally: Final = CallTally()
         self._system: Final = system
         self._broker: Final = broker
@@ -192,13 +194,18 @@ class CleanRunOracle:
             return run
         if gap is None and self._has_failed(run):
             gap = fidelity.doubt(run, self._system.overlapper.evidence.caveats(frozenset()).gaps)
-            gap = gap or self._chance(schedule)
+            gap = gap or self._chance(schedule) or self.last_doubt(schedule)
             if gap is None:
                 self._record_failure(schedule, run)
                 raise Avoided
         for doubt in fidelity.hidden_failures(run) if gap is None else [gap]:
             self.doubts.setdefault(doubt.name, doubt)
         return run
+
+    def try_out(self, schedule: DeliverySchedule) -> tuple[DeliveryRun, bool]:
+        """Run a schedule without recording it. Return the run, and whether it has failed."""
+        run = self._run(schedule)
+        return run, self._has_failed(run)
 
     def _run(self, schedule: DeliverySchedule, kept: Iterable[str] = ()) -> DeliveryRun:
         self._latest_schedule = schedule
@@ -290,20 +297,10 @@ class CleanRunOracle:
 
     def _depends_on_a_guess(self, schedule: DeliverySchedule, run: DeliveryRun) -> bool:
         """Return true, and record gaps, if the verdict of a run depends on a guess."""
-        doubtful = set(run.loss.doubtful)
-        if run.unacknowledged:
-            # A made-up value can cause an error that a real one would not: no process has that id.
-            doubtful.update(run.loss.renewed)
-        elif not self._has_failed(run):
-            # A handler may rely on the difference, as when it takes over an earlier start's claims.
-            doubtful.difference_update(run.loss.renewed)
-        variables = self._deciding(schedule, run, sorted(doubtful))
+        variables = self._deciding(schedule, run, run.loss.doubtful)
         for variable in variables:
             action = schedule.call.action
-            if origin := run.loss.renewed.get(variable):
-                gap = fidelity.renewed_value(variable, action, origin)
-            else:
-                gap = fidelity.unclear_memory(variable, action, fails_if_lost=self._has_failed(run))
+            gap = fidelity.unclear_memory(variable, action, fails_if_lost=self._has_failed(run))
             self.doubts.setdefault(gap.name, gap)
         return bool(variables)
 
@@ -350,7 +347,7 @@ class CleanRunOracle:
         ]
         failure = failed_run(schedule, run, self.clean, effects)
         if variables := self._deciding(schedule, run, run.loss.names):
-            failure = evolve(failure, notes=(*lost_memory(variables, run.loss), *failure.notes))
+            failure = evolve(failure, notes=(lost_memory(variables), *failure.notes))
         assert failure.delivery is not None
         if is_waived:
             self.doubts[schedule.name] = Gap(schedule.name, headline(failure.delivery))

@@ -5,6 +5,7 @@
    with redeliveries and background work.
    After a kill, `memory/` takes from the later calls what the dead process would have lost.
 3. A run that ends otherwise is repeated. It is a failure, unless `fidelity.py` has a doubt.
+4. If nothing has failed, `second_process/` looks for keys that a new process would not repeat.
 
 `oracle.py` makes and checks the runs. This file orders the schedules, and builds the result.
 """
@@ -13,6 +14,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
+from functools import partial
 from itertools import pairwise
 from typing import Final
 
@@ -36,6 +38,9 @@ from modelcheck.conformance.drive.redelivery.memory.worker_memory import (
 )
 from modelcheck.conformance.drive.redelivery.oracle import CleanRunOracle, NoBaseline
 from modelcheck.conformance.drive.redelivery.schedules import DeliveryPlanner, DeliverySchedule
+from modelcheck.conformance.drive.redelivery.second_process import launch
+from modelcheck.conformance.drive.redelivery.second_process.comparison import Comparison
+from modelcheck.conformance.drive.redelivery.second_process.sampler import Sampler
 from modelcheck.conformance.drive.redelivery.workers import DeliveryWorkers
 from modelcheck.conformance.drive.result import DriveResult
 from modelcheck.conformance.drive.run import System
@@ -45,7 +50,6 @@ from modelcheck.core.results.caveats import Caveats, Gap
 
 _NOT_TRIED = (
     "the loss of memory inside installed packages",
-    "another order of a set in the next process",
     "a fault between two contacts",
     "a second fault in a run",
     "an error reply of a server, such as 503",
@@ -77,9 +81,27 @@ class RedeliverySearch:
             self._system, broker, self._planner, options.waive, self._is_over_budget
         )
         self._racer: Final = Racer(self._oracle)
+        self._sampler: Final = Sampler(adapter, stage, broker, self._workers, self._memory)
+        self._adapter: Final = adapter
 
     def run(self, name: str) -> DriveResult:
         """Make all runs. The result has this name."""
+        call = launch.count_call(self._adapter.lasting[0])
+        if (request := launch.REQUEST) is None:
+            comparison = Comparison(
+                self._sampler, self._oracle, call, self._options, self._is_over_budget
+            )
+            self._oracle.last_doubt = comparison.doubt
+            call.result = self._run(name, comparison)
+            return call.result
+        # This is a second process, which only has to get to one call of `drive`.
+        if request.is_for(call):
+            with self._memory.watching():
+                request.answer(partial(self._sampler.in_second_process, self._oracle))
+        earlier = request.earlier_result(call)
+        return self._run(name, None) if earlier is None else earlier
+
+    def _run(self, name: str, comparison: Comparison | None) -> DriveResult:
         texts = self._options.schedule
         given = None if texts is None else self._planner.read(texts)
         reason = ""
@@ -113,7 +135,24 @@ class RedeliverySearch:
             return evolve(result, failure=failures[0], races=failures, gaps=gaps)
         if hung:
             return evolve(result, failure=hung, reason=reason)
-        return self._summary(evolve(result, reason=reason), no_baseline)
+        result = self._summary(evolve(result, reason=reason), no_baseline)
+        if comparison is None or not evolve(result, waivers=self._options.waive):
+            return result
+        return self._with_second_process(result, comparison, given)
+
+    def _with_second_process(
+        self, result: DriveResult, comparison: Comparison, given: DeliverySchedule | None
+    ) -> DriveResult:
+        """Add to a result that would pass what a second process shows."""
+        kills = (schedule for schedule in self._planner.stops() if schedule.fault == "kill")
+        schedules = [*kills, *self._planner.duplicates()] if given is None else [given]
+        schedules = [s._replace(is_in_new_process=not s.phases) for s in schedules]
+        try:
+            with self._memory.watching():
+                gaps = comparison.gaps([s for s in schedules if s.loses_memory])
+        except OutOfBudget:
+            return evolve(result, reason="the budget ended before a second process was compared")
+        return evolve(result, gaps=(*result.gaps, *gaps))
 
     # --- the search ---
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import threading
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from functools import partial
 from typing import Final
@@ -12,7 +12,7 @@ from typing import Final
 from modelcheck.conformance.drive.adapters.python_adapter import PythonAdapter
 from modelcheck.conformance.drive.adapters.python_job import PythonJob
 from modelcheck.conformance.drive.overlapper import Overlapper
-from modelcheck.conformance.drive.pausing.monitor import Hold
+from modelcheck.conformance.drive.pausing.monitor import CallMonitor, Hold
 from modelcheck.conformance.drive.pausing.pauses import Breakpoint, Contact, Interruption
 from modelcheck.conformance.drive.pausing.sqlite import open_transactions
 from modelcheck.conformance.drive.pausing.stacks import thread_frames
@@ -29,6 +29,7 @@ class DeliveryWorkers(Overlapper):
     """An `Overlapper` that can also kill a paused call, and wait for the lock of a dead one.
 
     asgi_callers  the operations that were stopped during a request to an ASGI application
+    on_call       gets the monitor of each call before that starts
 
     `interrupt` and `recover` make the `background` calls if their call waits, as for a lease to
     expire. They return the records of these after the result.
@@ -39,6 +40,7 @@ class DeliveryWorkers(Overlapper):
     def __init__(self, adapter: PythonAdapter, stage: Stage, memory: WorkerMemory) -> None:
         super().__init__(adapter, stage, errors_are_replies=True)
         self.asgi_callers: set[str] = set()
+        self.on_call: Callable[[CallMonitor], None] = lambda _: None
         self._python: Final = adapter
         self._memory: Final = memory
 
@@ -121,6 +123,7 @@ class DeliveryWorkers(Overlapper):
         if self._memory.is_studying:
             self._memory.observe("", None)
             call.monitor.on_contact = partial(self._note_contact, call)
+        self.on_call(call.monitor)
         super()._start(call)
 
     def _finish(self, call: RunningCall, *, may_abort: bool) -> None:

@@ -8,13 +8,7 @@ variable  the name of an entry, such as `shop.KEYS` or `self.provider.charges`. 
           it is the same in every run
 
 `stores.py` reads and writes each kind of store, and `walk.py` finds them. `mocks.py` learns from
-the clean run which variables are outside. `renewal.py` tells what a new process would compute
-differently, such as a hash or the time of an import. `worker_memory.py` uses all this for the
-broker.
+the clean run which variables are outside. `worker_memory.py` uses all this for the broker.
 
-A real second process cannot take the place of this package. The adapter and its arguments are live
-objects of the test: connections, applications, and mocks whose memory `observe` reads. They cannot
-be sent to a new interpreter. A fork would have them, but also the same hash seed and the same
-values from imports, and what it changes in a mock would be lost unless something told the mock's
-memory from the worker's, which is the work that is done here.
+What a new process would compute differently is the subject of `second_process/`.
 """

@@ -81,19 +81,6 @@ class Mocks:
             for stretch in self.stretches
         )
 
-    def records_effects(self, kind: type | None) -> bool:
-        """Return true for a class of mocks: `observe` depends on its instances."""
-        if kind is None or kind is self.adapter or self.is_workers_class(kind):
-            return False
-        return any(variable.owner is kind for variable in self.observed)
-
-    def may_be_mock(self, function: CodeType) -> bool:
-        """Return true for a function that calls `pause()`, other than an operation."""
-        pausing = (stretch.start.pause[0] for stretch in self.stretches if stretch.start.pause)
-        method = getattr(self.adapter, function.co_name, None)
-        is_operation = getattr(method, "__code__", None) is function and function.co_name[0] != "_"
-        return function in pausing and function not in self.worker_code and not is_operation
-
     def is_workers_class(self, kind: type) -> bool:
         """Return true if a method of a class has reached the outside, unless it is the adapter."""
         names = {base.__qualname__ for base in kind.__mro__}

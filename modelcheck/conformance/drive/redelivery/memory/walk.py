@@ -158,7 +158,7 @@ class Walk:
         if not is_users_module(module):
             self._visit_decorator(function, variable)
             return
-        self._enter(Function, function, variable_of_code(module, code))
+        self._enter(Function, function, _global(module).member(_short(code.co_qualname)))
         enclosing = _global(module).member(_short(code.co_qualname.rpartition(".<locals>.")[0]))
         for free, cell in zip(code.co_freevars, function.__closure__ or (), strict=True):
             self._enter(Closure, cell, enclosing.member(free))
@@ -214,11 +214,6 @@ class Walk:
         if key not in self.stores:
             self.stores[key] = self._known.get(key) or kind(subject, variable)
         return self.stores[key]
-
-
-def variable_of_code(module: object, code: CodeType) -> Variable:
-    """Name a function of the module with this name."""
-    return _global(module).member(_short(code.co_qualname))
 
 
 def _global(module: Any) -> Variable:

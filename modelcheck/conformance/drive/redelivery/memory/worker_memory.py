@@ -6,7 +6,7 @@ import os
 import threading
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from functools import partial
+from importlib.machinery import SourceFileLoader
 from itertools import pairwise
 from types import CodeType, FrameType, ModuleType
 from typing import Any, Final, NamedTuple
@@ -15,31 +15,18 @@ from attrs import Factory
 
 from modelcheck.conformance.drive.adapters.adapter import AdapterFailure
 from modelcheck.conformance.drive.adapters.python_adapter import PythonAdapter
-from modelcheck.conformance.drive.pausing.patches import FunctionPatch, patched
-from modelcheck.conformance.drive.pausing.pauses import CodeLine, Contact
+from modelcheck.conformance.drive.pausing.patches import FunctionPatch, MethodPatch, patched
+from modelcheck.conformance.drive.pausing.pauses import Contact
 from modelcheck.conformance.drive.pausing.stacks import thread_frames
-from modelcheck.conformance.drive.pausing.stage import pause
-from modelcheck.conformance.drive.redelivery.memory.identity import HOST_FUNCTION_NAMES, Identity
+from modelcheck.conformance.drive.pausing.stage import is_in_worker, pause
 from modelcheck.conformance.drive.redelivery.memory.mocks import Mocks, Moment, Stretch
-from modelcheck.conformance.drive.redelivery.memory.origins import is_users_class
-from modelcheck.conformance.drive.redelivery.memory.other_values import other_value
-from modelcheck.conformance.drive.redelivery.memory.renewal import (
-    is_in_worker,
-    renewed_entries,
-    variable_of_answer,
-)
-from modelcheck.conformance.drive.redelivery.memory.start_values import (
-    StartValues,
-    ValueSource,
-    find_start_values,
-)
+from modelcheck.conformance.drive.redelivery.memory.origins import is_users_class, is_users_module
 from modelcheck.conformance.drive.redelivery.memory.stores import (
     MISSING,
     Cache,
     Entries,
     Environment,
     Generator,
-    Globals,
     Store,
     Variable,
 )
@@ -50,15 +37,11 @@ _OUTWARD = (Contact.SEND, Contact.SQLITE, Contact.WRITE, Contact.PROCESS)
 
 
 class MemoryChange(NamedTuple):
-    """An entry of a store that is not as in a new process, with the value that it has now.
-
-    origin  set if each process starts with another value, such as the time
-    """
+    """An entry of a store that is not as in a new process, with the value that it has now."""
 
     store: Store
     key: Hashable
     value: object
-    origin: ValueSource | None = None
 
     @property
     def variable(self) -> Variable:
@@ -67,8 +50,7 @@ class MemoryChange(NamedTuple):
 
     def undo(self) -> None:
         """Give the entry the value that it has in a new process."""
-        fresh = self.store.fresh.get(self.key, MISSING)
-        self.store.write(self.key, fresh if self.origin is None else other_value(fresh))
+        self.store.write(self.key, self.store.fresh.get(self.key, MISSING))
 
 
 @define
@@ -77,15 +59,11 @@ class Loss:
 
     doubtful  those among them that may belong to a mock
     stuck     those among them that could not be put back
-    renewed   those among them that have got another value, which is made up
-
-    An answer such as that of `hash` counts as a variable, and is added when the run asks for it.
     """
 
     names: list[str] = Factory(list)
     doubtful: list[str] = Factory(list)
     stuck: list[str] = Factory(list)
-    renewed: dict[str, ValueSource] = Factory(dict)
 
 
 def memory_waiver(variable: str) -> str:
@@ -98,12 +76,14 @@ class WorkerMemory:
 
     atomic    the operations that stand for the environment, such as an expiry
     survived  the names of the variables that were kept at a kill, unless `observe` shows them
+    on_loss   is called when a worker dies, before its memory is lost
     """
 
     def __init__(
         self, adapter: PythonAdapter, atomic: Collection[str], waivers: Collection[str]
     ) -> None:
         self.survived: Final[set[str]] = set()
+        self.on_loss: Callable[[], None] = lambda: None
         self._adapter: Final = adapter
         self._atomic: Final = atomic
         self._waivers: Final = waivers
@@ -112,22 +92,24 @@ class WorkerMemory:
         self._left: dict[Store, Entries] = {}
         # The modules in which a clean run changes something that the adapter does not reach.
         self._modules: list[ModuleType] = []
+        self._late_modules: Final[list[ModuleType]] = []
         # While a clean run is studied: the stores that it has changed, the latest moment, and the
         # entries that all stores had then.
         self._used: Final[set[Store]] = set()
         self._latest: tuple[Moment, dict[Store, Entries]] | None = None
         self._lock: Final = threading.RLock()
-        self._identity: Final = Identity()
-        self._start: StartValues | None = None
-        self._has_renewed_values = False
-        # The functions that were at work for a call at its contacts, other than mocks.
-        self._running: Final[set[CodeType]] = set()
         self._exported_by_imports: Final[set[str]] = set()
 
     @contextmanager
     def watching(self) -> Iterator[None]:
-        """Enclose a test, to replace the functions that tell a process from another."""
+        """Enclose a test, to see the imports that its calls make."""
         putenv = os.putenv
+        execute = SourceFileLoader.exec_module
+
+        def load(loader: SourceFileLoader, module: ModuleType) -> None:
+            execute(loader, module)
+            if is_users_module(module.__name__):
+                self._add_module(module)
 
         def export(name: Any, value: Any) -> None:
             # A new process would import the module again, and so have the variable too.
@@ -135,8 +117,18 @@ class WorkerMemory:
                 self._exported_by_imports.add(os.fsdecode(name))
             putenv(name, value)
 
-        with patched([*self._identity.patches(), FunctionPatch(putenv, export)]):
+        imports = MethodPatch(SourceFileLoader, "exec_module", load)
+        with patched([imports, FunctionPatch(putenv, export)]):
             yield
+
+    def _add_module(self, module: ModuleType) -> None:
+        """Follow a module from the end of its import: only now is it as in a new process."""
+        with self._lock:
+            walk = Walk(self._stores, self._adapter.context)
+            walk.explore(module)
+            self._stores = {**self._stores, **walk.stores}
+            self._modules = [*self._modules, module]
+            self._late_modules.append(module)
 
     @contextmanager
     def following(self) -> Iterator[None]:
@@ -189,8 +181,7 @@ class WorkerMemory:
         self.find_stores()
         self._latest = Moment(), self._read()
         try:
-            with self._answering(self._note_question):
-                yield
+            yield
         finally:
             with self._lock:
                 self._latest = None
@@ -199,29 +190,11 @@ class WorkerMemory:
         walk = Walk(self._stores, self._adapter.context)
         for root in (*self._adapter.lasting, *known):
             walk.explore(root)
-        self._find_start_values()
         further = [
             module for module in self._modules if not self._used.isdisjoint(walk.explore(module))
         ]
-        self._modules = known + further
+        self._modules = list(dict.fromkeys((*known, *further, *self._late_modules)))
         self._used.clear()
-
-    def _find_start_values(self) -> None:
-        """Read the sources, and count the start values that a call may reach as used."""
-        namespaces = (s.subject for s in self._stores.values() if isinstance(s, Globals))
-        self._start = find_start_values(namespaces, type(self._adapter.instance))
-        files = {code.co_filename for code in self._running}
-        running = (module for module in self._modules if vars(module).get("__file__") in files)
-        walk = Walk(self._stores, self._adapter.context)
-        for root in (self._adapter.instance, *running):
-            walk.explore(root)
-        stores = {change.store for change in self._start_values(walk.stores.values())}
-        self._has_renewed_values |= bool(stores)
-        self._used.update(stores)
-
-    def _note_question(self, function: str, caller: FrameType) -> bool:
-        self._has_renewed_values |= is_in_worker()
-        return False
 
     @property
     def is_studying(self) -> bool:
@@ -241,8 +214,6 @@ class WorkerMemory:
             self._mocks.stretches.append(Stretch(start, end, changed))
             if action in self._atomic:
                 self._mocks.of_atomic.update(changed)
-            mock = end.pause and end.pause[0]
-            self._running.update(frame.f_code for frame in frames if frame.f_code is not mock)
             if contact in _OUTWARD:
                 self._mocks.worker_code.update(frame.f_code for frame in frames)
 
@@ -251,7 +222,7 @@ class WorkerMemory:
     ) -> set[Variable]:
         changed = set()
         for store, entries in after.items():
-            for key in store.differences(before[store], entries):
+            for key in store.differences(before.get(store, store.fresh), entries):
                 changed.add(store.variable_of(key))
                 if self.is_studying:
                     self._used.add(store)
@@ -263,8 +234,27 @@ class WorkerMemory:
     def is_used(self) -> bool:
         """True if a new process may differ from one that has made a clean run."""
         outside = self._mocks.outside()
-        has_changes = any(stretch.changed - outside for stretch in self._mocks.stretches)
-        return has_changes or self._has_renewed_values
+        return any(stretch.changed - outside for stretch in self._mocks.stretches)
+
+    @property
+    def has_sets(self) -> bool:
+        """True if a run starts with a set that has several elements. It needs `find_stores`."""
+        values = (value for store in self._stores.values() for value in store.fresh.values())
+        found = (*values, *(store.subject for store in self._stores.values()))
+        return any(type(value) in (set, frozenset) and len(value) > 1 for value in found)
+
+    def of_mocks(self) -> list[MemoryChange]:
+        """Return what this run has changed outside the workers. It needs `find_stores`."""
+        changes = self._changes()
+        lost = {change.variable for change in self._of_workers(changes)}
+        return [change for change in changes if change.variable not in lost]
+
+    def all_stores(self) -> list[Store]:
+        """Return the stores of all the user's modules and of the adapter."""
+        walk = Walk(self._stores, self._adapter.context)
+        for root in (self._adapter.instance, *users_modules()):
+            walk.explore(root)
+        return list(walk.stores.values())
 
     @contextmanager
     def lost(self, kept: Collection[str]) -> Iterator[Loss]:
@@ -272,9 +262,8 @@ class WorkerMemory:
 
         Afterwards the values are put back, for the test's own counters and for `close`.
         """
-        found = (*self._changes(), *self._start_values(self._stores.values()))
-        by_entry = {(change.store, change.key): change for change in found}
-        changes = [change for change in by_entry.values() if change.variable.name not in kept]
+        self.on_loss()
+        changes = [change for change in self._changes() if change.variable.name not in kept]
         # `observe` may show a variable now that it did not show at the end of the clean run.
         self._find_observed(self._of_workers(changes))
         lost = self._of_workers(changes)
@@ -283,47 +272,8 @@ class WorkerMemory:
         self.survived.update(set(_names(unobserved)) - set(names))
         doubtful = _names(filter(self._is_doubtful, lost))
         stuck = _names(change for change in lost if isinstance(change.store, Generator))
-        renewed = {change.variable.name: change.origin for change in lost if change.origin}
-        loss = Loss(names, doubtful, stuck, renewed)
-        with _undone(lost), self._answering(partial(self._has_other_answer, loss, kept)):
-            yield loss
-
-    @contextmanager
-    def _answering(self, differs: Callable[[str, FrameType], bool]) -> Iterator[None]:
-        self._identity.differs = differs
-        try:
-            yield
-        finally:
-            self._identity.differs = None
-
-    def _has_other_answer(
-        self, loss: Loss, kept: Collection[str], function: str, caller: FrameType
-    ) -> bool:
-        """Return true, and add to the loss, if a worker asks for its `hash`, pid or host."""
-        variable = variable_of_answer(function, caller, self._mocks.adapter)
-        name = variable.name
-        if name in kept or not is_in_worker():
-            return False
-        if memory_waiver(name) in self._waivers or self._mocks.records_effects(variable.owner):
-            self.survived.add(name)
-            return False
-        if name not in loss.renewed:
-            code = caller.f_code
-            loss.names.append(name)
-            loss.renewed[name] = ValueSource(
-                function, CodeLine(code.co_filename, caller.f_lineno, "")
-            )
-            may_be_mock = any(map(self._mocks.may_be_mock, _running_code()))
-            # Whether the next worker has another host is a matter of the deployment.
-            is_host = function in HOST_FUNCTION_NAMES
-            if may_be_mock or self._mocks.may_be_outside(variable) or is_host:
-                loss.doubtful.append(name)
-        return True
-
-    def _start_values(self, stores: Collection[Store]) -> Iterator[MemoryChange]:
-        assert self._start is not None
-        for store, key, origin in renewed_entries(stores, self._start, self._running):
-            yield MemoryChange(store, key, store.read().get(key, MISSING), origin)
+        with _undone(lost):
+            yield Loss(names, doubtful, stuck)
 
     def reset(self, names: Collection[str]) -> None:
         """Lose some variables for good."""
@@ -351,8 +301,6 @@ class WorkerMemory:
 
     def _is_doubtful(self, change: MemoryChange) -> bool:
         """Return true if an entry may be a mock's or the test's, or may hold a mock."""
-        if change.origin is not None:
-            return True
         kinds = map(type, change.store.values_in(change.value))
         return self._mocks.may_be_outside(change.variable) or any(
             is_users_class(kind) and not self._mocks.is_workers_class(kind) for kind in kinds
@@ -395,7 +343,7 @@ def _undone(changes: Sequence[MemoryChange]) -> Iterator[None]:
     try:
         yield
     finally:
-        for store, key, value, _ in changes:
+        for store, key, value in changes:
             if not isinstance(store, Cache):
                 store.write(key, value)
 

@@ -1,38 +1,45 @@
-"""After a kill, the handler has another hash seed, process id, environment and time of import.
+"""After a kill, the handler is in another process, and a key that differs there does not pass.
 
 Each key is a module. Two real interpreters say whether it is the same in every process.
 """
 
 from __future__ import annotations
 
-import builtins
+import hashlib
 import importlib
 import json
 import os
-import socket
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from contextlib import suppress
+from importlib.machinery import SourceFileLoader
 from pathlib import Path
 from types import ModuleType
+from typing import Any
 from uuid import uuid4
 
 import pytest
 
 import modelcheck
-from modelcheck.conformance.drive.redelivery.memory.other_values import other_value
 from modelcheck.core.results.result import Status
 
+from .programs import key_from_set_order, late_import
 from .test_lost_memory import KILL, charging
 from .test_redelivery import WithKey, failures, gaps, result_of
+
+pytestmark = pytest.mark.usefixtures("second_process")
+
+PROGRAMS = Path(__file__).with_name("programs")
 
 IMPORTS = """\
 import dataclasses, datetime, enum, hashlib, os, pathlib, platform, random, secrets, socket
 import time, uuid
 """
 
-FAILING = {
+FAILING = {"exported": "def key(): return os.environ.setdefault('SHOP_KEY', uuid.uuid4().hex)"}
+
+GAPS = {
     "hash": "def key(): return hash('A7')",
     "remainder": "def key(): return abs(hash('A7')) % 10**8",
     "first_digits": "def key(): return str(abs(hash('A7')))[:8]",
@@ -46,10 +53,10 @@ FAILING = {
     "pid": "def key(): return f'{os.getpid()}-A7'",
     "imported_pid": "from os import getpid as me\ndef key(): return me()",
     "process": "import multiprocessing as mp\ndef key(): return mp.current_process().pid",
-    "exported": "def key(): return os.environ.setdefault('SHOP_KEY', uuid.uuid4().hex)",
-}
-
-GAPS = {
+    "set": "def key(): return '-'.join({'apple', 'pear', 'plum', 'fig', 'lime'})",
+    "address": "def key(): return id(key)",
+    "library": "import multiprocessing as mp\ndef key(): return mp.current_process().authkey.hex()",
+    "given_at_start": "def create(boot): return lambda: boot\nkey = create(uuid.uuid4().hex)",
     "time": "AT = time.time()\ndef key(): return f'{AT}-A7'",
     "derived": "from time import time_ns as now\nNOW = now()\nAT = f'shop-{NOW}'\n"
     "def key(): return hashlib.sha256(AT.encode()).hexdigest()",
@@ -149,32 +156,61 @@ def test_real_processes_agree_only_on_the_passing_keys(folder: Path) -> None:
     assert [name for name in names if first[name] == second[name]] == list(PASSING)
 
 
-@pytest.mark.ci_cases(4)
-@pytest.mark.slow
-@pytest.mark.parametrize("name", FAILING)
-def test_a_key_that_a_call_takes_from_its_process_fails(shop: Importer, name: str) -> None:
-    assert failures(charging_with(shop(name)), schedule=KILL) == ["handle/kill"]
+def run(*arguments: object, **options: Any) -> subprocess.CompletedProcess[str]:
+    command = [sys.executable, *map(str, arguments)]
+    return subprocess.run(command, capture_output=True, text=True, check=False, **options)
 
 
-@pytest.mark.ci_cases(4)
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    ("name", "expected"),
+    [("key_from_set_order", 'waive=["deliver.key"]'), ("late_import", "`late_keys.KEYS`")],
+)
+def test_a_script_with_a_broken_key_does_not_pass(name: str, expected: str) -> None:
+    ran = run(f"{name}.py", cwd=PROGRAMS)
+    assert ran.returncode == 1 and expected in ran.stderr
+
+
+@pytest.mark.slow
+def test_a_key_from_the_order_of_a_set_is_a_gap_that_names_its_line() -> None:
+    result = result_of(key_from_set_order.Shop)
+    (gap,) = result.gaps
+    assert result.status is Status.UNDECIDED and gap.name == "deliver.key"
+    assert "`key` (" in gap.description and "key_from_set_order.py:" in gap.description
+
+
+@pytest.mark.nightly
+def test_a_module_that_a_call_imports_loses_its_memory(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.syspath_prepend(PROGRAMS)
+    try:
+        assert failures(late_import.Webhook) == ["shipped/kill"]
+    finally:
+        del sys.modules["late_keys"]
+
+
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", GAPS)
-def test_a_key_from_the_start_of_the_process_is_a_gap(shop: Importer, name: str) -> None:
-    (gap,) = gaps(charging_with(shop(name)), schedule=KILL)
-    assert gap is not None and gap.endswith("AT.memory")
+def test_a_key_that_differs_in_a_second_process_is_a_gap(shop: Importer, name: str) -> None:
+    assert gaps(charging_with(shop(name)), schedule=KILL) == ["handle.key"]
 
 
-@pytest.mark.ci_cases(4)
-@pytest.mark.slow
+@pytest.mark.nightly
+@pytest.mark.parametrize(
+    "start", ["datetime.date.today()", "time.strftime('%Y%m%d')", "int(time.time()) // 60"]
+)
+def test_a_key_from_the_day_of_the_start_is_a_gap(shop: Importer, start: str) -> None:
+    module = shop(f"day{len(start)}", f"AT = {start}\ndef key(): return AT")
+    assert gaps(charging_with(module), schedule=KILL) == ["handle.key"]
+
+
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", PASSING)
 def test_a_key_that_every_process_computes_passes(shop: Importer, name: str) -> None:
     assert not modelcheck.drive(charging_with(shop(name)), schedule=KILL).gaps
 
 
-@pytest.mark.slow
-@pytest.mark.ci_cases(1)
-@pytest.mark.parametrize("is_between_pauses", [False, True])
-def test_a_hash_in_the_adapter_fails_and_the_report_names_its_line(is_between_pauses: bool) -> None:
+@pytest.mark.nightly
+def test_a_hash_that_goes_straight_into_a_mock_is_a_gap_that_can_be_waived() -> None:
     class Shop:
         redelivered = ("deliver",)
 
@@ -182,47 +218,31 @@ def test_a_hash_in_the_adapter_fails_and_the_report_names_its_line(is_between_pa
             self.charges: dict[int, int] = {}
 
         def deliver(self, w: str) -> None:
-            if is_between_pauses:
-                modelcheck.pause()
-            key = hash("order A7")
-            modelcheck.pause()
-            self.charges.setdefault(key, 5)
+            self.charges.setdefault(hash("order A7"), 5)
             modelcheck.pause()
 
         def observe(self) -> object:
             return {"charges": len(self.charges)}
 
-    text = " ".join(str(result_of(Shop)).split())
-    assert "an effect is repeated if `deliver` is killed" in text
-    assert "in which `hash` returns something else (" in text
-    assert f"test_new_process.py:{Shop.deliver.__code__.co_firstlineno + 3})" in text
-    waiver = "test_new_process.Shop.deliver.hash.memory"
-    assert f'waive=["{waiver}"]' in text
-    assert [gap.name for gap in modelcheck.drive(Shop, waive=[waiver]).gaps] == [waiver]
+    result = modelcheck.drive(Shop, waive=["deliver.key"])
+    assert ["an entry of `self.charges`" in gap.description for gap in result.gaps] == [True]
 
 
 @pytest.mark.nightly
-@pytest.mark.slow
-def test_the_gap_names_the_assignment_and_a_waiver_accepts_it(shop: Importer) -> None:
-    module = shop("time")
-    before = module.AT
-    text = " ".join(str(result_of(charging_with(module))).split())
-    assert "`shop_time.AT` (shop_time.py:3), which comes from `time.time`" in text
-    assert modelcheck.drive(charging_with(module), waive=["shop_time.AT.memory"])
-    assert module.AT is before
-
-
 def test_the_process_is_as_before_afterwards(shop: Importer) -> None:
-    before = builtins.hash, os.getpid, os.putenv, socket.gethostname, dict(os.environ)
-    assert failures(charging_with(shop("exported")), schedule=KILL)
-    assert before == (builtins.hash, os.getpid, os.putenv, socket.gethostname, dict(os.environ))
+    before = SourceFileLoader.exec_module, os.putenv, dict(os.environ)
+    assert failures(charging_with(shop("exported")), schedule=KILL) == ["handle/kill"]
+    assert before == (SourceFileLoader.exec_module, os.putenv, dict(os.environ))
 
 
+@pytest.mark.nightly
 def test_a_duplicate_has_another_hash_too(shop: Importer) -> None:
-    assert failures(charging_with(shop("hash")), schedule=["handle(w1)", "handle(w2)"])
+    schedule = ["handle(w1)", "handle(w2)"]
+    assert gaps(charging_with(shop("hash")), schedule=schedule) == ["handle.key"]
+    assert [sys.monitoring.get_tool(number) for number in (3, 4)] == [None, None]
 
 
-@pytest.mark.ci_cases(1)
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     "host",
     ["socket.gethostname()", "platform.node()", "os.uname().nodename", "os.environ['POD_NAME']"],
@@ -231,21 +251,19 @@ def test_a_key_from_the_host_is_a_gap(
     shop: Importer, monkeypatch: pytest.MonkeyPatch, host: str
 ) -> None:
     monkeypatch.setenv("POD_NAME", f"shop-{7}")
-    assert gaps(charging_with(shop(f"host{len(host)}", f"def key(): return {host}")), schedule=KILL)
+    module = shop(f"host{len(host)}", f"def key(): return {host}")
+    assert gaps(charging_with(module), schedule=KILL) == ["handle.key"]
 
 
+@pytest.mark.nightly
 def test_what_an_import_in_a_call_exports_stays(shop: Importer, folder: Path) -> None:
     (folder / "shop_dotenv.py").write_text("import os\nos.environ['SHOP_LATE'] = 'A7'\n", "utf-8")
     module = shop("late", "def key():\n  import shop_dotenv\n  return os.getenv('SHOP_LATE')")
     modelcheck.drive(charging_with(module), schedule=KILL)
 
 
-def test_an_error_that_only_the_made_up_pid_causes_is_no_failure(shop: Importer) -> None:
-    module = shop("signal", "def key(): return os.kill(os.getpid(), 0)")
-    assert gaps(charging_with(module), schedule=KILL) == ["shop_signal.key.getpid.memory"]
-
-
-def test_a_handler_may_rely_on_being_another_process(shop: Importer) -> None:
+@pytest.mark.nightly
+def test_a_handler_that_relies_on_being_another_process_does_not_fail(shop: Importer) -> None:
     start = shop("uuid")
 
     class TakesOver(WithKey):
@@ -253,9 +271,11 @@ def test_a_handler_may_rely_on_being_another_process(shop: Importer) -> None:
             if self.db.execute("insert or ignore into seen values (?)", [start.AT.hex]).rowcount:
                 self._charge("order")
 
-    modelcheck.drive(TakesOver, schedule=KILL)
+    result = modelcheck.drive(TakesOver, schedule=KILL, waive=["handle.restart"])
+    assert [gap.name for gap in result.gaps] == ["handle.restart"]
 
 
+@pytest.mark.nightly
 def test_the_start_of_a_service_counts_also_if_the_adapter_creates_it() -> None:
     class Service:
         def __init__(self, charge: Callable[[str], None]) -> None:
@@ -272,10 +292,10 @@ def test_the_start_of_a_service_counts_also_if_the_adapter_creates_it() -> None:
         def handle(self, w: str) -> None:
             self.service.handle()
 
-    assert gaps(Serves, schedule=KILL) == ["self.service.boot.memory"]
+    assert gaps(Serves, schedule=KILL) == ["handle.key"]
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_random_message_of_the_test_is_the_same_at_each_delivery(shop: Importer) -> None:
     text = """
 from tests.unit.conformance.drive.overlap.test_redelivery import WithKey
@@ -289,59 +309,140 @@ class Sends(WithKey):
     modelcheck.drive(shop("message", text).Sends, schedule=KILL)
 
 
-@pytest.mark.slow
-def test_a_hash_that_the_adapter_of_a_script_has_taken_is_a_gap(tmp_path: Path) -> None:
-    script = tmp_path / "shop.py"
-    text = """
-import modelcheck
-class Shop:
-  redelivered = ("deliver",)
-  def __init__(self): self.charges, self.key = set(), hash("A7")
-  def deliver(self, w): self.charges.add(self.key); modelcheck.pause()
-  def observe(self): return len(self.charges)
-modelcheck.drive(Shop)
-"""
-    script.write_text(text, "utf-8")
-    ran = subprocess.run([sys.executable, script], capture_output=True, text=True, check=False)
-    assert ran.returncode == 1 and 'waive=["self.key.memory"]' in ran.stderr
+@pytest.mark.nightly
+@pytest.mark.parametrize("has_process_id", [False, True])
+def test_a_digest_of_a_random_message_passes_unless_the_process_is_in_it(
+    has_process_id: bool,
+) -> None:
+    order = uuid4().hex
 
-
-@pytest.mark.ci_cases(1)
-@pytest.mark.parametrize("is_observed", [False, True])
-def test_the_hash_of_a_mock_causes_no_failure(is_observed: bool) -> None:
-    @dataclass
-    class Provider:
-        charges: set[int]
-
-        def charge(self, key: str) -> None:
-            self.charges.add(hash(key))
-
-    def charge(charges: set[int], key: str) -> None:
-        modelcheck.pause()
-        charges.add(hash(key))
-        modelcheck.pause()
-
-    class Pays(WithKey):
+    class Digests(WithKey):
         def setup(self) -> None:
-            self.provider = Provider(set())
+            self.line = uuid4().hex
+            self.db.execute("insert into seen values (?)", [self.line])
 
         def handle(self, w: str) -> None:
-            self.provider.charge("A7") if is_observed else charge(self.provider.charges, "A7")
-            self._is_new()
+            (line,) = self.db.execute("select * from seen").fetchone()
+            text = f"{order} {line} {has_process_id and os.getpid()}"
+            self._charge(hashlib.sha256(text.encode()).hexdigest())
+
+    found = [gap.name for gap in result_of(Digests, schedule=KILL).gaps]
+    assert found == (["handle.key"] if has_process_id else [])
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("is_read_back", [True, False])
+def test_a_key_of_the_process_passes_if_it_is_stored_and_read_back(is_read_back: bool) -> None:
+    class Stores(WithKey):
+        def handle(self, w: str) -> None:
+            key = f"{os.getpid()}-A7"
+            if not self.db.execute("select * from seen").fetchall():
+                self.db.execute("insert into seen values (?)", [key])
+            (stored,) = self.db.execute("select * from seen").fetchone()
+            self._charge(stored if is_read_back else key)
+
+    found = [gap.name for gap in result_of(Stores, schedule=KILL).gaps]
+    assert found == ([] if is_read_back else ["handle.key"])
+
+
+@pytest.mark.nightly
+def test_a_key_in_a_field_that_only_a_library_reads_is_a_gap(tmp_path: Path) -> None:
+    orm = pytest.importorskip("sqlalchemy.orm")
+    sqlalchemy = pytest.importorskip("sqlalchemy")
+
+    class Payment(orm.declarative_base()):
+        __tablename__ = "charge"
+        key = sqlalchemy.Column(sqlalchemy.Integer, primary_key=True)
+
+    class Saves:
+        redelivered = ("handle",)
+
+        def __init__(self) -> None:
+            address = f"sqlite:///{tmp_path / 'db'}"
+            self.engine = sqlalchemy.create_engine(address, poolclass=sqlalchemy.NullPool)
+            Payment.metadata.drop_all(self.engine)
+            Payment.metadata.create_all(self.engine)
 
         def observe(self) -> object:
-            return len(self.provider.charges)
+            with orm.Session(self.engine) as session:
+                return session.query(Payment).count()
 
-    expected = Status.PASS if is_observed else Status.UNDECIDED
-    assert result_of(Pays, schedule=KILL).status is expected
+        def handle(self, w: str) -> None:
+            payment = Payment()
+            vars(payment)["key"] = os.getpid()  # Django's fields are such plain attributes
+            with orm.Session(self.engine) as session, suppress(sqlalchemy.exc.IntegrityError):
+                session.add(payment)
+                session.commit()
+
+    (gap,) = result_of(Saves, schedule=KILL).gaps
+    assert gap.name == "handle.key"
 
 
-@pytest.mark.parametrize("value", [2**63 - 1, -(2**63), 2**61 - 1, -(2**55), 2**40, -(2**40)])
-def test_another_hash_has_64_bits_and_other_remainders(value: int) -> None:
-    other = other_value(value)
-    assert -(2**63) <= other < 2**63
-    assert all(abs(other) % n != abs(value) % n for n in range(2, 1025))
+# --- the ways in which `drive` is called ---
+
+SCRIPT = """
+import os, sys, modelcheck
+class Shop:
+  redelivered = ("deliver",)
+  def __init__(self, key): self.charges, self.key = set(), key()
+  def deliver(self, w): self.charges.add(self.key); modelcheck.pause()
+  def observe(self): return len(self.charges)
+def test(key, **options):
+  try: print(modelcheck.drive(Shop, key, **options).status.name)
+  except modelcheck.Undecided as error: print(*(gap.name for gap in error.result.gaps))
+"""
 
 
-def test_no_process_has_the_other_id() -> None:
-    assert 2**22 < other_value(os.getpid()) < 2**31  # Linux has the highest limit
+@pytest.mark.slow
+@pytest.mark.ci_cases(1)
+@pytest.mark.parametrize("how", [["shop.py"], ["-m", "shop"], ["-c"]])
+def test_each_call_of_a_program_gets_its_own_result(tmp_path: Path, how: list[str]) -> None:
+    # Nothing shows where `python -c` has started, and it imports from the current folder itself.
+    move = "" if how == ["-c"] else "os.chdir('other'); "
+    text = f"{SCRIPT}{move}test(os.getpid); test(lambda: 'A7')"
+    (tmp_path / "shop.py").write_text(text, "utf-8")
+    (tmp_path / "other").mkdir()
+    (tmp_path / "other" / "pickle.py").write_text("raise SystemExit('a decoy')", "utf-8")
+    ran = run(*how, text, cwd=tmp_path)
+    assert ran.stdout.split() == ["deliver.key", "PASS"], ran.stderr
+
+
+@pytest.mark.nightly
+def test_a_program_that_cannot_run_again_has_a_gap_whose_waiver_starts_none(tmp_path: Path) -> None:
+    assert run("-", input=SCRIPT + "test(str)").stdout.split() == ["second-process"]
+    text = SCRIPT + "print(file=open('starts', 'a')); os.mkdir(sys.argv[1])\n"
+    (tmp_path / "shop.py").write_text(text + "test(str, waive=sys.argv[2:])", "utf-8")
+    assert run("shop.py", "a", cwd=tmp_path).stdout.split() == ["second-process"]
+    assert run("shop.py", "b", "second-process", cwd=tmp_path).stdout.split() == ["PASS"]
+    assert (tmp_path / "starts").read_text("utf-8") == "\n" * 3
+
+
+@pytest.mark.nightly
+def test_a_program_that_hangs_the_second_time_has_a_gap(tmp_path: Path) -> None:
+    text = SCRIPT + "import time; os.path.exists('a') and time.sleep(999); os.mkdir('a')\n"
+    (tmp_path / "shop.py").write_text(text + "test(str, timeout=0.5)", "utf-8")
+    assert run("shop.py", cwd=tmp_path).stdout.split() == ["second-process"]
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("options", [[], ["-n1"]])
+def test_pytest_repeats_only_the_one_test_and_keeps_its_files(
+    tmp_path: Path, options: list[str]
+) -> None:
+    text = """
+import asyncio, pytest
+del test
+def test_other(): print(file=open("others", "a"))
+class TestShop:
+  @pytest.mark.parametrize("key", [os.getpid, str])
+  def test_key(self, key, tmp_path):
+    (tmp_path / "file").touch()
+    try: found = asyncio.run(modelcheck.drive_async(Shop, key)).gaps
+    except modelcheck.Undecided as error: found = error.result.gaps
+    assert [gap.name for gap in found] == ([] if key is str else ["deliver.key"])
+    assert (tmp_path / "file").exists()
+"""
+    (tmp_path / "test_shop.py").write_text(SCRIPT + text, "utf-8")
+    ran = run("-m", "pytest", "--basetemp=files", *options, cwd=tmp_path)
+    assert "3 passed" in ran.stdout, ran.stdout
+    assert (tmp_path / "others").read_text("utf-8") == "\n"
