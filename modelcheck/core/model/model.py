@@ -271,6 +271,17 @@ class Obligation(Spanned):
         binders = self.binders if is_bound else ()
         return Obligation("eventually always", binders, None, Truth(False), self.assumed)
 
+    @property
+    def has_assumed_premise(self) -> bool:
+        """True if the line has a premise that counts only in runs that meet an assumption."""
+        return self.premise is not None and bool(self.assumed)
+
+    @property
+    def unless_triggered(self) -> Obligation:
+        """The line that is violated by each fair run that meets the assumptions and the premise."""
+        never = Truth(False)
+        return Obligation("eventually always", self.binders, self.premise, never, self.assumed)
+
 
 @frozen
 class Liveness(Formula):

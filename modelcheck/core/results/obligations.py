@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from attrs import evolve
 
 from modelcheck.core.model.model import Liveness, Refinement
-from modelcheck.core.results.outcome import PropertyResult, Verdict
+from modelcheck.core.results.outcome import VIOLATED, PropertyResult, Verdict
 from modelcheck.core.results.reasons import AbstractLiveness, TraceTooLong
 
 
@@ -47,14 +47,15 @@ def as_reported(liveness: Liveness, result: PropertyResult) -> PropertyResult:
 
 
 def refined_liveness_result(
-    refinement: Refinement, violations: Sequence[PropertyResult]
+    refinement: Refinement, results: Sequence[PropertyResult]
 ) -> PropertyResult:
     """Build the result of a refinement whose safety part holds.
 
-    violations  those of the liveness properties of the abstract model
+    results  those of the liveness properties of the abstract model; none is undecided
     """
-    if not violations:
-        return PropertyResult(refinement.name, "refines", Verdict.HOLDS)
+    if not (violations := [result for result in results if result.verdict in VIOLATED]):
+        holding = PropertyResult(refinement.name, "refines", Verdict.HOLDS)
+        return evolve(holding, is_pending_at_limit=any(r.is_pending_at_limit for r in results))
     first = preferred(violations)
     too_long = isinstance(first.reason, TraceTooLong)
     reason = AbstractLiveness(first.name, first.verdict is Verdict.BLOCKS, too_long)

@@ -97,12 +97,18 @@ def check_liveness(
     if any(is_vacuous(run, line, view) for line in prop.obligations):
         reason = UndecidedReason.UNMET_ASSUMPTION
         return PropertyResult(prop.name, "liveness", Verdict.UNDECIDED, reason=reason)
+    coverage = (
+        evolve(seen, triggered=_is_violated(run, line.unless_triggered, view))
+        if line.has_assumed_premise
+        else seen
+        for line, seen in zip(prop.obligations, coverage_of(run, prop), strict=True)
+    )
     return PropertyResult(
         prop.name,
         "liveness",
         Verdict.HOLDS,
-        coverage=coverage_of(run, prop),
-        is_pending_at_limit=_is_pending_at_limit(run, prop, view),
+        coverage=tuple(coverage),
+        is_pending_at_limit=is_pending_at_limit(run, prop, view),
     )
 
 
@@ -110,10 +116,14 @@ def is_vacuous(run: Exploration, line: Obligation, view: View) -> bool:
     """Return true if a line has assumptions, and no fair run meets them for any choice."""
     if not line.assumed or not any(_claims(run, line, view)):
         return False
-    return not any(c and _livelocks(run, c) for c in _claims(run, line.unless_vacuous, view))
+    return not _is_violated(run, line.unless_vacuous, view)
 
 
-def _is_pending_at_limit(run: Exploration, prop: Liveness, view: View) -> bool:
+def _is_violated(run: Exploration, line: Obligation, view: View) -> bool:
+    return any(claim and _livelocks(run, claim) for claim in _claims(run, line, view))
+
+
+def is_pending_at_limit(run: Exploration, prop: Liveness, view: View) -> bool:
     """Return true if a `limit` blocks an action in a state where a goal is false and pending."""
     condition = any_held_back(run.semantics.model)
     if condition is None or not any(run.at_limits):
@@ -122,7 +132,7 @@ def _is_pending_at_limit(run: Exploration, prop: Liveness, view: View) -> bool:
     @cache
     def is_at_limit(number: int) -> bool:
         try:
-            return bool(run.semantics.evaluate(condition, view.states[number]))
+            return bool(run.semantics.evaluate(condition, run.graph.states[number]))
         except Failed:  # the search has reported this error of a guard
             return False
 

@@ -35,7 +35,13 @@ from modelcheck.core.results.reasons import (
     in_property,
 )
 from modelcheck.core.results.trace import Trace
-from modelcheck.engines.reference.liveness import NoValue, View, first_broken, is_vacuous
+from modelcheck.engines.reference.liveness import (
+    NoValue,
+    View,
+    first_broken,
+    is_pending_at_limit,
+    is_vacuous,
+)
 from modelcheck.engines.reference.search import Exploration
 from modelcheck.engines.reference.semantics import Semantics, without_budgets
 from modelcheck.engines.reference.shortest import shortest_path, trace_of
@@ -199,7 +205,7 @@ def _check_abstract_liveness(
         return PropertyResult(
             refinement.name, "refines", Verdict.UNDECIDED, reason=UndecidedReason.CONSTRAINED
         )
-    broken: list[PropertyResult] = []
+    results: list[PropertyResult] = []
     for claimed in abstract.model.properties:
         if isinstance(claimed, Liveness):
             name = f"{refinement.name}.{claimed.name}"
@@ -211,11 +217,15 @@ def _check_abstract_liveness(
                     refinement.name, "refines", Verdict.UNDECIDED, reason=UndecidedReason.NO_VALUE
                 )
             if found is not None:
-                broken.append(found)
+                results.append(found)
             elif any(is_vacuous(run, line, view) for line in claimed.obligations):
                 reason = UndecidedReason.UNMET_ASSUMPTION
                 return PropertyResult(refinement.name, "refines", Verdict.UNDECIDED, reason=reason)
-    result = refined_liveness_result(refinement, broken)
+            else:
+                holding = PropertyResult(name, "liveness", Verdict.HOLDS)
+                is_pending = is_pending_at_limit(run, claimed, view)
+                results.append(evolve(holding, is_pending_at_limit=is_pending))
+    result = refined_liveness_result(refinement, results)
     if result.trace is None:
         return result
     return evolve(result, trace=with_mapped(run.semantics, refinement, result.trace))

@@ -151,6 +151,8 @@ def _warning(
         case Vacuity.NEVER_TRIGGERED:
             why = "only because it is never triggered"
             note = _NEVER.get(type(prop), "its condition is false in every state of every check")
+            if isinstance(prop, Liveness) and any(o.has_assumed_premise for o in prop.obligations):
+                note += ", in a fair run that meets what its `if` assumes"
             if isinstance(prop, StepProperty) and all(line.triggered is not None for line in lines):
                 note = "its condition is false for every step of every check"
         case Vacuity.CONDITION_NOT_NEEDED:

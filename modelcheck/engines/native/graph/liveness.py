@@ -171,15 +171,15 @@ class Obligations:
         lines = range(len(liveness.obligations))
         return result(Verdict.HOLDS, coverage=tuple(self._coverage(n, claims) for n in lines))
 
-    def has_line_that_holds(self, claims: Sequence[BoundObligation]) -> bool:
-        """Return true if all claims of some line hold."""
+    def lines_that_hold(self, claims: Sequence[BoundObligation]) -> list[int]:
+        """Return the positions of the lines that have claims, all of which hold."""
 
         def is_violated(claim: BoundObligation) -> bool:
             with ExitStack() as memory:
                 return self._fair_states(claim, memory) is not None
 
         lines = groupby(self._one_of_each_family(claims), lambda claim: claim.line)
-        return any(not any(map(is_violated, own)) for _, own in lines)
+        return [line for line, own in lines if not any(map(is_violated, own))]
 
     def _one_of_each_family(self, claims: Sequence[BoundObligation]) -> list[BoundObligation]:
         return [claim for claim in claims if next(iter(self._families[claim].members)) is claim]

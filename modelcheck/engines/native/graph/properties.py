@@ -316,8 +316,7 @@ class GraphChecker:
         if why := next((r.reason for r in results if r.verdict is Verdict.UNDECIDED), None):
             self._undecided(why, refinement)
         else:
-            violations = [result for result in results if result.verdict in VIOLATED]
-            self.results[refinement.name] = refined_liveness_result(refinement, violations)
+            self.results[refinement.name] = refined_liveness_result(refinement, results)
 
     @contextmanager
     def _obligations(
@@ -330,6 +329,7 @@ class GraphChecker:
         predicates = list[Predicate]()
         claims = dict[str, tuple[BoundObligation, ...]]()
         assumed = dict[str, tuple[BoundObligation, ...]]()
+        triggers = dict[str, tuple[BoundObligation, ...]]()
         for prop in properties:
             first = len(predicates)
             claims[prop.name] = claims_of(prop, self._choices, predicates, through)
@@ -338,13 +338,19 @@ class GraphChecker:
             lines = (prop.obligations[line] for line in chosen)
             runs_of = evolve(prop, obligations=tuple(o.unless_vacuous for o in lines if o.assumed))
             assumed[prop.name] = claims_of(runs_of, self._choices, predicates, through)
+            untriggered = tuple(
+                o.unless_triggered for o in prop.obligations if o.has_assumed_premise
+            )
+            triggers[prop.name] = claims_of(
+                evolve(prop, obligations=() if through else untriggered), self._choices, predicates
+            )
             where = in_property(prop.name)
             self._evaluated[(through or prop).name] += [(p, where) for p in predicates[first:]]
         name = (through or properties[0]).name
         names = tuple(claims)
         at_limit = None
         held_back = any_held_back(self.model) if any(self.run.stats.at_limits) else None
-        if held_back is not None and through is None:
+        if held_back is not None:
             # The search has evaluated the same guards, so this raises no new runtime error.
             at_limit = len(predicates)
             predicates.append(Predicate(Invariant("limit", (held_back,))))
@@ -357,15 +363,22 @@ class GraphChecker:
         def answer(prop: Liveness) -> PropertyResult:
             self._monitor.about = prop.name
             result = checker.answer(prop, claims[prop.name], (through or prop).name)
-            if result.verdict is Verdict.HOLDS and checker.has_line_that_holds(assumed[prop.name]):
+            if result.verdict is Verdict.HOLDS and checker.lines_that_hold(assumed[prop.name]):
                 reason = UndecidedReason.UNMET_ASSUMPTION
                 return PropertyResult(prop.name, "liveness", Verdict.UNDECIDED, reason=reason)
-            if at_limit is None or result.verdict is not Verdict.HOLDS:
+            if result.verdict is not Verdict.HOLDS:
+                return result
+            coverage = list(result.coverage)
+            doubtful = [n for n, line in enumerate(prop.obligations) if line.has_assumed_premise]
+            for line in checker.lines_that_hold(triggers[prop.name]):
+                coverage[doubtful[line]] = evolve(coverage[doubtful[line]], triggered=False)
+            result = evolve(result, coverage=tuple(coverage))
+            if at_limit is None:
                 return result
             is_pending = checker.is_pending_in(at_limit, claims[prop.name])
             return evolve(result, is_pending_at_limit=is_pending)
 
-        everything = list(chain(*claims.values(), *assumed.values()))
+        everything = list(chain(*claims.values(), *assumed.values(), *triggers.values()))
         with closing(Obligations(runs, truths, everything)) as checker:
             yield answer
 
