@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeAlias
 
-from modelcheck.core.model.error_text import no_key_message
+from attrs import evolve
+
+from modelcheck.core.model.error_text import no_key_failure
 from modelcheck.core.model.failure import Failure
 from modelcheck.core.model.terms import Term
 from modelcheck.core.model.types import Type
@@ -62,7 +64,7 @@ def slot(key: Type, index: Value, index_type: Type, span: Span | None) -> int:
     position = key_positions(key).get(index)
     if position is not None:
         return position
-    raise undefined(no_key_message(key, index, index_type), span)
+    raise Failed(evolve(no_key_failure(key, index, index_type), span=span))
 
 
 def slot_evaluator(key: Type, index: Term, span: Span | None, of: Of) -> Evaluator:

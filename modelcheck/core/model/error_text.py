@@ -35,12 +35,14 @@ def overflow_failure(
     return Failure("capacity", message, span, overflow=overflow)
 
 
-def no_key_message(keys: Type, index: Value, index_type: Type) -> str:
-    """Return the error message for an index that is not a key of a map or group."""
+def no_key_failure(keys: Type, index: Value, index_type: Type) -> Failure:
+    """Return the error for an index that is not a key of a map or group, without its place."""
     shown = show(index_type, index)
-    if isinstance(keys, Range):
-        return f"key {shown} is outside {keys.low}..{keys.high}"
-    return f"{shown} is not one of the keys"
+    if not isinstance(keys, Range):
+        return Failure("undefined", f"{shown} is not one of the keys")
+    outgrown = keys if isinstance(index, int) and index > keys.high else None
+    message = f"key {shown} is outside {keys.low}..{keys.high}"
+    return Failure("undefined", message, outgrown=outgrown)
 
 
 def index_failure(position: int, length: int, span: Span | None = None) -> Failure:

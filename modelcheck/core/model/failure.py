@@ -39,6 +39,7 @@ class Failure:
     kind      range, capacity, undefined, two-writes
     reason    the message, only for display: "`store.value` would become 3, outside 0..2"
     overflow  the details of a `range` or `capacity` error; None for the other kinds
+    outgrown  the keys of a map or a group, if the error is a key above all of them
     help      advice for a common mistake; "" if there is none
     """
 
@@ -48,6 +49,7 @@ class Failure:
     other: Span | None = field(default=None, eq=False)
     overflow: Overflow | None = field(default=None, eq=False, repr=False)
     help: str = field(default="", repr=False)
+    outgrown: Range | None = field(default=None, eq=False, repr=False)
 
     @property
     def exceeds_inferred_bound(self) -> bool:

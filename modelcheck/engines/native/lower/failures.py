@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from typing import Any, Literal
 
 from modelcheck.core.analysis.exceeded import reported_kind
-from modelcheck.core.model.error_text import index_failure, no_key_message, overflow_failure
+from modelcheck.core.model.error_text import index_failure, no_key_failure, overflow_failure
 from modelcheck.core.model.failure import Failure
 from modelcheck.core.model.model import ErrorKind
 from modelcheck.core.model.statements import Effect
@@ -112,8 +112,8 @@ def passed_arguments(
 def slot_of(c: Context, key: Type, index: Value, scope: Scope, span: Span | None) -> Operand:
     """Emit the position of `index` among the values of a key type; undefined if it is outside."""
 
-    def describe(shown: Sequence[Any]) -> str:
-        return no_key_message(key, shown[0], index.type)
+    def describe(shown: Sequence[Any]) -> Failure:
+        return no_key_failure(key, shown[0], index.type)
 
     def misfit(*_: object) -> None:
         fail_here(c, scope, "undefined", describe, span, [index])
