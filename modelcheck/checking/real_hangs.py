@@ -11,6 +11,7 @@ from functools import partial
 
 from attrs import evolve
 
+from modelcheck.checking.refined_goals import as_liveness, has_verdict_on_goals
 from modelcheck.core.analysis.exits import with_exits
 from modelcheck.core.model.model import AlwaysPossible, ExpectHolds, Liveness, Model, Refinement
 from modelcheck.core.results.control import Control
@@ -27,16 +28,22 @@ from modelcheck.support.stopping import if_time_allows
 
 
 def with_real_hangs(outcome: Outcome, options: SearchOptions, control: Control) -> Outcome:
-    """Look for real hangs behind the marked `liveness` and `always possible` results.
+    """Look for real hangs behind the marked results of properties with goals.
 
     Cost: nothing without such a result, and otherwise one search of at most twice as many states.
     If that does not finish, the marks stay.
     """
+    if not any(result.at_limit for result in outcome.results):
+        return outcome
+    return as_liveness(partial(_with_real_hangs, options=options, control=control), outcome)
+
+
+def _with_real_hangs(outcome: Outcome, options: SearchOptions, control: Control) -> Outcome:
     names = [
         result.name
         for result in outcome.results
         if result.at_limit is not None
-        and result.kind in ("liveness", "always possible")
+        and has_verdict_on_goals(outcome.check.model, result)
         and (matters(outcome.check, result.name) or result.name in options.until)
     ]
     if not (names and outcome.complete):

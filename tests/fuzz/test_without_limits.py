@@ -7,10 +7,12 @@ Each design has an exact finite twin, which needs no limit. There are two famili
     messages  old messages and the entries of old terms stay for ever, but the design asks only
               whether a term is the current one. So the twin has two sets of flags
 
+Each is tried with a liveness property, and with its goal as `always possible`.
 `test_loops.py` has a third family.
 `python -m tests.fuzz.test_without_limits FIRST LAST` prints the figures.
 """
 
+import re
 import sys
 from collections import Counter
 from random import Random
@@ -18,7 +20,9 @@ from random import Random
 import pytest
 
 from modelcheck.checking.loops.search import Examination
+from modelcheck.checking.search import search
 from modelcheck.core.results.outcome import VIOLATED
+from modelcheck.engines.native.options import SearchOptions
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.limits import Limits
 from tests.loading import load
@@ -212,6 +216,17 @@ def messages_pair(seed):
 FAMILIES = {"gaps": gaps_pair, "messages": messages_pair}
 
 
+def as_possible(text):
+    """Demand only that the goal stays within reach."""
+    return re.sub(r"liveness L\n  (.* ~>|(always |eventually )+)", "always possible L\n  ", text)
+
+
+FAMILIES |= {
+    f"possible {name}": lambda seed, pair=pair: tuple(map(as_possible, pair(seed)))
+    for name, pair in FAMILIES.items()
+}
+
+
 def compared(family, seed):
     """Return what the twin does and what is proved of the design. Fail if they contradict."""
     design, twin = FAMILIES[family](seed)
@@ -224,22 +239,65 @@ def compared(family, seed):
     finding = "holds" if result.is_proved else "doubt" if result.may_fail else "nothing"
     if not result.is_proved and (found := examination.find_loop()) and found.loop.is_proved:
         finding = "loop"
+    if finding == "nothing" and examination.doubt() is not None:
+        finding = "doubt"
     assert finding != ("holds" if hangs else "loop"), f"seed {seed}:\n{design}\n{twin}"
     return "hangs" if hangs else "live", finding
 
 
-@pytest.mark.parametrize("family", FAMILIES)
+@pytest.mark.parametrize("family", nightly_after(3, FAMILIES))
 @pytest.mark.parametrize("seeds", nightly_after(1, [range(12), range(12, 60)]))
 def test_no_hang_is_proved_to_hold_and_most_live_designs_are(family, seeds):
     tally = Counter(compared(family, seed) for seed in seeds)
     assert tally["live", "holds"] > tally["live", "doubt"] + tally["live", "nothing"]
-    assert tally["hangs", "loop"] > tally["hangs", "nothing"]
+    # A dead end is proved only if few states follow it, and no map is keyed by a counter.
+    found = tally["hangs", "loop"] + tally["hangs", "doubt"] * (family == "possible messages")
+    assert found > tally["hangs", "nothing"]
 
 
-@pytest.mark.parametrize("family", FAMILIES)
+@pytest.mark.parametrize("family", nightly_after(3, FAMILIES))
 def test_no_hang_is_proved_to_hold_for_new_seeds(family, new_seeds):
     for seed in new_seeds:
         compared(family, seed)
+
+
+ABSTRACT = """protocol L
+state
+  g
+    flag: bool = false
+    done: bool = false
+    pc: 0..2 = 0
+action any(flag in bool, done in bool, pc in 0..2)
+  g.flag := flag
+  g.done := done
+  g.pc := pc
+liveness Goal
+  {}
+"""
+
+
+@pytest.mark.parametrize("engine", nightly_after(1, ["reference", "native"]))
+@pytest.mark.parametrize("seeds", nightly_after(1, [range(5), range(5, 30)]))
+def test_a_refinement_has_the_verdict_of_the_liveness_that_it_claims(seeds, engine, here):
+    for seed in seeds:
+        goal = GOALS[seed % len(GOALS)]
+        (here / f"abstract{seed}.model").write_text(ABSTRACT.format(goal))
+        mapping = ", ".join(f"g.{name} = g.{name}" for name in ("flag", "done", "pc"))
+        claims = (
+            f"liveness L\n  {goal}\n",
+            f'import "./abstract{seed}.model" (L)\nrefines L with ({mapping}) and its liveness\n',
+        )
+        design = gaps_pair(seed)[0].replace("MAX: int = 4", "MAX: int = 2")
+        design = design.replace(
+            "stops when", "action start\n  when g.a == 0\n  g.pc := 1\nstops when"
+        )
+        files = (load(re.sub(r"liveness L\n.*\n", claim, design)) for claim in claims)
+        own, refined = (
+            (result.verdict, result.at_limit is None, result.without_limits is None)
+            for file in files
+            for result in [search(file["c"], SearchOptions(engine=engine, keep_going=True))["L"]]
+        )
+        assert own == refined, f"seed {seed}"
 
 
 def _print_figures(first, last):

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import chain, islice
 from typing import NamedTuple
+
+from attrs import evolve
 
 from modelcheck.checking.loops.design import Design
 from modelcheck.checking.loops.goals import Goals
@@ -14,15 +16,20 @@ from modelcheck.checking.loops.graph.exact import ExactGraph
 from modelcheck.checking.loops.graph.numbers import Refusal, Unrelated
 from modelcheck.checking.loops.graph.shapes import Grows
 from modelcheck.checking.loops.proposals import Cycle, CycleSearch, Proposal
+from modelcheck.core.analysis.reachable import reachable
 from modelcheck.core.model import terms as t
 from modelcheck.core.model.statements import Change
 from modelcheck.core.model.types import Int
 from modelcheck.core.model.visit import walk
 from modelcheck.core.results.without_limits import WithoutLimits
 from modelcheck.support.diagnostics import listing
+from modelcheck.support.source import Span
 
 _MOST_CYCLES = 4
 """The number of cycles that are proposed from one graph."""
+
+_MOST_RETRIES = 3
+"""With higher computed constants. A product of counters would be higher each time."""
 
 _MOST_WIDTH = 64
 _DEEP_SHARE = 0.5
@@ -32,8 +39,11 @@ _DEEP_WORK = 8_000
 OUT_OF_WORK = WithoutLimits("the proof has used up its budget of work")
 
 
-def widest(design: Design) -> int:
-    """Return a width above the constants that the design adds to a number, or to a difference."""
+def widest(design: Design, computed: Mapping[Span, int]) -> int:
+    """Return a width above the constants that the design adds to a number, or to a difference.
+
+    computed  as in `Precision`
+    """
     sums = [0]
     for node in walk((design.active.actions, design.liveness)):
         is_sum = isinstance(node, Change) and isinstance(node.place.type, Int)
@@ -42,7 +52,11 @@ def widest(design: Design) -> int:
             is_sum = any(isinstance(part, t.Arithmetic) and part.operator == "-" for part in parts)
         if is_sum or isinstance(node, t.Arithmetic):
             numbers = (part for part in walk(node) if isinstance(part, t.Number))
-            sums.append(sum(abs(n.value) for n in numbers if not design.bounds.is_mention(n)))
+            written = sum(abs(n.value) for n in numbers if not design.bounds.is_mention(n))
+            spans = (
+                {part.span for part in walk(node) if isinstance(part, t.Term)} if computed else ()
+            )
+            sums.append(written + sum(computed.get(span, 0) for span in spans if span))
     return min(max(sums) + 1, _MOST_WIDTH)
 
 
@@ -66,8 +80,29 @@ class Absence:
         self._precision = Precision()
         self.has_met_cycle = False
 
-    def prove(self, goals: Goals) -> WithoutLimits:
-        """Prove some goals, or say why that has failed."""
+    def prove_all(self, groups: Iterable[Goals]) -> WithoutLimits:
+        """Prove the goals of a property, or say why that has failed."""
+        proofs = []
+        for goals in groups:
+            if not (result := self._prove(goals)).is_proved:
+                return result
+            proofs.append(result)
+        return WithoutLimits(is_triggered=any(proof.is_triggered for proof in proofs))
+
+    def _prove(self, goals: Goals) -> WithoutLimits:
+        result = self._summarising(goals)
+        precision = self._precision
+        # A counter passes a constant only if it is exact up to there. The value of `3 * k` is not
+        # known before a graph has met it.
+        for _ in range(_MOST_RETRIES):
+            if not result.may_fail or self._work <= 0 or precision.seen == precision.computed:
+                break
+            precision.computed = dict(precision.seen)
+            if (again := self._summarising(goals)).is_proved or again.is_vacuous:
+                return again
+        return result
+
+    def _summarising(self, goals: Goals) -> WithoutLimits:
         result = self._widening(goals)
         precision = self._precision
         if (
@@ -84,7 +119,7 @@ class Absence:
         return result if again is OUT_OF_WORK else again
 
     def _widening(self, goals: Goals) -> WithoutLimits:
-        highest = max(2, widest(self._design))
+        highest = max(2, widest(self._design, self._precision.computed))
         widths = [*(width for width in (1, 2, 4, 8) if width < highest), highest]
         widths += [2 * highest] * (highest <= 4)  # two steps may each add the highest constant
         result = OUT_OF_WORK
@@ -134,21 +169,38 @@ class Absence:
 def _unless_vacuous(graph: ExactGraph) -> WithoutLimits:
     """Return the result for a graph without a cycle that misses a goal."""
 
-    def may_be_met(goal: int) -> bool:
-        nodes = [node for node in graph.arrows if graph.may_stay(node, goal)]
+    def may_be_met(goal: int, among: Iterable[int]) -> bool:
+        nodes = [node for node in among if graph.may_stay(node, goal)]
         return any(fair_parts(graph, nodes, graph.visits(goal, only_assumed=True)))
 
+    def may_be_triggered(goal: int) -> bool:
+        if (line := graph.goals[goal].line).premise is None:
+            return True
+        starts = [node for node in graph.arrows if graph.marks(node, goal).is_triggered]
+        if not line.assumed:
+            return bool(starts)
+        return may_be_met(goal, reachable(starts, lambda n: (a.target for a in graph.arrows[n])))
+
     for line in {id(goal.line): goal.line for goal in graph.goals if goal.line.assumed}.values():
-        if not any(may_be_met(n) for n, goal in enumerate(graph.goals) if goal.line is line):
+        own = (n for n, goal in enumerate(graph.goals) if goal.line is line)
+        if not any(may_be_met(n, graph.arrows) for n in own):
             return WithoutLimits("no fair run meets its assumption", line.span, is_vacuous=True)
-    return WithoutLimits()
+    return WithoutLimits(is_triggered=any(map(may_be_triggered, range(len(graph.goals)))))
+
+
+def out_of_reach(design: Design, path: Sequence[str]) -> WithoutLimits:
+    """Return the doubt that the goal of an `always possible` property follows these actions."""
+    reason = f"its goal may be out of reach after {listing(path[-1:]) or 'no step'}"
+    return WithoutLimits(reason, design.liveness.span, may_fail=True)
 
 
 def _doubt(graph: ExactGraph, cycle: Cycle, is_exact: bool) -> WithoutLimits:
+    path = [graph.actions[edge.action].name for edge in cycle.stem]
+    if graph.design.is_possibility:
+        return evolve(out_of_reach(graph.design, path), may_fail=is_exact)
     names = list(dict.fromkeys(graph.actions[edge.action].name for edge in cycle.loop))
     reason = f"the design may repeat {listing(names)} forever"
     if not names:
-        path = [graph.actions[edge.action].name for edge in cycle.stem]
         reason = f"the design may stop for good after {listing(path[-1:]) or 'no step'}"
     return WithoutLimits(reason, graph.goals[cycle.goal].line.span, may_fail=is_exact)
 

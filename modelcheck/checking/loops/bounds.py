@@ -71,7 +71,7 @@ def bounds_of(check: Check, model: Model, flow: Flow) -> Bounds:
     """Find the bounds of a check's model, of which `model` has only one liveness property."""
     changed, rising, has_literal_limit = raised(check)
     guards = [guard for action in model.actions for guard in limits_of(action)]
-    exceeded = set(_exceeded_types(model))
+    exceeded = {*_exceeded_types(model), *map(identity, flow.outgrown)}
 
     def is_open(upper: t.Term) -> bool:
         """Return true if a domain grows with the bound. `upper` is its type or its upper end."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from functools import cached_property
 
 from attrs import evolve
@@ -11,12 +11,21 @@ from modelcheck.checking.loops.bounds import bounds_of
 from modelcheck.checking.loops.flow import Flow
 from modelcheck.checking.loops.opening import dense, sparse
 from modelcheck.checking.loops.tables import TableSemantics, converted_state
-from modelcheck.core.analysis.unlimited import without_idle_updates
+from modelcheck.core.analysis.goals import liveness_of, with_only_goals_of
+from modelcheck.core.analysis.unlimited import without_idle_updates, without_limits
 from modelcheck.core.model import statements as st
-from modelcheck.core.model.model import Action, Check, Initial, Liveness, Model
+from modelcheck.core.model.model import (
+    Action,
+    AlwaysPossible,
+    Check,
+    Fairness,
+    Initial,
+    Liveness,
+    Model,
+)
 from modelcheck.core.model.stuttering import may_change_history
 from modelcheck.core.model.terms import literal
-from modelcheck.core.model.types import Map, Type
+from modelcheck.core.model.types import Map, Range, Type
 from modelcheck.core.model.values import State
 from modelcheck.core.model.variables import Variable
 from modelcheck.core.model.visit import walk
@@ -30,14 +39,22 @@ class Design:
     model      the sparse design (`opening.py`), with its `liveness` and its `semantics`
     active     the same without the updates of the variables that are `idle`
     silent     the actions that may change the state unseen in `active`
+    is_possibility  true if the goal only has to stay within reach (`graph/possible.py`)
+
+    outgrown  as in `Flow`
     """
 
-    def __init__(self, check: Check, name: str) -> None:
-        liveness = check.model.property(name)
-        assert isinstance(liveness, Liveness)
+    def __init__(self, check: Check, name: str, outgrown: Collection[Range] = ()) -> None:
+        prop = check.model.property(name)
+        liveness = liveness_of(prop)
+        assert liveness is not None
         self.check = check
+        self.is_possibility = isinstance(prop, AlwaysPossible)
         self.searched = evolve(check.model, properties=(liveness,))
-        self.flow = Flow(self.searched, liveness)
+        if self.is_possibility:
+            actions = tuple(map(_fair_for_each_argument, check.model.actions))
+            self.searched = evolve(self.searched, actions=actions)
+        self.flow = Flow(self.searched, liveness, outgrown)
         self.bounds = bounds_of(check, self.searched, self.flow)
         self.model = sparse(self.searched, self.bounds)
         (widened,) = self.model.properties
@@ -95,9 +112,16 @@ class Design:
         """True if the design without limits has more keys or values than the check's types."""
         return bool(self.bounds.domains or self.bounds.keys or self.bounds.groups)
 
-    def dense(self, highest: int) -> Model:
-        """Return the dense design with all properties of the check (`opening.py`)."""
-        return dense(self.check.model, self.bounds, highest)
+    def shown(self, highest: int | None) -> Model:
+        """Return the model in which reports show a run: see `EndlessLoop.highest`."""
+        model = with_only_goals_of(self.check.model, self.liveness.name)
+        return without_limits(model) if highest is None else dense(model, self.bounds, highest)
+
+
+def _fair_for_each_argument(action: Action) -> Action:
+    """Make a graph list the steps of an action that surely change the state, as `enabled`."""
+    fairness = Fairness(strong=True, per=tuple(range(len(action.binders))))
+    return action if action.fault else evolve(action, fairness=fairness)
 
 
 def with_only_resets(model: Model) -> Model:

@@ -11,9 +11,12 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from modelcheck.checking.loops.found import FoundLoop
+from modelcheck.checking.refined_goals import has_verdict_on_goals
 from modelcheck.core.analysis.fingerprint import Content
+from modelcheck.core.analysis.goals import liveness_of, with_only_goals_of
 from modelcheck.core.analysis.unlimited import without_limits
-from modelcheck.core.model.model import Check, Liveness, Model
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.model import AlwaysPossible, Check, Model
 from modelcheck.core.results.endless_loop import EndlessLoop
 from modelcheck.core.results.endless_retries import faults_at_limit, finite_faults_at_limit
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
@@ -30,23 +33,26 @@ if TYPE_CHECKING:
 
 
 def is_open(outcome: Outcome, result: PropertyResult) -> bool:
-    """Return true if a liveness property may have another verdict without the limits."""
-    if result.kind != "liveness" or not (outcome.complete and outcome.reached_limits):
+    """Return true if the goals of a property may have another verdict without the limits."""
+    if not (outcome.complete and outcome.reached_limits) or result.is_refuted:
         return False
     if outcome.has_runtime_error:
         return False  # without its bounds, the design would take a step that has an error
-    is_vacuous = result.reason is UndecidedReason.UNMET_ASSUMPTION
-    return result.verdict is Verdict.HOLDS or result.at_limit is not None or is_vacuous
+    return has_verdict_on_goals(outcome.check.model, result)
 
 
 def may_loop(outcome: Outcome, result: PropertyResult) -> bool:
     """Return true if the search has seen a sign that a limit hides a loop from such a property."""
     if not is_open(outcome, result):
         return False
-    liveness = outcome.check.model.property(result.name)
-    assert isinstance(liveness, Liveness)
-    # The goal of `eventually always` may be true just where the limit ends the loop.
-    must_stay = any(line.kind == "eventually always" for line in liveness.obligations)
+    prop = outcome.check.model.property(result.name)
+    liveness = liveness_of(prop)
+    assert liveness is not None
+    # The goal of `eventually always` may be true just where the limit ends the loop. That of
+    # `always possible` is due in every state.
+    must_stay = isinstance(prop, AlwaysPossible) or any(
+        line.kind == "eventually always" for line in liveness.obligations
+    )
     is_vacuous = result.reason is UndecidedReason.UNMET_ASSUMPTION
     is_pending = result.at_limit is not None or result.is_pending_at_limit
     return is_pending or must_stay or is_vacuous or bool(faults_at_limit(outcome))
@@ -74,6 +80,7 @@ class BeyondLimits:
         self._is_brief = is_brief
         self._check = outcome.check
         self._name = result.name
+        self._has_run = result.at_limit is not None
         self._holds = result.verdict is Verdict.HOLDS and not finite_faults_at_limit(outcome)
         self._may_loop = may_loop(outcome, result)
         self._folder = folder if isinstance(outcome.check, LoadedCheck) else None
@@ -98,19 +105,34 @@ class BeyondLimits:
         return result
 
     def find_loop(self, unproved: WithoutLimits) -> FoundLoop | WithoutLimits:
-        """Return a loop that violates the property, or else what is known after the search too."""
+        """Return a loop that violates the property or may do so, or else all that is known."""
         if self._known is not None:
             return self._known
         examination = self._examination
         if self._may_loop or examination.has_met_cycle:
             if (found := examination.find_loop()) is not None:
                 return found
-            if (failure := examination.failure) is not None and self._may_loop:
-                # The search for a loop cannot get past that step.
-                reason = f"a step there has a runtime error: {failure.reason}"
-                unproved = WithoutLimits(reason, failure.span, may_fail=True)
+            is_in_doubt = (self._may_loop or unproved.may_fail) and not self._has_run
+            if is_in_doubt and (doubt := examination.doubt()) is not None:
+                if isinstance(doubt, FoundLoop):
+                    return doubt
+                unproved = unproved if unproved.may_fail else doubt
+            elif self._may_loop and (failure := examination.failure) is not None:
+                unproved = self._after_failure(failure) or unproved
         self._store(unproved)
         return unproved
+
+    def _after_failure(self, failure: Failure) -> WithoutLimits | None:
+        """Return the doubt that a runtime error leaves, since no loop past it can be seen."""
+        if self._holds and self._examination.is_clear_with_more_keys():
+            return None
+        reason = f"a step there has a runtime error: {failure.reason}"
+        doubt = WithoutLimits(reason, failure.span, may_fail=True)
+        if failure.outgrown is None:
+            return doubt
+        # Keys that end with the limit suggest that the author means a finite workload.
+        edit = "if the real workload ends at the limit, write `when` for `limit`"
+        return WithoutLimits(f"{doubt.why}; {edit}", may_fail=True)
 
     # --- the cache ---
 
@@ -138,7 +160,7 @@ class BeyondLimits:
         span, place = result.span, None
         if span is not None and span.source in self._sources:
             place = [self._sources.index(span.source), span.start, span.end]
-        content = [result.reason, place, result.may_fail, result.is_vacuous]
+        content = [result.reason, place, result.may_fail, result.is_vacuous, result.is_triggered]
         store(self._folder, self._key, json.dumps(content).encode())
 
 
@@ -149,15 +171,15 @@ def confirm_loop(check: Check, name: str, loop: EndlessLoop, trace: Trace) -> Fo
     """
     from modelcheck.checking.loops.search import Examination
 
-    if trace.loop is None or not isinstance(check.model.find_property(name), Liveness):
+    if trace.loop is None or not liveness_of(check.model.find_property(name)):
         return None
     return Examination(check, name, holds=True, deadline=Deadline()).confirm(loop, trace)
 
 
 def model_of_loop(check: Check, name: str, highest: int | None) -> Model:
     """Return the `EndlessLoop.model` of a property's loop, given its `highest`."""
-    if highest is None or not isinstance(check.model.find_property(name), Liveness):
-        return without_limits(check.model)
+    if highest is None or not liveness_of(check.model.find_property(name)):
+        return without_limits(with_only_goals_of(check.model, name))
     from modelcheck.checking.loops.design import Design
 
-    return Design(check, name).dense(highest)
+    return Design(check, name).shown(highest)

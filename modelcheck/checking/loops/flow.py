@@ -7,7 +7,7 @@ has the keys of the maps and groups with one range of keys.
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable, Sequence
+from collections.abc import Collection, Hashable, Iterable, Sequence
 from math import lcm
 from typing import NamedTuple, TypeAlias, assert_never
 
@@ -17,6 +17,7 @@ from modelcheck.core.model.model import Liveness, Model
 from modelcheck.core.model.types import Map, Range, Seq, Type, Union
 from modelcheck.core.model.values import cardinality
 from modelcheck.core.model.visit import children, dependence, names_read
+from modelcheck.support.source import Span
 
 Slot: TypeAlias = Hashable
 _Names: TypeAlias = dict[str, Slot]
@@ -52,20 +53,26 @@ class Flow:
     domains  each `t in Term`, and each `t in 0..2` by its upper end, with the slot of its numbers
     sizes    each `size(Node)` outside of limits, with its slot
     keys     the ranges that are the keys of a map or a group, with their slots
+    computed  the places of the expressions that may stand for a constant, as `3 * k` stands for 6,
+              with their slots; None for an offset, which is not of the class that it is added to
+    outgrown  ranges of keys that count as limited, since a run without limits leaves them
     """
 
-    def __init__(self, model: Model, liveness: Liveness) -> None:
+    def __init__(self, model: Model, liveness: Liveness, outgrown: Collection[Range] = ()) -> None:
+        self.outgrown = outgrown
         self._parent: dict[Slot, Slot] = {}
         self._constants: list[Constant] = []
         self._moduli: list[tuple[Slot, int]] = []
         self._lengths: list[Slot] = []
-        self._limited: list[Slot] = []
+        self._limited = list(map(key_slot, outgrown))
         self._tested: list[Slot] = []
+        self._operands: list[tuple[t.Term, Slot]] = []
         self._called: set[int] = set()
         self._is_in_limit = False
         self.domains: list[tuple[t.Term, Slot]] = []
         self.sizes: list[tuple[t.Size, Slot]] = []
         self.keys: dict[Slot, Range] = {}
+        self.computed: dict[Span, Slot] = {}
         for variable, first in zip(model.variables, model.initial, strict=True):
             known = len(self._constants)
             self._join(variable.position, self._of(first.value or first.choice, {}))
@@ -81,6 +88,9 @@ class Flow:
                 self._of(condition.goal, self._bind(condition.binders, names))
         for slot in self._lengths:  # a copy of a sequence has its length
             self._join(("len", slot), ("len", self.find(slot)))
+        for term, slot in self._operands:
+            if term.span and (dependence(term) is None or not self.is_limited(slot)):
+                self.computed.setdefault(term.span, None)
 
     def find(self, slot: Slot) -> Slot:
         """Return the slot that represents a class."""
@@ -95,6 +105,11 @@ class Flow:
     def constants(self, root: Slot) -> list[Constant]:
         """List the constants of a class."""
         return [constant for constant in self._constants if self.find(constant.slot) == root]
+
+    @property
+    def all_constants(self) -> Sequence[Constant]:
+        """The constants of all classes."""
+        return self._constants
 
     def stride(self, root: Slot) -> int:
         """Return the least shift of a class that changes no `mod`."""
@@ -122,6 +137,20 @@ class Flow:
         slot = object()
         if not self._is_in_limit:
             self._constants.append(Constant(slot, value, source))
+        return slot
+
+    def _computed(self, term: t.Term) -> Slot:
+        if term.span is None or self._is_in_limit:
+            return None
+        if self.computed.get(term.span) is None:
+            self.computed[term.span] = object()
+        return self.computed[term.span]
+
+    def _operand(self, term: t.Term, names: _Names) -> Slot:
+        """Return the slot of a term of a sum, and note that it may be an offset."""
+        slot = self._of(term, names)
+        if not (self._is_in_limit or isinstance(term, t.Number)):
+            self._operands.append((term, slot))
         return slot
 
     def _key(self, keys: Type | None, used: Slot) -> None:
@@ -171,7 +200,7 @@ class Flow:
                 case st.Bind(name, value):
                     names[name] = self._of(value, names)
                 case st.Change(place, _, value) if isinstance(place.type, Range):
-                    self._of(value, names)  # a difference is not of the class of the sum
+                    self._operand(value, names)  # a difference is not of the class of the sum
                 case st.Assign(place, value) | st.Change(place, _, value):
                     self._join(self._place(place, names), self._of(value, names))
                 case st.Choice(condition, then, otherwise):
@@ -240,10 +269,14 @@ class Flow:
             case t.Arithmetic("+" | "-", part, t.Number()) | t.Arithmetic("+", t.Number(), part):
                 return joined(part)
             case t.Arithmetic("-", left, right):
-                joined(left, right)
+                self._join(self._operand(left, names), self._operand(right, names))
             case t.Arithmetic("+", left, right):
+                self._operand(right, names)
+                return self._operand(left, names)
+            case t.Arithmetic("*" | "div", left, right):
+                joined(left)
                 joined(right)
-                return joined(left)
+                return self._computed(term)
             case t.Compare(_, lefts, rights):
                 self._compared(*(joined(*pair) for pair in zip(lefts, rights, strict=True)))
             case t.Equal(a, b) | t.In(a, b) | t.Subset(a, b) | t.Multiplicity(a, b):
@@ -263,6 +296,7 @@ class Flow:
                 return self._of(head, self._bind(binders, names))
             case t.Forall() | t.Exists() | t.Count() | t.Sum():
                 self._of(term.body, self._bind(term.binders, names))
+                return self._computed(term) if isinstance(term, t.Count | t.Sum) else None
             case t.The(binder, body):
                 self._of(body, inner := self._bind([binder], names))
                 return inner[binder.name]

@@ -7,20 +7,23 @@ which each such mention (`bounds.py`) is any number from its value upwards.
 
 from __future__ import annotations
 
+from math import inf
 from typing import Any
 
 from modelcheck.checking.loops.bounds import Bounds
 from modelcheck.checking.loops.design import Design, with_only_resets
 from modelcheck.checking.loops.goals import LoopGoal
+from modelcheck.checking.loops.graph.sampled import numbers_in
 from modelcheck.checking.loops.proof.collections import Many
 from modelcheck.checking.loops.proof.induction import enabled_in, prove, require_run
 from modelcheck.checking.loops.proof.numbers import CannotTell, NotProved, at_least, ends, is_exact
 from modelcheck.checking.loops.proof.symbolic import SymbolicEvaluators, SymbolicSemantics
 from modelcheck.checking.loops.rounds import Repeated
 from modelcheck.core.interpreter.frame import Evaluator, Failed
-from modelcheck.core.model.terms import Majority, Number, Read, Size, Truth, Universe
+from modelcheck.core.model.terms import Majority, Number, Read, Size, Truth, Typed, Universe
 from modelcheck.core.model.types import Range
 from modelcheck.core.model.values import cardinality
+from modelcheck.core.results.trace import Trace
 
 
 def require_for_higher_bounds(design: Design, goal: LoopGoal, repeated: Repeated) -> None:
@@ -41,6 +44,22 @@ def require_for_higher_bounds(design: Design, goal: LoopGoal, repeated: Repeated
     for state in loop:
         if len(enabled_in(semantics, state)) > len(enabled_in(design.semantics, state)):
             raise NotProved("a higher bound enables a further fair step")
+
+
+def has_passed_a_bound(design: Design, run: Trace) -> bool:
+    """Return true if a run may have counted beyond a mention, as in `received == MAX`.
+
+    In `min(2 * backoff, MAX)`, the bound is an amount that no number exceeds.
+    """
+    bounds = design.bounds
+    kind_of, numbers = numbers_in(design, run.states)
+    closed = (bounds.mentions | bounds.doubtful) - bounds.domains.keys()
+    for slot, value, source in design.flow.all_constants:
+        if isinstance(source, Typed) and source.span in closed:
+            own = (number for kind, number in numbers if kind == kind_of(slot))
+            if max(own, default=inf) > value:  # what no state stores, such as a size, may be higher
+                return True
+    return bool(bounds.variables)
 
 
 class _OpenEvaluators(SymbolicEvaluators):

@@ -18,7 +18,7 @@ from modelcheck.core.analysis.unlimited import Widener, without_limits
 from modelcheck.core.model import statements as st
 from modelcheck.core.model import terms as t
 from modelcheck.core.model.model import Initial, Model, Obligation
-from modelcheck.core.model.types import INT, Map, Range, Type
+from modelcheck.core.model.types import INT, Map, Range, Seq, Type
 from modelcheck.core.model.variables import Owner, Variable
 from modelcheck.core.model.visit import rebuilt
 from modelcheck.support.lazy_attrs import frozen
@@ -41,6 +41,14 @@ class Numbers(t.Typed):
     low: t.Term
     part: Part
     slot: Slot = field(eq=False)
+
+
+@frozen
+class OpenKey(t.Typed):
+    """A key of a table. It is undefined below `low`, since no higher limit adds such a key."""
+
+    key: t.Term
+    low: int
 
 
 @frozen
@@ -108,20 +116,44 @@ class _Sparse(Widener):
     def _is_open(self, owner: Owner) -> bool:
         return owner.name in self._bounds.groups
 
+    def _key(self, keys: Type | None, key: t.Term | None) -> Any:
+        assert isinstance(keys, Range) and key is not None
+        return OpenKey(self(key), keys.low, type=INT, span=key.span)
+
+    def _path(self, place: st.Place) -> Iterator[st.AtField | st.AtKey]:
+        whole = place.variable.type
+        for step in place.path:
+            copy = self(step)
+            if isinstance(step, st.AtField):
+                whole = step.type
+            elif isinstance(whole, Map):
+                if whole.key in self._bounds.keys:
+                    copy = evolve(copy, key=self._key(whole.key, step.key))
+                whole = whole.value
+            else:
+                assert isinstance(whole, Seq)
+                whole = whole.element
+            yield copy
+
     def _copy(self, part: Any) -> Any:
         match part:
             case Map(key, value) if key in self._bounds.keys:
                 return Map(INT, self(value))
+            case t.Lookup(t.Typed(type=Map(keys)), key) if keys in self._bounds.keys:
+                return evolve(rebuilt(part, self), key=self._key(keys, key))
             case Owner() if self._is_open(part):
                 return evolve(part, kind="single", key=None)
             case Variable(owner=owner) if self._is_open(owner):
                 return evolve(part, owner=self(owner), type=Map(INT, self(part.type)))
             case t.Read(variable, index) if self._is_open(variable.owner):
                 table = t.Read(self(variable), type=self(variable).type, span=part.span)
-                return t.Lookup(table, self(index), type=self(part.type), span=part.span)
-            case st.Place(variable, index, path) if self._is_open(variable.owner):
-                path = (st.AtKey(self(index)), *self(path))
+                member = self._key(variable.owner.key, index)
+                return t.Lookup(table, member, type=self(part.type), span=part.span)
+            case st.Place(variable, index) if self._is_open(variable.owner):
+                path = (st.AtKey(self._key(variable.owner.key, index)), *self._path(part))
                 return st.Place(self(variable), None, path, type=self(part.type), span=part.span)
+            case st.Place():
+                return evolve(rebuilt(part, self), path=tuple(self._path(part)))
             case st.Lose(owner, index) if index is not None and self._is_open(owner):
                 return st.Choice(t.Truth(True), tuple(self._resets(part)), span=part.span)
             case t.Binder() if (found := self._bounds.open_domain(part.domain)) is not None:

@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from modelcheck.checking.loops.following import Follower
 from modelcheck.checking.loops.goals import LoopGoal
 from modelcheck.checking.loops.graph.cycles import Part, fair_parts, takes
 from modelcheck.checking.loops.graph.exploration import Explorer
 from modelcheck.checking.loops.graph.graph import Instance, ShapeGraph
-from modelcheck.checking.loops.rounds import outline
+from modelcheck.checking.loops.graph.possible import dead_ends
 from modelcheck.core.results.graph import Edge
 from modelcheck.core.results.lasso import FairInstance, Taken, fair_loop
 from modelcheck.core.results.trace import Trace
@@ -47,6 +48,7 @@ class CycleSearch:
         self._deep = deep
         self._deep_until = deep_until
         self._useless: set[int] = set()
+        self._detours: dict[int, Sequence[Edge]] = {}
 
     def cycles(self, work: int) -> Iterator[Cycle]:
         """Yield cycles until about so much work is done. Call `proposals` on each, or else stop."""
@@ -70,13 +72,26 @@ class CycleSearch:
 
     def proposals(self, cycle: Cycle) -> Iterator[Proposal]:
         """Yield the run that follows a cycle, if there is one. The cycle is then ruled out."""
-        if (proposal := _followed(self.graph, cycle)) is not None:
-            yield proposal
-            entry = cycle.stem[-1].target if cycle.stem else cycle.first
-            if cycle.loop:
-                self.graph.drop(entry, cycle.loop[0])
-            else:
-                self._useless.add(entry)
+        goal, run = self._followed(cycle)
+        if run.lost is None:
+            yield Proposal(goal, run.trace(_TEST_ROUNDS))
+        self._rule_out(cycle, run)
+
+    def _followed(self, cycle: Cycle) -> tuple[LoopGoal, Follower]:
+        """Follow a cycle in the design for a few rounds, or until the run is lost."""
+        run = Follower(self.graph, cycle.first, self._detours)
+        all(map(run.follow, (cycle.stem, *_TEST_ROUNDS * [cycle.loop])))
+        goal = self.graph.goals[cycle.goal]
+        return goal._replace(names=self.graph.names(goal, run.state)), run
+
+    def _rule_out(self, cycle: Cycle, run: Follower) -> None:
+        """Drop the edge at which the run of a cycle is lost, or else the cycle's first."""
+        if run.lost is not None:
+            self.graph.drop(run.node, run.lost)
+        elif cycle.loop:
+            self.graph.drop(run.node, cycle.loop[0])
+        else:
+            self._useless.add(run.node)
 
     def _nearest(self) -> Cycle | None:
         cycles = (_cycle_of(self.graph, n, self._useless) for n in range(len(self.graph.goals)))
@@ -101,7 +116,11 @@ def _cycle_of(graph: ShapeGraph, goal: int, useless: set[int]) -> Cycle | None:
     candidates = [
         n for n, pending in queue if pending and n not in useless and graph.may_stay(n, goal)
     ]
-    part_of = {node: part for part in fair_parts(graph, candidates, visits) for node in part}
+    is_possibility = graph.design.is_possibility
+    parts = (
+        dead_ends(graph, candidates) if is_possibility else fair_parts(graph, candidates, visits)
+    )
+    part_of = {node: part for part in parts for node in part}
     entry = next((node for node in candidates if node in part_of), None)
     if entry is None:
         return None
@@ -110,6 +129,8 @@ def _cycle_of(graph: ShapeGraph, goal: int, useless: set[int]) -> Cycle | None:
     while (before := arrived[here]) is not None:
         here, edge = before
         stem.append(edge)
+    if is_possibility:  # no loop shows that a goal is out of reach
+        return Cycle(goal, here[0], stem[::-1], [])
     part = part_of[entry]
     return Cycle(
         goal, here[0], stem[::-1], fair_loop(_Fair(graph, part), part.__contains__, entry, visits)
@@ -145,28 +166,3 @@ class _Fair:
 
     def enabled_in(self, state: int) -> frozenset[int]:
         return frozenset(self._numbers[i] for i in self._graph.enabled[state] if i in self._numbers)
-
-
-def _followed(graph: ShapeGraph, cycle: Cycle) -> Proposal | None:
-    """Follow a cycle in the design for a few rounds. If that fails, drop the edge where it does."""
-    node, first = cycle.first, graph.initial[cycle.first]
-    states, steps, frozen = [first[: graph.size]], [], first[graph.size :]
-    for edge in cycle.stem + cycle.loop * _TEST_ROUNDS:
-        action, wanted = graph.actions[edge.action], graph.shapes[edge.target]
-        instances = graph.design.semantics.steps_of(action.name, states[-1])
-        fitting = [i for i in instances if i.after and graph.shape_of(i.after + frozen) == wanted]
-        if not fitting:
-            graph.drop(node, edge)
-            return None
-        # Several steps may lead to one shape, but serve different fairness instances.
-        alike = [
-            i for i in fitting if outline(action, i.arguments) == outline(action, edge.arguments)
-        ]
-        taken = next((i for i in alike if i.arguments == edge.arguments), (alike or fitting)[-1])
-        assert taken.after is not None
-        states.append(taken.after)
-        steps.append(taken.step)
-        node = edge.target
-    goal = graph.goals[cycle.goal]
-    trace = Trace(tuple(states), tuple(steps), len(steps) - len(cycle.loop))
-    return Proposal(goal._replace(names=graph.names(goal, first)), trace)

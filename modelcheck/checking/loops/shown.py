@@ -4,23 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from attrs import evolve
+
 from modelcheck.checking.loops.design import Design
 from modelcheck.checking.loops.flow import key_slot
 from modelcheck.checking.loops.found import FoundLoop
 from modelcheck.checking.loops.goals import LoopGoal
-from modelcheck.checking.loops.graph.classes import Classes, Precision
-from modelcheck.checking.loops.graph.shapes import visits_of
-from modelcheck.checking.loops.graph.visits import Noting, Visits
+from modelcheck.checking.loops.graph.sampled import numbers_in
 from modelcheck.checking.loops.guesses import growth
 from modelcheck.checking.loops.proof.numbers import NotProved
 from modelcheck.checking.loops.rounds import Repeated, loop_fairness
 from modelcheck.checking.loops.tables import converted, converted_state, leaves
-from modelcheck.core.analysis.unlimited import without_limits
-from modelcheck.core.model.model import Action, Liveness, Model
+from modelcheck.core.analysis.goals import liveness_of
+from modelcheck.core.model.model import Action, Model
 from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.model.values import Value
 from modelcheck.core.results.endless_loop import EndlessLoop
-from modelcheck.core.results.trace import Trace
+from modelcheck.core.results.trace import Growth, Trace
 from modelcheck.engines.reference.semantics import Semantics
 
 _MARGINS = (1, 4, 64)
@@ -32,7 +32,7 @@ def shown_loop(design: Design, goal: LoopGoal, shown: Trace, repeated: Repeated)
     run = repeated.run
     assert run.loop is not None
     for highest in _key_bounds(design, goal, shown):
-        model = without_limits(design.check.model) if highest is None else design.dense(highest)
+        model = design.shown(highest)
         semantics = Semantics(model)
         try:
             trace = _replayed(shown, design.model, semantics, is_sparse=False)
@@ -50,8 +50,8 @@ def shown_loop(design: Design, goal: LoopGoal, shown: Trace, repeated: Repeated)
             is_proved=repeated.claim is not None,
             highest=highest,
         )
-        liveness = model.property(design.liveness.name)
-        assert isinstance(liveness, Liveness)
+        liveness = liveness_of(model.property(design.liveness.name))
+        assert liveness is not None
         at = [id(line) for line in design.liveness.obligations].index(id(goal.line))
         line = liveness.obligations[at]
         part = line if len(liveness.obligations) > 1 else None
@@ -59,19 +59,25 @@ def shown_loop(design: Design, goal: LoopGoal, shown: Trace, repeated: Repeated)
     raise NotProved("the run cannot be shown")
 
 
+def shown_doubt(design: Design, goal: LoopGoal, run: Trace) -> FoundLoop:
+    """Describe a round that only leads to a similar state. Raises NotProved."""
+    found = shown_loop(design, goal, run, Repeated(run, None))
+    first, last = run.states[run.loop or 0], run.states[-1]
+    changed = (v for v in design.model.variables if first[v.position] != last[v.position])
+    if not (differences := tuple(Growth(v.full_name, 0, "other") for v in changed)):
+        raise NotProved("the round changes nothing")
+    return found._replace(loop=evolve(found.loop, growth=differences))
+
+
 def _key_bounds(design: Design, goal: LoopGoal, run: Trace) -> Iterator[int | None]:
     """Yield ever higher ends for the open domains and keys; None if the design has none."""
     if not design.is_opened:
         yield None
         return
-    classes = Classes(design, 1, Precision(), is_exact=False)
-    visits, noting = visits_of(Visits(classes), classes, ()), Noting()
-    for state in run.states:
-        for position, visit in visits.items():
-            visit(state[position], noting)
+    kind_of, found = numbers_in(design, run.states)
     slots = [*design.bounds.domains.values(), *map(key_slot, design.flow.keys.values())]
-    kinds = set(map(classes.kind, slots))
-    numbers = [number for kind, number in noting.found if kind in kinds]
+    kinds = set(map(kind_of, slots))
+    numbers = [number for kind, number in found if kind in kinds]
     numbers += [source.high for source in design.bounds.keys]
     numbers += [
         c.value

@@ -1,6 +1,6 @@
 """Extends the interpreter to the sparse design.
 
-A *table* is a map with a key for every number, as the pair `(default, entries)`. Its entries are
+A *table* is a map whose keys have no upper end, as the pair `(default, entries)`. Its entries are
 the ascending pairs `(key, value)` whose value is not the default, so equal maps are equal tables.
 In a proof the entries may be a `Growing` collection.
 """
@@ -13,7 +13,7 @@ from typing import Any, Protocol, cast
 from attrs import evolve
 
 from modelcheck.checking.loops.bounds import NAMES_THE_BOUND
-from modelcheck.checking.loops.opening import RESET, Mention, Numbers
+from modelcheck.checking.loops.opening import RESET, Mention, Numbers, OpenKey
 from modelcheck.core.interpreter.frame import Evaluator, Frame, undefined
 from modelcheck.core.interpreter.memo import MemoizingEvaluators
 from modelcheck.core.interpreter.next_state import Write, Written, write_all, written_place
@@ -77,6 +77,8 @@ class TableEvaluators(Evaluators):
             case t.Lookup() if is_table(term.map.type):
                 table, key = self.of(term.map), self.of(term.key)
                 return lambda frame: self._value_at(table(frame), key(frame))
+            case OpenKey():
+                return self._open_key(term)
             case Mention():
 
                 def mention(frame: Frame) -> Any:
@@ -84,6 +86,16 @@ class TableEvaluators(Evaluators):
 
                 return mention
         return super()._build(term)
+
+    def _open_key(self, term: OpenKey) -> Evaluator:
+        evaluate, low = self.of(term.key), term.low
+
+        def key(frame: Frame) -> Any:
+            if (value := evaluate(frame)) < low:
+                raise undefined(f"a key is below {low}", term.span)
+            return value
+
+        return key
 
     def _value_at(self, table: tuple[Any, Any], key: Any) -> Any:
         return value_at(table, key)

@@ -27,7 +27,7 @@ These conditions make the proof sound:
   covers the design with the check's values in the types of a higher limit (`own_values.py`).
 - A step with another runtime error might be repaired in any way, so the proof drops all facts about
   the variables that its action writes.
-- With a `constraint`, a refinement, an unsupported construct or an `unknown`, there is no trap.
+- With a `constraint`, an unsupported construct or an `unknown`, there is no trap.
 
 The run itself is one of the check, with the check's own parameters and fault budgets. If the design
 reads a parameter of a limit, as in `spares: int = MAX`, another value may avoid the trap. The

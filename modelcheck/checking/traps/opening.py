@@ -8,6 +8,7 @@ from typing import NamedTuple
 from attrs import evolve
 
 from modelcheck.core.analysis.fingerprint import digest
+from modelcheck.core.analysis.goals import with_refined_liveness
 from modelcheck.core.analysis.limits import without_limits
 from modelcheck.core.analysis.members import types_in
 from modelcheck.core.model.capacities import Inferred
@@ -42,7 +43,7 @@ def require_design_of_file(check: LoadedCheck, name: str) -> None:
     model = check.model
     with rejecting_long_chains():
         own = instantiate(check.file.resolved, check.name, check.overrides, _sizes(model)).model
-    if _design(own, name) != _design(model, name):
+    if _design(with_refined_liveness(own), name) != _design(model, name):
         raise CannotOpen("the model that was searched is not that of the file")
 
 
@@ -96,7 +97,7 @@ def _built(
 ) -> OpenModel:
     try:
         with rejecting_long_chains():
-            return open_model(
+            made = open_model(
                 check.file.resolved,
                 check.name,
                 check.overrides,
@@ -108,6 +109,7 @@ def _built(
     except SpecError as error:
         problem = error.diagnostics[0].headline
         raise CannotOpen(f"the model cannot be built for every limit: {problem}") from None
+    return evolve(made, model=with_refined_liveness(made.model))
 
 
 def _deciding(model: Model, actions: Collection[str]) -> set[str]:

@@ -15,8 +15,9 @@ from attrs import evolve
 
 from modelcheck.core.analysis import limits
 from modelcheck.core.analysis.dependencies import positions_read
+from modelcheck.core.analysis.goals import liveness_of
 from modelcheck.core.model import terms as core
-from modelcheck.core.model.model import Action, Liveness, Model
+from modelcheck.core.model.model import Action, Model
 from modelcheck.core.model.statements import Assign, Change, Choice, Effect, Invoke, Repeat
 from modelcheck.core.model.terms import (
     Absent,
@@ -50,7 +51,7 @@ type, so `Widener` has a case for each. A map keeps the type of its keys."""
 def without_limits(model: Model, widener: Widener | None = None) -> Model:
     """Return the design without limits. Its states are those of `model`, without the history.
 
-    A ghost that no liveness property and no limit depends on keeps its initial value.
+    A ghost that no goal and no limit depends on keeps its initial value.
     """
     widened = widener or Widener()
     ghosts = {variable.position for variable in model.variables if variable.ghost}
@@ -62,7 +63,7 @@ def without_limits(model: Model, widener: Widener | None = None) -> Model:
         variables=widened(model.variables),
         initial=widened(model.initial),
         actions=widened(actions),
-        properties=tuple(widened(p) if isinstance(p, Liveness) else p for p in model.properties),
+        properties=tuple(widened(p) if liveness_of(p) else p for p in model.properties),
         stops=widened(model.declared_stops),
         declared_stops=widened(model.declared_stops),
         constraint=widened(model.constraint),
@@ -144,11 +145,11 @@ class Widener:
 def without_idle_updates(model: Model, among: set[int]) -> tuple[tuple[Action, ...], set[int]]:
     """Return the actions without the updates of the idle variables, and the positions of those.
 
-    A variable is *idle* if neither a liveness property nor the rest of the actions reads it.
+    A variable is *idle* if neither a goal nor the rest of the actions reads it.
 
     among  the positions of the variables that may be left out
     """
-    idle = among - positions_read(tuple(p for p in model.properties if isinstance(p, Liveness)))
+    idle = among - positions_read(tuple(filter(None, map(liveness_of, model.properties))))
     while idle:
         actions: tuple[Action, ...] = _without_updates(model.actions, idle, {})
         if not (needed := positions_read(actions) & idle):

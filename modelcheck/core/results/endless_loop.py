@@ -19,7 +19,7 @@ class EndlessLoop:
     limited    the names of the actions on the loop that have a `limit`
     fairness   why the round is fair
     is_proved  false if many rounds replay, but a growing collection is read in a way that the proof
-               cannot follow
+               cannot follow; or if only one round is known, and `growth` then `is_rough`
     highest    where the domains and the keys of counters end in `model`; None if as in the check
     """
 

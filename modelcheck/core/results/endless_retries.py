@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from modelcheck.core.analysis.goals import liveness_of
 from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.results.expectations import matters
 from modelcheck.core.results.outcome import Outcome, Verdict
@@ -37,7 +38,9 @@ def notes_beyond_limits(outcome: Outcome) -> Iterator[str]:
         if result.verdict is not Verdict.HOLDS or not matters(outcome.check, result.name):
             continue
         known = result.without_limits
-        needs_no_proof = result.kind == "liveness" and has_all_runs
+        needs_no_proof = has_all_runs and liveness_of(
+            outcome.check.model.find_property(result.name)
+        )
         if needs_no_proof or (known is not None and known.is_proved):
             proved.append(result.name)
         elif known is not None or result.is_pending_at_limit:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Literal, NamedTuple
 
 from attrs import field
@@ -37,11 +38,17 @@ class Growth(NamedTuple):
 
     place  as a user would write it: `broker.epoch`, `n1.log`
     by     how much a number rises (negative if it falls), or how many elements a collection gains
+    kind   "other", with `by` 0, if the rounds are not known to be alike: it only has another value
     """
 
     place: str
     by: int
-    kind: Literal["number", "collection"]
+    kind: Literal["number", "collection", "other"]
+
+
+def is_rough(shift: Iterable[Growth]) -> bool:
+    """Return true if a round is only known to lead to a similar state, and not to repeat."""
+    return any(growth.kind == "other" for growth in shift)
 
 
 @frozen

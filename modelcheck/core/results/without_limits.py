@@ -16,12 +16,14 @@ class WithoutLimits:
     span      the place that the reason is about
     may_fail  true if the reason is a sign of a hang, which leaves the property undecided
     is_vacuous  true if only a limit lets a fair run meet the assumptions of a line
+    is_triggered  false if it is proved, but no run that meets the assumptions has a premise
     """
 
     reason: str | None = None
     span: Span | None = None
     may_fail: bool = False
     is_vacuous: bool = False
+    is_triggered: bool = True
 
     @property
     def is_proved(self) -> bool:

@@ -257,9 +257,11 @@ def _beyond_limits(check: Check, run: RecordedRun, recorded: RecordedLoop) -> Pr
     result = _replayed(semantics, run)
     if result.kind == "liveness":
         result = _with_violated_line(semantics, result, is_shifted=bool(recorded.growth))
-    if result.kind != "liveness" or not result.part:
-        raise Departure(0, f"this run no longer violates `{run.name}`", trace=result.trace)
     assert result.trace is not None
+    is_goal = missed_goal(semantics.model, result) if result.is_blocked else None
+    is_dead_end = is_goal and not is_within_reach(semantics, result.trace.states[-1:], is_goal)
+    if not (result.part or (result.kind == "always possible" and is_dead_end)):
+        raise Departure(0, f"this run no longer violates `{run.name}`", trace=result.trace)
     loop = EndlessLoop(
         semantics.model,
         recorded.growth,

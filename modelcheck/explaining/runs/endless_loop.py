@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from modelcheck.core.results.endless_loop import EndlessLoop
 from modelcheck.core.results.runs.shift import shift_text
-from modelcheck.core.results.trace import Trace
+from modelcheck.core.results.trace import Trace, is_rough
 from modelcheck.support.diagnostics import listing
 
 
@@ -18,6 +18,12 @@ def _claim(loop: EndlessLoop, trace: Trace) -> str:
         return "this is a run of the design without its limits, which only bound the search"
     assert trace.loop is not None
     first, last = trace.loop + 1, len(trace.steps)
+    if is_rough(loop.growth):
+        steps = f"step {last} leads" if first == last else f"steps {first} to {last} lead"
+        return (
+            f"without the limits, {steps} to a similar state and the goal is still missed; "
+            "it is not proved that such rounds go on forever, nor that they end"
+        )
     steps = f"step {last} repeats" if first == last else f"steps {first} to {last} repeat"
     shift = f", {shift_text(loop.growth)}" if loop.growth else ""
     if loop.is_proved:

@@ -11,6 +11,7 @@ from modelcheck.core.model.types import INT, Type
 from modelcheck.language.parse import tree
 from modelcheck.language.resolve.checks import changed
 from modelcheck.language.resolve.declarations.passes import elaborate_protocol
+from modelcheck.language.resolve.declarations.refinement import refine
 from modelcheck.language.resolve.expressions.purpose import Purpose
 from modelcheck.language.resolve.file import ResolvedFile
 from modelcheck.language.resolve.instance import Overrides
@@ -69,6 +70,7 @@ def open_model(
         changed=overrides.changed,
         wants=lambda name: name == goal,
         viewed=frozenset(),
+        refine=lambda own, line: refine(own, line) if line.protocol.name == goal else None,
     )
     collector.raise_if_errors()
     needed = _with_sources({*parameters, *names_in(widening.replaced)}, file, settings, numbers)

@@ -6,6 +6,7 @@ terms 7 and 9, so a retry with growing terms is a cycle of the abstract graph.
 
     graph.py, exploration.py   the graph, and the order in which it is expanded
     cycles.py                  finds the components in which a fair run may miss a goal for ever
+    possible.py                does so for a goal that only has to stay within reach
     classes.py                 says which numbers are ordered together. Any choice is sound
     visits.py, shapes.py       find the numbers of a state, and compute its shape
 
@@ -25,7 +26,8 @@ conditions, and `tests/unit/checking/loops/test_conditions.py` has a hang for ea
     cover all gaps, and all that was forgotten.
  2. Renaming keeps the order within a class, and a comparison across classes raises.
  3. Every action is tried in every case with every argument. A runtime error ends the proof,
-    unless it lies in an idle update, or only exceeds the bounds of a type or of a map's keys.
+    unless it lies in an idle update, or only exceeds the bounds of a type, or the upper end of a
+    map's keys.
  4. A fairness instance is enabled only if in every case it has a step with a visible change.
  5. A step takes each instance whose arguments may be equal to its own. If its action has lost an
     update of an idle variable, it does so even without a visible change.

@@ -14,6 +14,7 @@ from modelcheck.checking.loops.flow import Constant, Slot
 from modelcheck.checking.loops.graph.numbers import Kind
 from modelcheck.core.model import terms as t
 from modelcheck.core.model.types import Range
+from modelcheck.support.source import Span
 
 SHARED = -1
 """In a `Kind`, which is a class of `Flow` and a member, it stands for all members."""
@@ -38,12 +39,16 @@ class Precision:
     logs       the classes of the lengths of sequences that grow
     summaries  the names of the sets, bags and tables that grow
     keeps_old  true if a collection is summarised only once it is large, not for a few old elements
+    computed   the greatest values of `Flow.computed` that count as constants
+    seen       those that the graphs have met so far
     """
 
     def __init__(self) -> None:
         self.logs: set[Slot] = set()
         self.summaries: set[tuple[Hashable, ...]] = set()
         self.keeps_old = False
+        self.computed: dict[Span, int] = {}
+        self.seen: dict[Span, int] = {}
         self._roots: dict[Slot, int] = {}
         self._shared: set[int] = set()
         self._parent: dict[int, int] = {}
@@ -105,6 +110,8 @@ class Classes:
             found = (self._value(constant) for root in roots for constant in flow.constants(root))
             constants = [value for value in found if value is not None]
             constants += [self._floors[root] for root in roots if root in self._floors]
+            computed = self.precision.computed.items()
+            constants += [n for span, n in computed if flow.find(flow.computed[span]) in roots]
             if not self.is_exact:
                 floor = max([0, *constants])
             elif constants:
@@ -122,7 +129,7 @@ class Classes:
         if isinstance(source, Range):
             groups = (owner for owner in self.design.searched.owners if owner.key == source)
             is_open = source in bounds.keys and all(g.name in bounds.groups for g in groups)
-            return None if is_open else constant.value
+            return source.low if is_open else constant.value
         if isinstance(source, t.Universe) and source.span in bounds.domains:
             assert isinstance(source.of, Range)
             return source.of.low

@@ -38,21 +38,23 @@ def fair_parts(
     finite = {number for number, action in enumerate(graph.actions) if action.is_finite}
     waiting = [{n: [a for a in graph.arrows[n] if a.edge.action not in finite] for n in nodes}]
     while waiting:
-        whole = waiting.pop()
-        targets = {node: [arrow.target for arrow in arrows] for node, arrows in whole.items()}
-        for component in strong_components(targets.__getitem__, list(whole)):
-            if not all(any(map(contains, component)) for contains in visits):
-                continue
-            inside = set(component)
-            part = {node: [a for a in whole[node] if a.target in inside] for node in component}
-            if _starves(graph, part):
+        for part in components(waiting.pop()):
+            if not all(any(map(contains, part)) for contains in visits) or _starves(graph, part):
                 continue
             rest = _without_strong(graph, part)
-            rest = _without_decreasing(part) if rest is None else rest
+            rest = without_decreasing(part) if rest is None else rest
             if rest is None:
                 yield part
             else:
                 waiting.append(rest)
+
+
+def components(whole: Part) -> Iterator[Part]:
+    """Yield the strongly connected components of some shapes, whose steps may also leave them."""
+    targets = {node: [arrow.target for arrow in arrows] for node, arrows in whole.items()}
+    for component in strong_components(targets.__getitem__, list(whole)):
+        inside = set(component)
+        yield {node: [a for a in whole[node] if a.target in inside] for node in component}
 
 
 def takes(arrow: Arrow, instance: Instance) -> bool:
@@ -141,7 +143,7 @@ def _is_never_taken(part: Part, forms: dict[int, Instance]) -> bool:
 # --- ranks -------------------------------------------------------------------------
 
 
-def _without_decreasing(part: Part) -> Part | None:
+def without_decreasing(part: Part) -> Part | None:
     """Remove the steps that decrease some ranking function; None if none is found."""
     into: dict[int, list[tuple[int, Arrow]]] = {node: [] for node in part}
     for node, arrows in part.items():

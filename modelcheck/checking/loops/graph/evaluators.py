@@ -42,6 +42,7 @@ from modelcheck.core.model.statements import Repeat
 from modelcheck.core.model.types import Bag, Bool, Seq, Set, Sort
 from modelcheck.core.model.visit import free_names
 from modelcheck.support.lazy_attrs import frozen
+from modelcheck.support.source import Span
 from modelcheck.support.stopping import poll
 
 
@@ -82,7 +83,20 @@ class FarEvaluators(UnhashableEvaluators):
         if self._classes.design.bounds.is_mention(term) or isinstance(term, Numbers):
             return _refusing(Refusal(NAMES_THE_BOUND, term.span))
         evaluate = self._special(term) or super()._build(term)
+        if term.span in self._classes.design.flow.computed:
+            evaluate = self._noting(evaluate, term.span)
         return _placed(evaluate, term) if isinstance(term, _PLACED) else evaluate
+
+    def _noting(self, evaluate: Evaluator, span: Span) -> Evaluator:
+        """Note the greatest exact value of an expression, so that a later graph can keep it."""
+        seen = self._classes.precision.seen
+
+        def noting(frame: Frame) -> Any:
+            if type(value := evaluate(frame)) is int and abs(value) > seen.get(span, 0):
+                seen[span] = abs(value)
+            return value
+
+        return noting
 
     def _special(self, term: Any) -> Evaluator | None:
         match term:

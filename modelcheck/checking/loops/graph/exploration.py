@@ -36,6 +36,10 @@ class Explorer:
             self._waiting, self._seen = deque(self._graph.initial), set(self._graph.initial)
         return not self._waiting
 
+    def revisit(self, node: int) -> None:
+        """Go on from a shape that has gained steps."""
+        self._waiting.appendleft(node)
+
     def breadth_first(self, work: int) -> None:
         """Expand the nearest shapes, with about this much more work."""
         graph = self._graph

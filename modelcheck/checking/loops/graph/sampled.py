@@ -9,18 +9,19 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections import Counter
-from collections.abc import Callable, Hashable
+from collections.abc import Callable, Hashable, Iterable
 from itertools import islice
 from typing import Any, NamedTuple
 
 from modelcheck.checking.loops.bounds import NAMES_THE_BOUND
+from modelcheck.checking.loops.design import Design
 from modelcheck.checking.loops.flow import Slot
 from modelcheck.checking.loops.goals import Goals, LoopGoal
-from modelcheck.checking.loops.graph.classes import Classes
+from modelcheck.checking.loops.graph.classes import Classes, Precision
 from modelcheck.checking.loops.graph.graph import Arrow, Instance, Marks, ShapeGraph
 from modelcheck.checking.loops.graph.numbers import Kind
 from modelcheck.checking.loops.graph.shapes import Shape, narrowed, visits_of
-from modelcheck.checking.loops.graph.visits import Holder, Visitor, Visits
+from modelcheck.checking.loops.graph.visits import Holder, Noting, Visitor, Visits
 from modelcheck.core.interpreter.frame import Failed
 from modelcheck.core.model.failure import Failure
 from modelcheck.core.model.stuttering import counts_for_fairness
@@ -139,7 +140,17 @@ class SampledGraph(ShapeGraph):
             return Marks(is_triggered=False, is_met=True, conditions=(False,) * len(own.on_loop))
 
     def _expand(self, node: int) -> None:
-        whole, model = self._states[node], self.design.model
+        self.arrows[node], self.enabled[node] = self._steps_from(self._states[node])
+
+    def add_steps(self, node: int, state: State) -> None:
+        """Give an expanded shape the steps of a further state that has it."""
+        arrows, enabled = self._steps_from(state)
+        known = {(arrow.edge.action, arrow.target) for arrow in self.arrows[node]}
+        self.arrows[node] += [a for a in arrows if (a.edge.action, a.target) not in known]
+        self.enabled[node] &= enabled
+
+    def _steps_from(self, whole: State) -> tuple[list[Arrow], frozenset[Instance]]:
+        model = self.design.model
         state, rename = whole[: self.size], self._renumbering(whole)
         assert rename is not None
         arrows, enabled = [], set()
@@ -159,7 +170,19 @@ class SampledGraph(ShapeGraph):
                 continue
             if (target := self._node_of(step.after + whole[self.size :])) is not None:
                 arrows.append(Arrow(target, step.edge(number, target), own))
-        self.arrows[node], self.enabled[node] = arrows, frozenset(enabled)
+        return arrows, frozenset(enabled)
+
+
+def numbers_in(
+    design: Design, states: Iterable[State]
+) -> tuple[Callable[[Slot], Kind], list[tuple[Kind, int]]]:
+    """Return a function that gives the class of a slot, and the states' numbers with theirs."""
+    classes = Classes(design, 1, Precision(), is_exact=False)
+    visits, noting = visits_of(Visits(classes), classes, ()), Noting()
+    for state in states:
+        for position, visit in visits.items():
+            visit(state[position], noting)
+    return classes.kind, noting.found
 
 
 def _closing_gaps(classes: Classes, uses: frozenset[_Use]) -> Callable[[_Use], int]:

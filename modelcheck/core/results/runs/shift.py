@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from modelcheck.core.results.trace import Growth
+from modelcheck.core.results.trace import Growth, is_rough
 from modelcheck.support.text import listed, visible
 
 _MOST_PLACES = 4  # that are named for one amount
@@ -12,6 +12,8 @@ _MOST_PLACES = 4  # that are named for one amount
 
 def shift_text(shift: Sequence[Growth]) -> str:
     """Return a phrase such as "with `epoch` 2 higher each time"; "" if nothing differs."""
+    if is_rough(shift):
+        return visible(f"but with other values of {_places([f'`{g.place}`' for g in shift])}")
     by_change: dict[str, list[str]] = {}
     for growth in shift:
         by_change.setdefault(_change(growth), []).append(f"`{growth.place}`")

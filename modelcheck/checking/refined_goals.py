@@ -1,0 +1,76 @@
+"""Lets the work on hangs treat the liveness that a refinement claims as a liveness property."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from attrs import evolve
+
+from modelcheck.core.analysis.goals import abstract_lines, liveness_of, with_refined_liveness
+from modelcheck.core.model.model import Model, Refinement
+from modelcheck.core.results.expectations import with_results
+from modelcheck.core.results.obligations import refined_liveness_result
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
+from modelcheck.core.results.reasons import AbstractLiveness, UndecidedReason
+from modelcheck.engines.reference.blocked import violated_obligation
+from modelcheck.engines.reference.refinement import with_mapped
+from modelcheck.engines.reference.semantics import Semantics
+
+
+def has_verdict_on_goals(model: Model, result: PropertyResult) -> bool:
+    """Return true if a property has goals, and the search has decided them within the limits."""
+    if liveness_of(model.find_property(result.name)) is None:
+        return False
+    is_vacuous = result.reason is UndecidedReason.UNMET_ASSUMPTION
+    return result.verdict is Verdict.HOLDS or result.misses_a_goal or is_vacuous
+
+
+def as_liveness(examine: Callable[[Outcome], Outcome], outcome: Outcome) -> Outcome:
+    """Apply `examine` to the outcome as it would be with `with_refined_liveness`."""
+    model = outcome.check.model
+    refinements = {
+        prop.name: prop
+        for prop in model.properties
+        if isinstance(prop, Refinement) and has_verdict_on_goals(model, outcome[prop.name])
+    }
+    if not refinements:
+        return examine(outcome)
+    given = tuple(
+        _of_liveness(refinements[result.name], result) if result.name in refinements else result
+        for result in outcome.results
+    )
+    check = outcome.check.with_model(with_refined_liveness)
+    examined = examine(evolve(outcome, check=check, results=given))
+    results = (
+        _of_refinement(model, refinements[new.name], new) if new.name in refinements else new
+        for new in examined.results
+    )
+    return with_results(evolve(examined, check=outcome.check), tuple(results))
+
+
+def _of_liveness(refinement: Refinement, result: PropertyResult) -> PropertyResult:
+    liveness = liveness_of(refinement)
+    assert liveness is not None
+    pairs = zip(abstract_lines(refinement), liveness.obligations, strict=True)
+    part = next((own for (_, line), own in pairs if line is result.part), None)
+    trace = result.trace and evolve(result.trace, mapped=())
+    return evolve(result, kind="liveness", part=part, trace=trace)
+
+
+def _of_refinement(model: Model, refinement: Refinement, result: PropertyResult) -> PropertyResult:
+    result = evolve(result, kind="refines", coverage=())
+    liveness = liveness_of(refinement)
+    assert liveness is not None
+    if result.verdict not in VIOLATED:
+        return result
+    if (violated := violated_obligation(liveness, result)) is None:
+        assert isinstance(result.reason, AbstractLiveness)  # it has no trace, and is as it was
+        return result
+    pairs = zip(abstract_lines(refinement), liveness.obligations, strict=True)
+    prop, line = next(abstract for abstract, own in pairs if own is violated)
+    result = evolve(result, name=f"{refinement.name}.{prop.name}")
+    # The model of a loop has the liveness property itself, and states that no mapping may fit.
+    if result.endless_loop is None and result.trace is not None:
+        mapped = with_mapped(Semantics(model), refinement, result.trace)
+        result = evolve(result, part=line, trace=mapped)
+    return refined_liveness_result(refinement, [result])
