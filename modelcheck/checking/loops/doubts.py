@@ -26,9 +26,6 @@ from modelcheck.core.model.stuttering import counts_for_fairness
 from modelcheck.core.model.values import State
 from modelcheck.core.results.trace import Trace
 
-_MOST_STEPS = 100
-"""A cycle is followed so far, to see whether it ends."""
-
 
 class Doubt(NamedTuple):
     """A run that misses a goal, and has followed a cycle with these actions at least once."""
@@ -85,7 +82,7 @@ class SampledSearch(CycleSearch):
             actions = [self.graph.design.searched.actions[number] for number in numbers]
             self._doubts.append(doubt := Doubt(goal, run, actions))
             if not doubt.is_retry:  # a wait that ends is not worth a proposal
-                _follow_on(cycle, run)
+                run.follow_on(cycle.loop)
         return goal, run
 
     @override
@@ -93,7 +90,7 @@ class SampledSearch(CycleSearch):
         if not _has_gone_round(cycle, run):
             super()._rule_out(cycle, run)
             return
-        _follow_on(cycle, run)
+        run.follow_on(cycle.loop)
         super()._rule_out(cycle, run)
         if run.lost is not None:
             # A shape has the steps of one state. If that is far from the end of a countdown, the
@@ -106,11 +103,6 @@ class SampledSearch(CycleSearch):
 
 def _has_gone_round(cycle: Cycle, run: Follower) -> bool:
     return bool(cycle.loop) and len(run.rounds) > 1
-
-
-def _follow_on(cycle: Cycle, run: Follower) -> None:
-    while run.lost is None and run.rounds[-1] - run.rounds[0] < _MOST_STEPS:
-        run.follow(cycle.loop)
 
 
 def _starves_a_step(design: Design, run: Trace) -> bool:

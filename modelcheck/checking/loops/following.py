@@ -10,8 +10,8 @@ from modelcheck.core.model.values import State
 from modelcheck.core.results.graph import Edge
 from modelcheck.core.results.trace import Step, Trace
 
-_MOST_DETOUR_STEPS = 200
-"""Of a whole run."""
+_MOST_WORK = 400
+"""The number of steps, taken or only tried, up to which a run takes detours and further rounds."""
 
 
 class Follower:
@@ -26,7 +26,7 @@ class Follower:
     def __init__(self, graph: ShapeGraph, node: int, detours: Mapping[int, Sequence[Edge]]) -> None:
         self._graph = graph
         self._detours = detours
-        self._detour_steps = 0
+        self._work = 0
         self.node = node
         first = graph.initial[node]
         self._states, self._frozen = [first[: graph.size]], first[graph.size :]
@@ -48,6 +48,11 @@ class Follower:
         self.rounds.append(len(self._steps))
         return True
 
+    def follow_on(self, edges: Sequence[Edge]) -> None:
+        """Take further rounds, to see whether they end. Each may offer far more steps to try."""
+        while self.lost is None and self._work < _MOST_WORK:
+            self.follow(edges)
+
     def trace(self, last: int, first: int | None = None) -> Trace:
         """Return the run up to the end of a round. Its loop begins with that round, or `first`."""
         end = self.rounds[last]
@@ -57,8 +62,7 @@ class Follower:
     def _take_after_detour(self, edge: Edge) -> bool:
         node, length = self.node, len(self._steps)
         detour = self._detours.get(node, ())
-        while detour and self._detour_steps < _MOST_DETOUR_STEPS and all(map(self._take, detour)):
-            self._detour_steps += len(detour)
+        while detour and self._work < _MOST_WORK and all(map(self._take, detour)):
             if self._take(edge):
                 return True
         self.node = node
@@ -68,7 +72,8 @@ class Follower:
     def _take(self, edge: Edge) -> bool:
         graph = self._graph
         action, wanted = graph.actions[edge.action], graph.shapes[edge.target]
-        instances = graph.design.semantics.steps_of(action.name, self._states[-1])
+        instances = list(graph.design.semantics.steps_of(action.name, self._states[-1]))
+        self._work += len(instances)
         fitting = [
             i for i in instances if i.after and graph.shape_of(i.after + self._frozen) == wanted
         ]
