@@ -34,7 +34,7 @@ def main(request_file: str) -> None:
                 exec(program.target, vars(module))
 
 
-def _run_test(program: launch.Program, folder: Path) -> None:
+def _run_test(program: launch.UsersProgram, folder: Path) -> None:
     """Run one test with the options of its session, since its fixtures may need them."""
     import pytest
 

@@ -49,7 +49,7 @@ class DriveCall:
     result: DriveResult | None = None
 
 
-class Program(NamedTuple):
+class UsersProgram(NamedTuple):
     """What to run.
 
     kind    "pytest", "module", "script", or "text" for `python -c`
@@ -71,7 +71,7 @@ class Request(NamedTuple):
     servers  the addresses behind the proxies of the first process
     """
 
-    program: Program
+    program: UsersProgram
     call: tuple[str, int]
     earlier: Mapping[tuple[str, int], bytes]
     message: Mapping[str, Any]
@@ -191,29 +191,31 @@ def _wait(
         process.wait()
 
 
-def _program() -> Program:
+def _program() -> UsersProgram:
     if multiprocessing.parent_process() is not None:
         raise NoSecondProcess("a worker of `multiprocessing` cannot be started again")
     if (test := _running_test()) is not None:
         invocation = test.config.invocation_params
         arguments = tuple(map(str, invocation.args))
-        return Program("pytest", str(test.path), arguments, str(invocation.dir), names_of(test))
+        return UsersProgram(
+            "pytest", str(test.path), arguments, str(invocation.dir), names_of(test)
+        )
     main = vars(sys.modules["__main__"])
     file = str(main.get("__file__"))
     arguments = tuple(sys.argv)
     folder = os.getcwd()
     if not hasattr(sys, "ps1"):
         if arguments[:1] == ("-c",) and len(arguments) < len(sys.orig_argv):
-            return Program("text", sys.orig_argv[-len(arguments)], arguments, folder)
+            return UsersProgram("text", sys.orig_argv[-len(arguments)], arguments, folder)
         if main.get("__spec__") is not None and main["__spec__"].name != "__main__":
             if not sys.flags.safe_path and file.startswith(os.path.join(sys.path[0], "")):
                 folder = sys.path[0]  # `python -m` has put the first directory there
-            return Program("module", main["__spec__"].name, arguments, folder)
+            return UsersProgram("module", main["__spec__"].name, arguments, folder)
         if os.path.isfile(file):
             # The script may have changed its directory, but its path still shows the first one.
             if arguments and file.endswith(os.sep + arguments[0]):
                 folder = file.removesuffix(arguments[0])
-            return Program("script", os.path.abspath(file), arguments, folder)
+            return UsersProgram("script", os.path.abspath(file), arguments, folder)
     raise NoSecondProcess("an interactive session or a notebook cannot be run again")
 
 

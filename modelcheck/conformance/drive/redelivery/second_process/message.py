@@ -23,7 +23,7 @@ from modelcheck.conformance.drive.redelivery.second_process.values import SCALAR
 _DEEPEST = 6
 
 
-class Field(NamedTuple):
+class MessageField(NamedTuple):
     """A scalar of the test's data. `write` is None if it cannot be replaced."""
 
     name: str
@@ -31,7 +31,7 @@ class Field(NamedTuple):
     write: Callable[[Any], None] | None
 
 
-def lasting_fields(adapter: PythonAdapter, code: Collection[CodeType]) -> Iterator[Field]:
+def lasting_fields(adapter: PythonAdapter, code: Collection[CodeType]) -> Iterator[MessageField]:
     """Yield the data that all runs share. `code` has the functions that run during calls."""
     yield from _fields("arguments", adapter.lasting[1:], None, _classes_of(code), set())
     bases = type(adapter.instance).__mro__
@@ -52,7 +52,7 @@ def lasting_fields(adapter: PythonAdapter, code: Collection[CodeType]) -> Iterat
             yield from _fields(name, value, write, _classes_of(code), set())
 
 
-def fields_of_run(instance: object, code: Collection[CodeType]) -> Iterator[Field]:
+def fields_of_run(instance: object, code: Collection[CodeType]) -> Iterator[MessageField]:
     """Yield the data in the attributes of the adapter."""
     return _fields("self", attributes_of(instance), None, _classes_of(code), set())
 
@@ -83,10 +83,10 @@ def _fields(
     running: Collection[str],
     seen: set[int],
     depth: int = 0,
-) -> Iterator[Field]:
+) -> Iterator[MessageField]:
     kind = type(value)
     if kind in SCALARS:
-        yield Field(name, value, write)
+        yield MessageField(name, value, write)
         return
     if id(value) in seen or depth == _DEEPEST:
         return

@@ -9,6 +9,7 @@ import hashlib
 import importlib
 import json
 import os
+import socket
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
@@ -415,6 +416,19 @@ def test_a_program_that_cannot_run_again_has_a_gap_whose_waiver_starts_none(tmp_
     assert run("shop.py", "a", cwd=tmp_path).stdout.split() == ["second-process"]
     assert run("shop.py", "b", "second-process", cwd=tmp_path).stdout.split() == ["PASS"]
     assert (tmp_path / "starts").read_text("utf-8") == "\n" * 3
+
+
+@pytest.mark.nightly
+def test_the_second_process_leaves_a_shared_server_to_the_first(tmp_path: Path) -> None:
+    text = """
+modelcheck.through(int(sys.argv[1]))
+try: test(str)
+finally: print(file=open("cleanups", "a"))
+"""
+    (tmp_path / "shop.py").write_text(SCRIPT + text, "utf-8")
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        assert run("shop.py", server.getsockname()[1], cwd=tmp_path).stdout.split() == ["PASS"]
+    assert (tmp_path / "cleanups").read_text("utf-8") == "\n"
 
 
 @pytest.mark.nightly
