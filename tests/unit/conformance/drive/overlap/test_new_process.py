@@ -172,7 +172,7 @@ def test_a_script_with_a_broken_key_does_not_pass(name: str, expected: str) -> N
     assert ran.returncode == 1 and expected in ran.stderr
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_key_from_the_order_of_a_set_is_a_gap_that_names_its_line() -> None:
     result = result_of(key_from_set_order.Shop)
     (gap,) = result.gaps
@@ -394,8 +394,7 @@ def test(key, **options):
 """
 
 
-@pytest.mark.slow
-@pytest.mark.ci_cases(1)
+@pytest.mark.nightly
 @pytest.mark.parametrize("how", [["shop.py"], ["-m", "shop"], ["-c"]])
 def test_each_call_of_a_program_gets_its_own_result(tmp_path: Path, how: list[str]) -> None:
     # Nothing shows where `python -c` has started, and it imports from the current folder itself.
