@@ -14,7 +14,7 @@ A part is *raised* if it has all three. It is *shared* if only the design breaks
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from collections.abc import Set as Names
 from typing import NamedTuple
 
@@ -47,6 +47,19 @@ def unraised_limits(proof: Proof) -> Unraised:
     rest = _not_lifted(limits, rising - of_design, proof)
     fixed = rest & _not_lifted(limits, rising, proof) if rest else rest
     return Unraised(fixed, rest - fixed)
+
+
+def goals_with_bounds(proof: Proof, fixed: Container[LimitPart]) -> tuple[str, ...]:
+    """Return the goals that compute with a parameter which would raise one of these parts."""
+    numbers = {number.name for number in proof.numbers}
+    bounds = {
+        name
+        for part, condition in limit_parts(proof.model.actions)
+        if part in fixed and becomes_true(condition, numbers)
+        for name in numbers & parameters_in(condition)
+    }
+    goals = (goal for step in proof.steps for goal in step.goals if not is_lemma(goal))
+    return tuple(dict.fromkeys(g.name for g in goals if bounds & parameters_computed_with(g)))
 
 
 def _not_lifted(

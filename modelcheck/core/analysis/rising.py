@@ -116,13 +116,20 @@ class _Trends:
                 return _joined((of(left), of(right)), RISES if which == "max" else FALLS)
             case core.Arithmetic():
                 return _computed(term, of(term.left), of(term.right))
-            case core.Forall(binders, body) if self._is_fixed(binders, names) and not any(
-                is_infinite(binder.type, self._rising) for binder in binders
-            ):
+            case core.Forall(binders, body) | core.Exists(binders, body) if self._is_fixed(
+                binders, names
+            ) and all(map(self._is_finite, binders)):
                 # Each of finitely many instances settles, and so all do. There may be none.
-                return FIXED if (trend := of(body)) is FALSE else trend
+                decisive = FALSE if isinstance(term, core.Forall) else TRUE
+                return FIXED if (trend := of(body)) is decisive else trend
             case _:
                 return FIXED if self._is_fixed(term, names) else UNKNOWN
+
+    def _is_finite(self, binder: core.Binder) -> bool:
+        """Return true if a domain that reads no rising parameter stays finite as they rise."""
+        # A set in the state may not: it can have been filled with all of `1..MAX`.
+        is_interval = isinstance(binder.domain, core.Interval)
+        return is_interval or not is_infinite(binder.type, self._rising)
 
     def _is_fixed(self, part: object, names: Mapping[str, _Trend]) -> bool:
         local = (names.get(name, FIXED) for name in names_read(part))

@@ -130,7 +130,18 @@ def _split(condition: Term) -> list[Term]:
 
 
 def _within(low: Term, number: Term, high: Term) -> list[Term]:
-    return [Compare("<=", (low,), (number,)), Compare("<=", (number,), (high,))]
+    return [Compare(">=", (number,), (low,)), Compare("<=", (number,), (high,))]
+
+
+def is_lower_end(part: Term) -> bool:
+    """Return true for the first of the two parts of `n in Token`, which has no text of its own."""
+    match part:
+        case Call(Function(body=inner)) | Let(body=inner) | Forall(body=inner) | Implies(_, inner):
+            return is_lower_end(inner)
+        case If(_, inner, Truth(True)) | If(_, Truth(True), inner):
+            return is_lower_end(inner)
+        case _:
+            return isinstance(part, Compare) and part.operator == ">=" and part.span is None
 
 
 @cached_by_identity

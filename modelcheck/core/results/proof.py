@@ -290,6 +290,7 @@ class FixedLimits:
     needless  the texts of the limits without which the goals are proved too
     may_exceed_a_type  true if only a runtime error keeps the goals from being proved without them
     is_shared  true if open parameters raise the limits, but change the design as well
+    computing  the goals that compute with a parameter of the limits, so that it cannot raise them
     """
 
     limits: tuple[str, ...] = ()
@@ -297,6 +298,7 @@ class FixedLimits:
     needless: tuple[str, ...] = ()
     may_exceed_a_type: bool = False
     is_shared: bool = False
+    computing: tuple[str, ...] = ()
 
     def gaps(self) -> Iterator[Gap]:
         """Yield the gap of these goals, if there are any."""
@@ -304,12 +306,18 @@ class FixedLimits:
             limits = " and ".join(f"`{text}`" for text in self.limits)
             why = ", where a step may exceed a type" if self.may_exceed_a_type else ""
             why += ", whose parameter the design uses too" if self.is_shared else ""
+            remedy = (
+                "write the limit like `n < MAX`, with a parameter that only limits and types use,"
+                " and prove it `for any` value, without an upper bound"
+            )
+            if self.computing:
+                why = f", whose parameter is also used by {listing(self.computing)}"
+                remedy = "if a goal only restates the limit or a type, declare it as a `lemma`"
             yield Gap(
                 "limit",
                 f"{listing(self.goals)} beyond the limit {limits}{why}",
-                "write the limit like `n < MAX`, with a parameter that only limits and types use,"
-                " and prove it `for any` value, without an upper bound; if the real system stops"
-                " there, write `when` and declare an `assumption`",
+                f"{remedy}; if the real system stops there, write `when` and declare an"
+                " `assumption`",
             )
 
 

@@ -13,10 +13,10 @@ from contextlib import suppress
 from attrs import evolve
 
 from modelcheck.core.analysis.definedness import all_of
-from modelcheck.core.analysis.raised_limits import unraised_limits
+from modelcheck.core.analysis.raised_limits import goals_with_bounds, unraised_limits
 from modelcheck.core.analysis.search_bounds import limits_on_arguments
 from modelcheck.core.model.model import Action, Invariant
-from modelcheck.core.model.open_model import LimitPart, limit_parts, parts_of_limit
+from modelcheck.core.model.open_model import LimitPart, is_lower_end, limit_parts, parts_of_limit
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.statements import Guard, Statement
 from modelcheck.core.model.terms import Compare, Number
@@ -59,14 +59,15 @@ def without_fixed_limits(
 
     unfixed = evolve(task, proof=_without(proof, fixed))
     if limits := _texts(proof, fixed):
+        found = FixedLimits(limits, goals, computing=goals_with_bounds(proof, fixed))
         if _bound_an_argument(proof, fixed):
-            return FixedLimits(limits, goals)
+            return found
         unproved, known = repeated(unfixed)
         # A step that exceeds a type is not taken, so the type would do what the limit did.
         if try_induction(unfixed, proof.runtime_errors, known, ask) is None:
-            return FixedLimits(limits, goals, may_exceed_a_type=not unproved)
+            return evolve(found, may_exceed_a_type=not unproved)
         if unproved:
-            return FixedLimits(limits, unproved)
+            return evolve(found, goals=unproved)
     # Here a type may take the limit's place, since the parameter raises both. But then the goals
     # are not proved for all runs, so such a limit stays among the assumptions.
     if shared and (unproved := repeated(evolve(task, proof=_without(proof, fixed | shared)))[0]):
@@ -87,6 +88,7 @@ def _bound_an_argument(proof: Proof, fixed: Container[LimitPart]) -> bool:
         part
         for part, condition in limit_parts(proof.model.actions)
         if part not in fixed
+        or is_lower_end(condition)
         or not any(isinstance(node, Compare | Number) for node in walk(condition))
     }
     return bool(limits_on_arguments(_without(proof, others)))

@@ -128,3 +128,37 @@ def test_a_limit_does_not_take_the_place_of_the_guard_that_a_goal_needs():
     text += "  Fits by induction\n"
     assert [gap.name for gap in proved(text).caveats.open] == ["limit"]
     assert proved(text.replace("limit", "when"))
+
+
+CLOCK = """\
+protocol Clock
+param MAX: int
+type Time = 0..MAX
+state
+  clock
+    now: Time = 0
+    seen: Time = 0
+action tick(d in 1..2)
+  limit clock.now + d in Time
+  clock.now  += d
+  clock.seen := clock.now
+invariant Behind
+  clock.seen <= clock.now
+proof AnySize
+  for any MAX
+  Behind by induction
+"""
+
+
+def test_the_lower_end_of_a_range_type_does_not_bound_an_argument():
+    assert proved(CLOCK)
+    (gap,) = gaps(proved(CLOCK.replace("in Time", "in Time and d < 3")))
+    assert gap.startswith("`Behind` beyond the limit")
+
+
+def test_a_gap_names_the_goal_that_keeps_a_parameter_from_rising():
+    text = CLOCK.replace("proof", "invariant Fits\n  clock.now <= MAX\nproof")
+    text = text.replace("Behind by", "Behind, Fits by")
+    (gap,) = gaps(proved(text))
+    assert gap.endswith("`clock.now + d in Time`, whose parameter is also used by `Fits`")
+    assert proved(text.replace("invariant Fits", "lemma Fits"))
