@@ -23,6 +23,7 @@ from modelcheck.core.analysis.search_bounds import conditions_on_sizes, paramete
 from modelcheck.core.model.model import is_lemma
 from modelcheck.core.model.open_model import LimitPart, limit_parts
 from modelcheck.core.model.proof import Proof
+from modelcheck.core.model.statements import Guard
 from modelcheck.core.model.terms import Term
 
 
@@ -60,6 +61,19 @@ def goals_with_bounds(proof: Proof, fixed: Container[LimitPart]) -> tuple[str, .
     }
     goals = (goal for step in proof.steps for goal in step.goals if not is_lemma(goal))
     return tuple(dict.fromkeys(g.name for g in goals if bounds & parameters_computed_with(g)))
+
+
+def shared_with_own_action(proof: Proof, shared: Container[LimitPart]) -> frozenset[LimitPart]:
+    """Return the shared parts whose own action computes with their parameter, outside guards."""
+    numbers = {number.name for number in proof.numbers}
+    found: set[LimitPart] = set()
+    for action in proof.model.actions:
+        parts = [(part, term) for part, term in limit_parts([action]) if part in shared]
+        if parts:
+            lines = tuple(line for line in action.body if not isinstance(line, Guard))
+            used = numbers & parameters_computed_with(lines)
+            found.update(part for part, term in parts if used & parameters_in(term))
+    return frozenset(found)
 
 
 def _not_lifted(

@@ -25,6 +25,7 @@ from modelcheck.core.model.rank import Ranking
 from modelcheck.core.model.statements import Bind, Effect, Guard
 from modelcheck.core.model.terms import Binder, Domain, Term
 from modelcheck.core.model.types import Int, Map, Range
+from modelcheck.core.model.variables import Owner
 from modelcheck.core.model.visit import children, conjuncts, dependencies, names_read, walk
 
 
@@ -122,6 +123,8 @@ def _parameters_read(part: object, *, any_range: bool = False) -> set[str]:
                 found |= dependencies(type_)
                 waiting += [node.members] if isinstance(node, core.Majority) else []
             case Guard(_, str()):
+                pass
+            case Owner() if any_range:  # `lose a` does not compute with the key type of the group
                 pass
             case core.Function() | Effect():  # the types of its parameters only ask for room
                 waiting += [] if id(node) in seen else [node.body]

@@ -304,8 +304,8 @@ class FixedLimits:
         """Yield the gap of these goals, if there are any."""
         if self.goals:
             limits = " and ".join(f"`{text}`" for text in self.limits)
-            why = ", where a step may exceed a type" if self.may_exceed_a_type else ""
-            why += ", whose parameter the design uses too" if self.is_shared else ""
+            why = ", whose parameter the design uses too" if self.is_shared else ""
+            why += ", where a step may exceed a type" if self.may_exceed_a_type else ""
             remedy = (
                 "write the limit like `n < MAX`, with a parameter that only limits and types use,"
                 " and prove it `for any` value, without an upper bound"

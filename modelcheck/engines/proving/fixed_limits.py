@@ -13,7 +13,11 @@ from contextlib import suppress
 from attrs import evolve
 
 from modelcheck.core.analysis.definedness import all_of
-from modelcheck.core.analysis.raised_limits import goals_with_bounds, unraised_limits
+from modelcheck.core.analysis.raised_limits import (
+    goals_with_bounds,
+    shared_with_own_action,
+    unraised_limits,
+)
 from modelcheck.core.analysis.search_bounds import limits_on_arguments
 from modelcheck.core.model.model import Action, Invariant
 from modelcheck.core.model.open_model import LimitPart, is_lower_end, limit_parts, parts_of_limit
@@ -72,6 +76,12 @@ def without_fixed_limits(
     # are not proved for all runs, so such a limit stays among the assumptions.
     if shared and (unproved := repeated(evolve(task, proof=_without(proof, fixed | shared)))[0]):
         return FixedLimits(_texts(proof, shared), unproved, is_shared=True)
+    # Not so if the limited action computes with the parameter: the type would hide the one step
+    # that wraps around, or that finds a buffer full.
+    if own := shared_with_own_action(proof, shared):
+        unlimited = evolve(task, proof=_without(proof, fixed | own))
+        if try_induction(unlimited, proof.runtime_errors, repeated(unlimited)[1], ask) is None:
+            return FixedLimits(_texts(proof, own), goals, may_exceed_a_type=True, is_shared=True)
     enabled = (action for action in unfixed.proof.model.actions if action.at_most != 0)
     remaining = {part.limit for part, _ in limit_parts(enabled)}
     return FixedLimits(needless=tuple(text for text in limits if text not in remaining))

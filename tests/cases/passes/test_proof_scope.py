@@ -116,6 +116,11 @@ def test_a_limit_does_not_hide_that_the_design_wraps_around_at_its_parameter():
     assert gap.endswith("`log.written + 1 < SIZE`, whose parameter the design uses too")
 
 
+def test_a_type_does_not_hide_the_step_that_wraps_around():
+    (gap,) = gaps(proved(RING.replace("written: int", "written: 0..SIZE - 1")))
+    assert gap.endswith("whose parameter the design uses too, where a step may exceed a type")
+
+
 def test_a_design_may_use_the_parameter_of_a_limit_that_it_does_not_need():
     text = RING.replace("  limit", "  when log.slot + 1 < SIZE\n  limit")
     assert proved(text)

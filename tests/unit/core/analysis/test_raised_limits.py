@@ -182,3 +182,10 @@ def test_a_limit_is_shared_if_the_design_computes_with_it(more: str, shared: lis
 def test_a_goal_that_gets_weaker_with_the_parameter_keeps_it_from_rising() -> None:
     assert unraised("s.n < MAX", goal="s.n <= MAX") == ([0], [])
     assert unraised("s.n < MAX", goal="forall i in 1..MAX: s.n + i > 0") == ([], [])
+
+
+def test_to_lose_a_member_is_not_to_compute_with_the_key_type() -> None:
+    more = "type Try = 0..MAX\naction stop(a in Try)\n  lose a"
+    text = DESIGN.format(limit="s.n < MAX", more=more, goal="s.n >= 0")
+    text = text.replace("state\n", "state\n  each Try\n    volatile up: bool = false\n")
+    assert not any(unraised_limits(open_proof(load(text).resolved, "All")))
