@@ -17,7 +17,7 @@ from modelcheck.checking.neighbour_choice import (
     written_settings,
 )
 from modelcheck.checking.options import CheckOptions
-from modelcheck.checking.outgrown_keys import as_range_error, has_keys, more_keys, outgrown_keys
+from modelcheck.checking.outgrown_keys import has_outgrown, ranges_of_keys, with_range_errors
 from modelcheck.checking.variants.variants import Variants, expecting_to_hold
 from modelcheck.core.model.model import (
     Check,
@@ -170,44 +170,22 @@ class _NeighbourSearches:
         A limit that suffices for the check is often used up by one more member or fault. A second
         search then costs far less than the proofs beyond that limit, and tries the new runs too.
         """
-        if (found := self._search_with_enough_keys(change, raised)) is None:
+        outcome = self._search(change, raised)
+        if outcome is None:
             return None
-        outcome, bounds = found
         if raised is OneMore.BOUND:
-            return found
+            return outcome, Settings()
         new = set(outcome.reached_limits) - set(self.outcome.reached_limits)
         names = [name for name in limit_parameters(self.check, new) if name not in change.values]
         if names and not outcome.stop_reasons and not _real_violations(outcome):
             step = len(change.numbers)
             limits = Settings({name: self.check.numbers[name] + step for name in names})
-            higher = self._search_with_enough_keys(change | bounds | limits, raised)
-            if higher is not None and _is_conclusive(higher[0]):
-                return higher[0], bounds | limits | higher[1]
-        return found
+            higher = self._search(change | limits, raised)
+            if higher is not None and _is_conclusive(higher):
+                return higher, limits
+        return outcome, Settings()
 
-    def _search_with_enough_keys(
-        self, change: Settings, raised: OneMore
-    ) -> tuple[Outcome, Settings] | None:
-        """Search an instance, with more keys in a map that it outgrows. Also return that setting.
-
-        Such a key would hide all later undefined values, since a search reports only the first.
-        """
-        if (outcome := self._search(change, raised)) is None:
-            return None
-        keys = outgrown_keys(outcome)
-        # Keys that have grown with the change are no other bound: they may be one too few.
-        if keys is None or not has_keys(self.check.model, keys):
-            return outcome, Settings()
-        bounds = more_keys(self.check, self.settings, keys, change)
-        larger = self._search(change | bounds, raised) if bounds else None
-        if larger is not None and outgrown_keys(larger) is None:
-            return larger, bounds
-        outcome = self._search(change, raised, (*_OVERFLOWS, "undefined"))
-        return None if outcome is None else (as_range_error(outcome), Settings())
-
-    def _search(
-        self, change: Settings, raised: OneMore, ignored: Sequence[ErrorKind] = _OVERFLOWS
-    ) -> Outcome | None:
+    def _search(self, change: Settings, raised: OneMore) -> Outcome | None:
         """Return None if an axiom or a type excludes the instance, or the engine rejects it."""
         try:
             instance = self.check.file.instance(self.check.name, self.settings | change)
@@ -215,13 +193,18 @@ class _NeighbourSearches:
             instance = evolve(instance, blames_edits=False, blames_stages=False)
             variant = expecting_to_hold(instance.with_model(lambda m: self._narrowed(m, raised)))
             # An expected error does not end the search, so a violation behind it is still found.
-            expected = (*variant.expectations, *map(ExpectError, ignored))
+            expected = (*variant.expectations, *map(ExpectError, _OVERFLOWS))
             growth = 4 if raised is OneMore.MEMBER else 2  # it only selects the engine
             variant = evolve(variant, expectations=expected, likely_sizes=dict(self.outcome.sizes))
             variants = self.variants
             if raised is OneMore.BOUND:  # it can only give a note, so it gets one short search
                 variants = _with_work_times(0, variants)
-            outcome = variants.search(variant, growth * self.outcome.stats.distinct)
+            likely = growth * self.outcome.stats.distinct
+            outcome = variants.search(variant, likely)
+            # Keys that have grown with the change are no other bound: they may be one too few.
+            if has_outgrown(outcome, same := ranges_of_keys(self.check.model)):
+                variant = variant.with_model(lambda model: with_range_errors(model, same))
+                outcome = variants.search(variant, likely)
         except SpecError:
             return None
         return with_limit_marks(_expecting_to_hold(outcome))

@@ -1,49 +1,78 @@
-"""Recognises a neighbour that only needs more keys in a map, or more members in a group."""
+"""Lets a neighbour treat a key above those of a map as what it is: a number beyond a range.
+
+The language calls that an undefined value. But a search reports only the first of those, so to
+ignore them all would hide the real ones.
+"""
 
 from __future__ import annotations
 
-from contextlib import suppress
+from collections.abc import Container
+from typing import Any
 
 from attrs import evolve
 
 from modelcheck.core.analysis.members import types_in
+from modelcheck.core.model import statements as st
+from modelcheck.core.model import terms as t
 from modelcheck.core.model.model import Model
-from modelcheck.core.model.settings import Settings
-from modelcheck.core.model.types import Map, Range, identity
+from modelcheck.core.model.types import Map, Range, Type, identity
+from modelcheck.core.model.variables import Variable
+from modelcheck.core.model.visit import rebuilt
 from modelcheck.core.results.outcome import Outcome
-from modelcheck.language.loading.file import LoadedCheck
-from modelcheck.support.diagnostics import SpecError
 
 
-def outgrown_keys(outcome: Outcome) -> Range | None:
-    """Return the range of keys above which the search has met its first undefined value."""
-    failure = outcome["undefined"].failure
-    return None if failure is None else failure.outgrown
-
-
-def has_keys(model: Model, keys: Range) -> bool:
-    """Return true if a map or a group in the state of a model has just these keys."""
+def ranges_of_keys(model: Model) -> set[object]:
+    """Return the `identity` of the keys of each map and group in the state of a model."""
     types = (part for variable in model.variables for part in types_in(variable.whole_type))
-    ranges = (part.key for part in types if isinstance(part, Map))
-    return any(own == keys and identity(own) == identity(keys) for own in ranges)
+    return {identity(part.key) for part in types if isinstance(part, Map)}
 
 
-def more_keys(check: LoadedCheck, settings: Settings, keys: Range, change: Settings) -> Settings:
-    """Double the parameter on which a check's keys depend; no setting if there is none.
-
-    settings  those that the user has overridden
-    change    those of the neighbour, which stay
-    """
-    for name in check.growth().sizes.values:
-        if name not in change.values:
-            doubled = Settings({name: 2 * check.numbers[name]})
-            with suppress(SpecError):  # an axiom may forbid the value
-                if not has_keys(check.file.instance(check.name, settings | doubled).model, keys):
-                    return doubled
-    return Settings()
+def has_outgrown(outcome: Outcome, ranges: Container[object]) -> bool:
+    """Return true if the first undefined value of a search is a key above one of these ranges."""
+    failure = outcome["undefined"].failure
+    return bool(failure and failure.outgrown and identity(failure.outgrown) in ranges)
 
 
-def as_range_error(outcome: Outcome) -> Outcome:
-    """Count the undefined value of an outcome as what it is: a number beyond a declared range."""
-    results = (evolve(r, kind="range") if r.kind == "undefined" else r for r in outcome.results)
-    return evolve(outcome, results=tuple(results))
+def with_range_errors(model: Model, ranges: Container[object]) -> Model:
+    """Return the model in which a key above one of these ranges is a `range` error."""
+    done: dict[int, Any] = {}  # what is shared stays shared
+
+    def checked(keys: Type | None, key: Any) -> Any:
+        if not (isinstance(keys, Range) and isinstance(key.type, Range)):
+            return key
+        if identity(keys) not in ranges or key.type.high <= keys.high:
+            return key
+        fitting = Range(min(key.type.low, keys.low), keys.high)  # a call checks its arguments
+        same = t.Function("key", (("key", fitting),), fitting, t.Name("key", type=fitting))
+        return t.Call(same, (key,), type=fitting, span=key.span)
+
+    def with_checks(node: Any) -> Any:
+        match node:
+            case t.Lookup(t.Typed(type=Map(keys)), key):
+                return evolve(node, key=checked(keys, key))
+            case t.Read(variable, index):
+                return evolve(node, index=index and checked(variable.owner.key, index))
+            case st.Place(variable, index, path):
+                steps = (
+                    evolve(step, key=checked(keys, step.key))
+                    if isinstance(step, st.AtKey)
+                    else step
+                    for step, keys in zip(path, node.key_types(), strict=True)
+                )
+                member = index and checked(variable.owner.key, index)
+                return evolve(node, index=member, path=tuple(steps))
+        return node
+
+    def copy(part: Any) -> Any:
+        if part is None or isinstance(part, str | int | Variable | Model | Type):
+            return part
+        if id(part) not in done:
+            done[id(part)] = with_checks(rebuilt(part, copy))
+        return done[id(part)]
+
+    return evolve(
+        model,
+        actions=copy(model.actions),
+        properties=copy(model.properties),
+        stops=copy(model.stops),
+    )

@@ -18,7 +18,7 @@ from modelcheck.core.analysis.unlimited import Widener, without_limits
 from modelcheck.core.model import statements as st
 from modelcheck.core.model import terms as t
 from modelcheck.core.model.model import Initial, Model, Obligation
-from modelcheck.core.model.types import INT, Map, Range, Seq, Type
+from modelcheck.core.model.types import INT, Map, Range, Type
 from modelcheck.core.model.variables import Owner, Variable
 from modelcheck.core.model.visit import rebuilt
 from modelcheck.support.lazy_attrs import frozen
@@ -121,19 +121,11 @@ class _Sparse(Widener):
         return OpenKey(self(key), keys.low, type=INT, span=key.span)
 
     def _path(self, place: st.Place) -> Iterator[st.AtField | st.AtKey]:
-        whole = place.variable.type
-        for step in place.path:
-            copy = self(step)
-            if isinstance(step, st.AtField):
-                whole = step.type
-            elif isinstance(whole, Map):
-                if whole.key in self._bounds.keys:
-                    copy = evolve(copy, key=self._key(whole.key, step.key))
-                whole = whole.value
+        for step, keys in zip(place.path, place.key_types(), strict=True):
+            if isinstance(step, st.AtKey) and keys in self._bounds.keys:
+                yield evolve(step, key=self._key(keys, step.key))
             else:
-                assert isinstance(whole, Seq)
-                whole = whole.element
-            yield copy
+                yield self(step)
 
     def _copy(self, part: Any) -> Any:
         match part:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import Literal, TypeAlias
 
 from attrs import field
 
 from modelcheck.core.model.terms import Binder, Function, Term, Typed
-from modelcheck.core.model.types import Type
+from modelcheck.core.model.types import Map, Seq, Type
 from modelcheck.core.model.variables import Owner, Variable
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.source import Spanned
@@ -40,6 +41,17 @@ class Place(Typed):
     variable: Variable
     index: Term | None = None
     path: tuple[AtKey | AtField, ...] = ()
+
+    def key_types(self) -> Iterator[Type | None]:
+        """Yield for each step of the path the keys of the map that it enters; None for no map."""
+        whole = self.variable.type
+        for step in self.path:
+            yield whole.key if isinstance(whole, Map) else None
+            if isinstance(step, AtField):
+                whole = step.type
+            else:
+                assert isinstance(whole, Map | Seq)
+                whole = whole.value if isinstance(whole, Map) else whole.element
 
 
 @frozen
