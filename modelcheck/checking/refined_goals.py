@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 from attrs import evolve
 
 from modelcheck.core.analysis.goals import abstract_lines, liveness_of, with_refined_liveness
-from modelcheck.core.model.model import Model, Refinement
+from modelcheck.core.model.model import Liveness, Model, Obligation, Refinement
 from modelcheck.core.results.expectations import with_results
 from modelcheck.core.results.obligations import refined_liveness_result
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.core.results.reasons import AbstractLiveness, UndecidedReason
+from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.engines.reference.blocked import violated_obligation
 from modelcheck.engines.reference.refinement import with_mapped
 from modelcheck.engines.reference.semantics import Semantics
@@ -48,29 +48,33 @@ def as_liveness(examine: Callable[[Outcome], Outcome], outcome: Outcome) -> Outc
     return with_results(evolve(examined, check=outcome.check), tuple(results))
 
 
-def _of_liveness(refinement: Refinement, result: PropertyResult) -> PropertyResult:
+def _lines(refinement: Refinement) -> Iterator[tuple[Liveness, Obligation, Obligation]]:
+    """Yield each claimed line with its abstract property, and as a line about the model itself."""
     liveness = liveness_of(refinement)
     assert liveness is not None
-    pairs = zip(abstract_lines(refinement), liveness.obligations, strict=True)
-    part = next((own for (_, line), own in pairs if line is result.part), None)
+    for (prop, line), own in zip(abstract_lines(refinement), liveness.obligations, strict=True):
+        yield prop, line, own
+
+
+def _of_liveness(refinement: Refinement, result: PropertyResult) -> PropertyResult:
+    part = next((own for _, line, own in _lines(refinement) if line is result.part), None)
     trace = result.trace and evolve(result.trace, mapped=())
     return evolve(result, kind="liveness", part=part, trace=trace)
 
 
 def _of_refinement(model: Model, refinement: Refinement, result: PropertyResult) -> PropertyResult:
-    result = evolve(result, kind="refines", coverage=())
+    result = evolve(result, kind="refines")
     liveness = liveness_of(refinement)
-    assert liveness is not None
-    if result.verdict not in VIOLATED:
+    # A violation without a line has no trace, and is as the search has left it.
+    violated = liveness and violated_obligation(liveness, result)
+    if result.verdict not in VIOLATED or violated is None:
         return result
-    if (violated := violated_obligation(liveness, result)) is None:
-        assert isinstance(result.reason, AbstractLiveness)  # it has no trace, and is as it was
-        return result
-    pairs = zip(abstract_lines(refinement), liveness.obligations, strict=True)
-    prop, line = next(abstract for abstract, own in pairs if own is violated)
-    result = evolve(result, name=f"{refinement.name}.{prop.name}")
+    prop, line, _ = next(found for found in _lines(refinement) if found[2] is violated)
+    if result.endless_loop is not None and result.at_limit is not None:
+        return result  # the reason would say that it livelocks, which is not proved
     # The model of a loop has the liveness property itself, and states that no mapping may fit.
     if result.endless_loop is None and result.trace is not None:
         mapped = with_mapped(Semantics(model), refinement, result.trace)
         result = evolve(result, part=line, trace=mapped)
-    return refined_liveness_result(refinement, [result])
+    abstract = evolve(result, name=f"{refinement.name}.{prop.name}")
+    return refined_liveness_result(refinement, [abstract])

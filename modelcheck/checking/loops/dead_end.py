@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
+from random import Random
+
 from modelcheck.checking.loops.design import Design
 from modelcheck.checking.loops.goals import LoopGoal
 from modelcheck.checking.loops.open_bounds import has_passed_a_bound
@@ -15,8 +18,10 @@ from modelcheck.core.model.visit import walk
 from modelcheck.core.results.trace import Trace
 from modelcheck.engines.reference.nearby import Nearby
 from modelcheck.engines.reference.semantics import ActionInstance
+from modelcheck.support.stopping import poll
 
 _MOST_STATES = 200
+_MOST_FAR_STATES = 1_000
 
 
 def is_dead_end(design: Design, goal: LoopGoal, run: Trace) -> bool | None:
@@ -42,6 +47,25 @@ def is_dead_end(design: Design, goal: LoopGoal, run: Trace) -> bool | None:
     try:
         if any(goal.is_met(semantics, state) for state, _ in nearby):
             return False
+        further = _far_states(run.states[-1], steps_from) if nearby.is_cut else ()
+        if any(goal.is_met(semantics, state) for state in further):
+            return False
     except Failed:
         raise NotProved("the goal is undefined") from None
     return None if nearby.is_cut or has_mention else True
+
+
+def _far_states(
+    start: State, steps_from: Callable[[State], list[ActionInstance]]
+) -> Iterator[State]:
+    """Yield the states of a seeded run that visits none twice. A goal may follow a long wait."""
+    random, seen, path = Random(0), {start}, [start]
+    while path and len(seen) < _MOST_FAR_STATES:
+        poll()
+        new = [s.after for s in steps_from(path[-1]) if s.after is not None and s.after not in seen]
+        if not new:
+            path.pop()
+            continue
+        path.append(state := random.choice(new))
+        seen.add(state)
+        yield state

@@ -15,6 +15,7 @@ from __future__ import annotations
 
 from attrs import evolve
 
+from modelcheck.core.analysis.goals import liveness_of
 from modelcheck.core.analysis.members import is_unbounded
 from modelcheck.core.model.model import (
     Invariant,
@@ -22,6 +23,7 @@ from modelcheck.core.model.model import (
     Liveness,
     Obligation,
     Property,
+    Refinement,
     SequentiallyConsistent,
     StepProperty,
 )
@@ -73,6 +75,9 @@ def lines_of(prop: Property) -> tuple[VacuityTest, ...]:
             return tuple(_line(part) for part in prop.parts)
         case Liveness():
             return tuple(_obligation(obligation) for obligation in prop.obligations)
+        case Refinement() if (liveness := liveness_of(prop)) is not None:
+            # Another refinement may need a premise that this one does not.
+            return tuple(evolve(line, stronger=None) for line in lines_of(liveness))
         case Linearizable() | SequentiallyConsistent():
             # The steps show whether an operation was called, so no expression has to test it.
             return (VacuityTest(prop.span, chosen=None, triggered=Truth(True), stronger=None),)

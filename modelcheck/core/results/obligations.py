@@ -54,7 +54,8 @@ def refined_liveness_result(
     results  those of the liveness properties of the abstract model; none is undecided
     """
     if not (violations := [result for result in results if result.verdict in VIOLATED]):
-        holding = PropertyResult(refinement.name, "refines", Verdict.HOLDS)
+        coverage = tuple(evolve(seen, needed=True) for r in results for seen in r.coverage)
+        holding = PropertyResult(refinement.name, "refines", Verdict.HOLDS, coverage=coverage)
         return evolve(holding, is_pending_at_limit=any(r.is_pending_at_limit for r in results))
     first = preferred(violations)
     too_long = isinstance(first.reason, TraceTooLong)

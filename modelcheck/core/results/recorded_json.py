@@ -97,7 +97,7 @@ def _loop(data: Any, start: int | None) -> RecordedLoop:
 
 
 def _growth(data: Any) -> Growth:
-    if type(data["by"]) is not int or data["kind"] not in ("number", "collection", "other"):
+    if type(data["by"]) is not int or data["kind"] not in ("number", "collection"):
         raise TypeError(f"{data!r} is no shift")
     return Growth(_text(data["place"]), data["by"], data["kind"])
 

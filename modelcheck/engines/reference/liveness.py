@@ -29,7 +29,7 @@ from modelcheck.core.model.terms import Term
 from modelcheck.core.model.values import Binding, State, Value
 from modelcheck.core.results.lasso import fair_loop
 from modelcheck.core.results.obligations import as_reported, order
-from modelcheck.core.results.outcome import PropertyResult, Verdict
+from modelcheck.core.results.outcome import Coverage, PropertyResult, Verdict
 from modelcheck.core.results.reasons import Reason, UndecidedReason, Where, in_property
 from modelcheck.engines.reference.fairness import fair_components, with_fairness
 from modelcheck.engines.reference.pending import pending_graph
@@ -97,18 +97,25 @@ def check_liveness(
     if any(is_vacuous(run, line, view) for line in prop.obligations):
         reason = UndecidedReason.UNMET_ASSUMPTION
         return PropertyResult(prop.name, "liveness", Verdict.UNDECIDED, reason=reason)
+    return holding(run, prop, coverage_of(run, prop), view)
+
+
+def holding(
+    run: Exploration, prop: Liveness, in_states: Sequence[Coverage], view: View
+) -> PropertyResult:
+    """Return the result of a property that holds, given what the states alone cover of it."""
     coverage = (
         evolve(seen, triggered=_is_violated(run, line.unless_triggered, view))
         if line.has_assumed_premise
         else seen
-        for line, seen in zip(prop.obligations, coverage_of(run, prop), strict=True)
+        for line, seen in zip(prop.obligations, in_states, strict=True)
     )
     return PropertyResult(
         prop.name,
         "liveness",
         Verdict.HOLDS,
         coverage=tuple(coverage),
-        is_pending_at_limit=is_pending_at_limit(run, prop, view),
+        is_pending_at_limit=_is_pending_at_limit(run, prop, view),
     )
 
 
@@ -123,7 +130,7 @@ def _is_violated(run: Exploration, line: Obligation, view: View) -> bool:
     return any(claim and _livelocks(run, claim) for claim in _claims(run, line, view))
 
 
-def is_pending_at_limit(run: Exploration, prop: Liveness, view: View) -> bool:
+def _is_pending_at_limit(run: Exploration, prop: Liveness, view: View) -> bool:
     """Return true if a `limit` blocks an action in a state where a goal is false and pending."""
     condition = any_held_back(run.semantics.model)
     if condition is None or not any(run.at_limits):

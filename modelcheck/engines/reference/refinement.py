@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import cache, partial
+from itertools import islice
 from typing import Any
 
 from attrs import evolve
@@ -39,13 +40,14 @@ from modelcheck.engines.reference.liveness import (
     NoValue,
     View,
     first_broken,
-    is_pending_at_limit,
+    holding,
     is_vacuous,
 )
 from modelcheck.engines.reference.search import Exploration
 from modelcheck.engines.reference.semantics import Semantics, without_budgets
 from modelcheck.engines.reference.shortest import shortest_path, trace_of
 from modelcheck.engines.reference.targets import Targets, TraceTarget
+from modelcheck.engines.reference.vacuity import coverage_of
 
 
 def check_refinement(
@@ -206,9 +208,11 @@ def _check_abstract_liveness(
             refinement.name, "refines", Verdict.UNDECIDED, reason=UndecidedReason.CONSTRAINED
         )
     results: list[PropertyResult] = []
+    coverage = iter(coverage_of(run, refinement))
     for claimed in abstract.model.properties:
         if isinstance(claimed, Liveness):
             name = f"{refinement.name}.{claimed.name}"
+            own = tuple(islice(coverage, len(claimed.obligations)))
             view = View(mapped, abstract.evaluators.of, in_property(name))
             try:
                 found = first_broken(run, name, claimed.obligations, view)
@@ -222,9 +226,7 @@ def _check_abstract_liveness(
                 reason = UndecidedReason.UNMET_ASSUMPTION
                 return PropertyResult(refinement.name, "refines", Verdict.UNDECIDED, reason=reason)
             else:
-                holding = PropertyResult(name, "liveness", Verdict.HOLDS)
-                is_pending = is_pending_at_limit(run, claimed, view)
-                results.append(evolve(holding, is_pending_at_limit=is_pending))
+                results.append(holding(run, claimed, own, view))
     result = refined_liveness_result(refinement, results)
     if result.trace is None:
         return result

@@ -18,11 +18,13 @@ from typing import assert_never
 from attrs import evolve
 
 from modelcheck.core.analysis.antecedent import VacuityTest
+from modelcheck.core.analysis.goals import liveness_of
 from modelcheck.core.model.model import (
     Action,
     Linearizable,
     Liveness,
     Property,
+    Refinement,
     SequentiallyConsistent,
     StepProperty,
     has_only_scenarios,
@@ -50,6 +52,7 @@ _SILENT = (Vacuity.NOTHING_TO_CHOOSE, Vacuity.NEVER_TRIGGERED)
 _NEVER: dict[type, str] = {
     StepProperty: "no check takes a step that the property applies to",
     Liveness: "its goal is never pending in any check",
+    Refinement: "a goal that it claims is never pending in any check",
     Linearizable: "none of its operations returns in any check",
     SequentiallyConsistent: "none of its operations returns in any check",
 }
@@ -136,7 +139,7 @@ def _warning(
     whole  whether no other line of the property says anything
     """
     if whole:
-        what = f"`{prop.name}` holds"
+        what = f"{'the liveness of ' * isinstance(prop, Refinement)}`{prop.name}` holds"
     elif len(lines) == 1:
         what = f"a line of `{prop.name}` holds"
     else:
@@ -151,7 +154,9 @@ def _warning(
         case Vacuity.NEVER_TRIGGERED:
             why = "only because it is never triggered"
             note = _NEVER.get(type(prop), "its condition is false in every state of every check")
-            if isinstance(prop, Liveness) and any(o.has_assumed_premise for o in prop.obligations):
+            if (goals := liveness_of(prop)) and any(
+                o.has_assumed_premise for o in goals.obligations
+            ):
                 note += ", in a fair run that meets what its `if` assumes"
             if isinstance(prop, StepProperty) and all(line.triggered is not None for line in lines):
                 note = "its condition is false for every step of every check"

@@ -37,4 +37,5 @@ def _claim(loop: EndlessLoop, trace: Trace) -> str:
 def _repair(loop: EndlessLoop) -> str:
     # A bound on the retries makes any such check pass, so it must not look like the repair.
     stops = f"{listing(loop.limited, 'or')} stops" if loop.limited else "it stops at the limit"
-    return f"repair the design rather than bound it, or add an `assumption` that {stops}"
+    condition = "if they can go on, " if is_rough(loop.growth) else ""
+    return f"{condition}repair the design rather than bound it, or add an `assumption` that {stops}"

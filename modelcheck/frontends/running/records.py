@@ -12,7 +12,6 @@ from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.recorded import Recorded, RecordedRun
 from modelcheck.core.results.recorded_json import Unreadable, parse_record
 from modelcheck.core.results.runs.excerpt import file_and_line
-from modelcheck.core.results.trace import is_rough
 from modelcheck.explaining.diagnose.replay import Departure, follow, open_run
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File
@@ -121,11 +120,9 @@ def confirm_run(check: Check, run: RecordedRun, search: Callable[[Check], Outcom
     if isinstance(result, Departure):
         raise result
     assert result.trace is not None and result.endless_loop is not None
-    if is_rough(run.endless_loop.growth):  # it claims no more than its steps
-        return True
     found = confirm_loop(check, run.name, result.endless_loop, result.trace)
     if found is None or (run.endless_loop.is_proved and not found.loop.is_proved):
-        raise Departure(0, f"its loop is no longer proved to miss the goal of `{run.name}` forever")
+        raise Departure(0, f"it is no longer proved to miss the goal of `{run.name}` forever")
     return not found.loop.is_proved
 
 

@@ -24,7 +24,7 @@ CASES = {
     "goal_for_each_window": (0, "also holds without the limit"),
     "view_change_retries_forever": (3, "Serves may livelock beyond the limit"),
     "finite_workload_as_a_limit": (3, "write `when` for `limit`"),
-    "neighbour_outgrows_another_bound": (0, "Writer = 3 and SLOTS = 14 (too large)"),
+    "neighbour_outgrows_another_bound": (0, "not tried in full: Writer = 3"),
 }
 """For each model: the exit code of its last check, and some words of the report."""
 
@@ -139,7 +139,7 @@ FINISHES_THE_COPY = (
 
 def test_the_liveness_of_a_refinement_is_proved_without_the_limit():
     result = checked("refined_endless_retry", *FINISHES_THE_COPY)
-    assert result and "`Spec` also holds without the limit" in words(result)
+    assert result and "the liveness of `Spec` also holds without the limit" in words(result)
 
 
 @pytest.mark.slow
@@ -162,6 +162,19 @@ def test_a_goal_is_proved_possible_after_any_number_of_faults():
 def test_a_goal_that_is_not_proved_possible_is_undecided_after_finite_faults():
     result = checked("impossible_after_six_faults", "g.epoch < 6", "g.epoch * g.epoch >= 0")
     assert result.status is Status.UNDECIDED and "it stops `depose`" in words(result)
+
+
+@pytest.mark.slow
+def test_a_goal_behind_a_long_wait_is_not_called_out_of_reach():
+    edits = ("fault depose finitely often", "action depose", "when not g.led and g.epoch < 6")
+    edits += (
+        "when not g.led and g.lag == 0",
+        "  g.led := false",
+        "  g.led := false\n  g.lag := 100 * g.epoch",
+    )
+    edits += ("stops when", "action wait\n  when g.lag > 0\n  g.lag -= 1\nstops when")
+    edits += ("    led: bool = true", "    led: bool = true\n    lag: int = 0")
+    assert checked("impossible_after_six_faults", *edits)
 
 
 def test_a_goal_may_be_possible_only_while_the_source_pauses():
@@ -193,6 +206,30 @@ def test_a_premise_is_also_needed_if_only_a_proof_meets_the_assumption(premise, 
     line = f"if eventually always clock.now > 20 then {premise} ~> clock.now > 30"
     result = checked("goal_with_a_product", "forall k in 1..2: eventually clock.now >= 3 * k", line)
     assert result["Passes"].verdict is Verdict.HOLDS and bool(result) == passes
+
+
+def test_a_premise_counts_if_the_assumption_is_met_after_it_only_beyond_the_limit():
+    line = "if eventually always clock.now != 8 then clock.now == 1 ~> clock.now > 30"
+    edits = ("forall k in 1..2: eventually clock.now >= 3 * k", line)
+    edits += ("fair action tick\n", "fair action tick\n  when not clock.off\n")
+    edits += ("    now: int = 0\n", "    now: int = 0\n    off: bool = false\n")
+    edits += (
+        "liveness",
+        "action halt\n  when clock.now == 0\n  clock.off := true\nstops when true\nliveness",
+    )
+    assert checked("goal_with_a_product", *edits)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("engine", ["reference", "native"])
+def test_the_liveness_of_a_refinement_needs_a_trigger(engine, here):
+    text = (HERE / "premise_only_outside_the_assumption.model").read_text("utf-8")
+    (here / "spec.model").write_text(text.replace("protocol Premise", "protocol Spec"))
+    mapping = "net.split = net.split, client.waiting = client.waiting"
+    claim = f'import "./spec.model" (Spec)\nrefines Spec with ({mapping}) and its liveness\n'
+    text = text[: text.index("liveness")] + claim + "check small\n  expect holds\n"
+    result = modelcheck.check(load(text), "small", engine=engine)
+    assert result.status is Status.UNDECIDED and not result["Spec"].triggered
 
 
 # --- constants that are computed ---
@@ -239,6 +276,7 @@ state
     used: map Slot to bool = false
   each Writer
     done: bool = false
+    seen: bool = false
 action append(w in Writer)
   when not w.done
   log.used[log.next] := true
@@ -252,6 +290,12 @@ check c
   expect holds
 """
 
+COUNTS_THREE = "action see(w in Writer)\n  when log.next == 3\n  w.seen := true\n"
+TAKES_FROM_NOTHING = (
+    "action take\n  when (count w in Writer: w.seen) == 3\n"
+    "  log.next := first([i | i in 1..2 where log.next < 0])\n"
+)
+
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
@@ -259,10 +303,15 @@ check c
     [
         ("", "", 0),
         ("1..SLOTS", "1..2", 0),
-        ("log.used[i]\n", "log.used[i] and i < 3\n", 3),  # it fails only with more slots
+        (
+            "stops when",
+            COUNTS_THREE + "invariant Few\n  (count w in Writer: w.seen) < 3\nstops when",
+            3,
+        ),
+        ("stops when", COUNTS_THREE + TAKES_FROM_NOTHING + "stops when", 3),
         ("log.used[log.next]", "log.used[if log.next == 3 then 0 else log.next]", 3),
     ],
-    ids=["parameter", "number", "bug behind it", "key below"],
+    ids=["parameter", "number", "violation behind it", "error behind it", "key below"],
 )
 def test_a_neighbour_that_only_needs_more_keys_has_not_failed(old, new, code):
     result = modelcheck.check(load(APPENDS.replace(old, new)), "c", engine="reference")

@@ -341,9 +341,8 @@ class GraphChecker:
             untriggered = tuple(
                 o.unless_triggered for o in prop.obligations if o.has_assumed_premise
             )
-            triggers[prop.name] = claims_of(
-                evolve(prop, obligations=() if through else untriggered), self._choices, predicates
-            )
+            triggered = evolve(prop, obligations=untriggered)
+            triggers[prop.name] = claims_of(triggered, self._choices, predicates, through)
             where = in_property(prop.name)
             self._evaluated[(through or prop).name] += [(p, where) for p in predicates[first:]]
         name = (through or properties[0]).name
