@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from modelcheck.core.analysis.goals import liveness_of
 from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.results.expectations import matters
 from modelcheck.core.results.outcome import Outcome, Verdict
 from modelcheck.support.diagnostics import listing
-from modelcheck.support.text import listed
 
 
 def faults_at_limit(outcome: Outcome) -> list[str]:
@@ -41,22 +40,29 @@ def notes_beyond_limits(outcome: Outcome) -> Iterator[str]:
         known = result.without_limits
         has_goals = liveness_of(outcome.check.model.find_property(result.name)) is not None
         needs_no_proof = has_all_runs and has_goals
-        # The steps of a refinement are checked only within the limits.
-        name = f"{'the liveness of ' * (result.kind == 'refines')}`{result.name}`"
         if needs_no_proof or (known is not None and known.is_proved):
-            proved.append(name)
+            proved.append(result.name)
         elif known is not None or result.is_pending_at_limit:
             why = "" if known is None else f", since {known.why}"
             may_retry = result.is_pending_at_limit or bool(faults_at_limit(outcome))
-            unproved.setdefault((why, may_retry), []).append(name)
+            unproved.setdefault((why, may_retry), []).append(result.name)
     verb = "holds" if len(proved) == 1 else "hold"
     faults = f"after any finite number of {listing(finite)} faults" if finite else "faults"
     if proved and outcome.reached_limits:
-        yield f"{listed(proved)} also {verb} without {limits}, for the same members and {faults}"
+        yield f"{_subject(outcome, proved)} also {verb} without {limits}, for the same members and {faults}"
     elif proved and finite:
-        yield f"{listed(proved)} {verb} {faults}"
+        yield f"{_subject(outcome, proved)} {verb} {faults}"
     for (why, may_retry), names in unproved.items():
         doubts = "; endless retries are not excluded" if may_retry else ""
         doubts += "; the faults may have been cut short" if finite else ""
         verb = "is" if len(names) == 1 else "are"
-        yield f"{listed(names)} {verb} not proved beyond {limits}{why}{doubts}"
+        yield f"{_subject(outcome, names)} {verb} not proved beyond {limits}{why}{doubts}"
+
+
+def _subject(outcome: Outcome, names: Sequence[str]) -> str:
+    """Name some properties. Of a refinement, only the liveness is examined beyond the limits."""
+    refined = [name for name in names if outcome[name].kind == "refines"]
+    plain = listing([name for name in names if name not in refined])
+    return " and ".join(
+        filter(None, (plain, f"the liveness of {listing(refined)}" if refined else ""))
+    )
