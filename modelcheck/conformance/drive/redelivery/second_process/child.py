@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import pickle
 import runpy
 import sys
@@ -41,7 +42,8 @@ def _run_test(program: launch.UsersProgram, folder: Path) -> None:
     # It must not start workers, wait for input, or touch the files and the database of the session.
     options: dict[str, object] = {
         **dict.fromkeys(("usepdb", "trace", "lf", "stepwise", "cacheclear", "pyargs"), False),
-        **dict.fromkeys(("xmlpath", "log_file", "htmlpath", "report_log"), None),
+        **dict.fromkeys(("xmlpath", "htmlpath", "report_log"), None),
+        "log_file": os.devnull,  # with None, it would take the one of the configuration
         "numprocesses": 0,
         "dist": "no",
         "tx": [],
@@ -61,11 +63,14 @@ def _run_test(program: launch.UsersProgram, folder: Path) -> None:
         @pytest.hookimpl(trylast=True)
         def pytest_collection_modifyitems(self, items: list[pytest.Item]) -> None:
             items[:] = [item for item in items if launch.names_of(item) == program.test]
+            if not items:
+                errors.append(f"pytest found no `{program.test[-1]}`")
 
         def pytest_exception_interact(self, call: pytest.CallInfo[Any]) -> None:
             if call.excinfo is not None:
                 errors.append(call.excinfo.exconly().splitlines()[0])
 
+    os.environ["COVERAGE_FILE"] = str(folder / "coverage")  # pytest-cov erases all earlier data
     sys.argv.insert(0, "pytest")
     pytest.main(["-o", f"cache_dir={folder / 'cache'}", *program.arguments], [OneTest()])
     if errors:

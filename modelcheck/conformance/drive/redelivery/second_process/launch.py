@@ -11,7 +11,8 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable, Mapping
-from contextlib import suppress
+from contextlib import closing, suppress
+from itertools import takewhile
 from pathlib import Path
 from typing import Any, NamedTuple, NoReturn
 
@@ -24,8 +25,9 @@ from modelcheck.conformance.drive.redelivery.oracle import NoBaseline
 from modelcheck.conformance.drive.redelivery.second_process.sampler import Samples
 from modelcheck.conformance.drive.result import DriveResult
 from modelcheck.support.lazy_attrs import define
+from modelcheck.support.orphan_guard import OrphanGuard
 
-# With `-P` and our `sys.path`, it can import nothing that this process could not.
+# With `-P`, the current folder is on its path only if it is on ours.
 _BOOTSTRAP = (
     f"import sys; sys.path[:] = sys.argv[2:]; from {__package__}.child import main; "
     "main(sys.argv[1])"
@@ -141,12 +143,13 @@ def samples(
         request = Request(program, wanted, earlier, message, proxied_servers(), answer)
         question.write_bytes(pickle.dumps(request))
         flags = subprocess._args_from_interpreter_flags()  # type: ignore[attr-defined]
+        path = _import_path(program)
         try:
             with output.open("wb") as file:
                 process = subprocess.Popen(
-                    [sys.executable, *flags, "-P", "-c", _BOOTSTRAP, question, *sys.path],
+                    [sys.executable, *flags, "-P", "-c", _BOOTSTRAP, question, *path],
                     cwd=program.folder,
-                    env=_initial_environment() | {"PYTHONHASHSEED": seed},
+                    env=_initial_environment(program) | {"PYTHONHASHSEED": seed},
                     stdin=subprocess.DEVNULL,
                     stdout=file,
                     stderr=file,
@@ -154,7 +157,8 @@ def samples(
                 )
         except OSError as error:
             raise NoSecondProcess(f"it cannot be started ({error.strerror})") from None
-        has_ended = _wait(process, seconds, is_over_budget)
+        with closing(OrphanGuard(-process.pid, _CLEANUP_SECONDS)):
+            has_ended = _wait(process, seconds, is_over_budget)
         if not answer.exists():
             if not has_ended:
                 raise NoSecondProcess(f"it did not get to `drive` within {seconds:g} s")
@@ -234,13 +238,28 @@ def _running_test() -> Any:
     return None
 
 
-def _initial_environment() -> dict[str, str]:
+def _import_path(program: UsersProgram) -> list[str]:
+    """Return `sys.path`, on which the folders that pytest has added hide no standard module."""
+    if program.kind != "pytest":
+        return sys.path
+    started_as = getattr(sys.modules["__main__"].__spec__, "name", "")
+    first = [program.folder] if started_as == "pytest.__main__" else []  # as `-m` has put it
+    library = os.path.dirname(os.__file__)
+    return [*(p for p in first if p in sys.path), library, f"{library}/lib-dynload", *sys.path]
+
+
+def _initial_environment(program: UsersProgram) -> dict[str, str]:
     """Return the environment without what the program has put there, where the system keeps it."""
     try:
         entries = os.fsdecode(Path("/proc/self/environ").read_bytes()).split("\0")
         found = {name: value for name, _, value in (e.partition("=") for e in entries) if name}
     except OSError:
         found = dict(os.environ)
+    is_command = any(name.endswith("console_main") for name in vars(sys.modules["__main__"]))
+    if program.kind == "pytest" and not is_command and "PYTEST_VERSION" not in found:
+        # A script has called `pytest.main`, and is not run again. It may have chosen the database.
+        # The variables are in the order of their creation, and pytest sets this one first.
+        found = dict(takewhile(lambda entry: entry[0] != "PYTEST_VERSION", os.environ.items()))
     if "PYTHONPATH" in found:  # a relative entry may mean another folder by now
         folders = filter(os.path.isabs, found["PYTHONPATH"].split(os.pathsep))
         found["PYTHONPATH"] = os.pathsep.join(folders)

@@ -218,6 +218,7 @@ class Sampler:
         self._read_mocks(sample)
         sample.lines = tracer.lines
         self._code.update(tracer.code)
+        self._has_sets |= tracer.has_sets
 
     def _read_message(self, sample: Sample, replacement: Mapping[str, Any]) -> None:
         lasting = list(lasting_fields(self._adapter, self._code))

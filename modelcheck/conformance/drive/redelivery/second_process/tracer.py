@@ -56,14 +56,16 @@ class NoTracing(Exception):
 class Tracer:
     """Traces one run.
 
-    visit  gets each scalar, and returns it or its replacement
-    lines  the sites that have run
-    code   the user's functions that have run
+    visit     gets each scalar, and returns it or its replacement
+    lines     the sites that have run
+    code      the user's functions that have run
+    has_sets  true if a variable or an argument has held a set with several elements
     """
 
     def __init__(self, visit: Callable[[Spot, Any], Any]) -> None:
         self.lines: Final[dict[Site, CodeLine]] = {}
         self.code: Final[set[CodeType]] = set()
+        self.has_sets = False
         self._visit: Final = visit
         self._rounds: Final[Counter[Site]] = Counter()
         self._thread = 0
@@ -129,6 +131,7 @@ class Tracer:
         # A path or a UUID that is being created has no value yet.
         for name in names[1:] if code.co_name == "__init__" else names:
             value = variables.get(name)
+            self.has_sets |= type(value) in (set, frozenset) and len(value or ()) > 1
             if _may_be_descriptor(value):
                 continue
             is_visible = callee or type(value) in SCALARS

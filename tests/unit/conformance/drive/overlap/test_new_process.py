@@ -459,3 +459,82 @@ class TestShop:
     ran = run("-m", "pytest", "--basetemp=files", *options, cwd=tmp_path)
     assert "3 passed" in ran.stdout, ran.stdout
     assert (tmp_path / "others").read_text("utf-8") == "\n"
+
+
+@pytest.mark.nightly
+def test_a_set_that_an_operator_creates_gets_several_seeds(tmp_path: Path) -> None:
+    text = """
+class Changes(Shop):
+  def deliver(self, w):
+    added = {"mail": 1, "phone": 2}.keys() - {}.keys()
+    self.charges.add("+".join(added)); modelcheck.pause()
+Shop = Changes
+test(str)
+"""
+    (tmp_path / "shop.py").write_text(SCRIPT + text, "utf-8")
+    order = "print({'mail': 1, 'phone': 2}.keys() - {}.keys())"
+    settings = [os.environ | {"PYTHONHASHSEED": str(seed)} for seed in range(1, 20)]
+    first = run("-c", order, env=settings[0]).stdout  # that of the first other process
+    same = next(env for env in settings[1:] if run("-c", order, env=env).stdout == first)
+    assert run("shop.py", cwd=tmp_path, env=same).stdout.split() == ["deliver.key"]
+
+
+def run_tests(folder: Path, text: str, *options: str, start: str = "") -> None:
+    """Run pytest without the current folder on its path, after `start` or else as its command."""
+    (folder / "test_shop.py").write_text(f"{SCRIPT}del test\n{text}", "utf-8")
+    command = "from pytest import console_main; console_main()"
+    program = f"import os, pytest; {start}; pytest.main()" if start else command
+    settings = os.environ | {"SHOP_DB": "development"}
+    del settings["PYTEST_VERSION"]
+    ran = run("-P", "-c", program, *options, cwd=folder, env=settings)
+    assert "1 passed" in ran.stdout, ran.stdout
+
+
+@pytest.mark.nightly
+def test_pytest_keeps_its_log_and_coverage_and_loads_no_decoy(tmp_path: Path) -> None:
+    (tmp_path / "pytest.ini").write_text("[pytest]\nlog_file = log\n", "utf-8")
+    (tmp_path / "queue.py").write_text("raise SystemExit('a decoy')", "utf-8")
+    text = """
+import coverage, logging
+def test_key():
+  coverage.Coverage(data_suffix=True).erase()  # as pytest-cov does at its start
+  if not os.path.exists("started"):
+    open("started", "w").close(); open(".coverage.worker", "w").close()
+    logging.warning("earlier")
+  modelcheck.drive(Shop, str)
+"""
+    run_tests(tmp_path, text)
+    assert "earlier" in (tmp_path / "log").read_text("utf-8")
+    assert (tmp_path / ".coverage.worker").exists()
+
+
+@pytest.mark.nightly
+def test_the_settings_of_a_script_that_starts_pytest_reach_the_second_process(
+    tmp_path: Path,
+) -> None:
+    text = """
+os.environ.setdefault("SHOP_ID", str(os.getpid()))
+def test_key():
+  print(os.environ["SHOP_DB"], file=open("databases", "a"))
+  assert modelcheck.drive(Shop, lambda: os.environ["SHOP_ID"], waive=["deliver.key"]).gaps
+"""
+    run_tests(tmp_path, text, start="os.environ['SHOP_DB'] = 'test'")
+    assert (tmp_path / "databases").read_text("utf-8").split() == ["test", "test"]
+
+
+@pytest.mark.nightly
+@pytest.mark.skipif(sys.platform == "win32", reason="it has no process groups")
+def test_the_second_process_ends_if_the_first_is_killed(tmp_path: Path) -> None:
+    text = """
+import socket
+if os.path.exists("a"): socket.create_connection(("127.0.0.1", int(sys.argv[1]))).recv(1); exit()
+os.mkdir("a"); test(str)
+"""
+    (tmp_path / "shop.py").write_text(SCRIPT + text, "utf-8")
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        server.settimeout(60)
+        command = [sys.executable, "shop.py", str(server.getsockname()[1])]
+        with subprocess.Popen(command, cwd=tmp_path) as first, server.accept()[0] as second:
+            first.kill()
+            second.settimeout(10)
+            assert second.recv(1) == b""
