@@ -49,7 +49,8 @@ def notes_beyond_limits(outcome: Outcome) -> Iterator[str]:
     verb = "holds" if len(proved) == 1 else "hold"
     faults = f"after any finite number of {listing(finite)} faults" if finite else "faults"
     if proved and outcome.reached_limits:
-        yield f"{_subject(outcome, proved)} also {verb} without {limits}, for the same members and {faults}"
+        scope = f"for the same members and {faults}"
+        yield f"{_subject(outcome, proved)} also {verb} without {limits}, {scope}"
     elif proved and finite:
         yield f"{_subject(outcome, proved)} {verb} {faults}"
     for (why, may_retry), names in unproved.items():
