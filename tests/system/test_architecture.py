@@ -101,6 +101,7 @@ def test_only_known_modules_say_that_a_check_is_as_expected() -> None:
         "checking.from_a_run",
         "checking.real_hangs",
         "checking.hang_proofs",
+        "checking.refined_goals",
         "checking.scenarios",
         "checking.kept_messages",
         # Random runs: those that a check asks for, and `simulate`
@@ -137,6 +138,10 @@ OTHER_WRITERS = {
     ("frontends.commands.terminal", "open"): "the standard output",
     ("support.cache", "folder.mkdir"): "the user's own cache",
     ("engines.native.search.checkpoint", "folder.rmdir"): "it follows no link",
+    **{
+        ("conformance.drive.redelivery.second_process.launch", call): "its own temporary directory"
+        for call in ("question.write_bytes", "output.open", "self.answer_file.write_bytes")
+    },
 }
 """The calls that change the file system without `writing.py`, and why each is safe."""
 

@@ -122,7 +122,8 @@ def confirm_run(check: Check, run: RecordedRun, search: Callable[[Check], Outcom
     assert result.trace is not None and result.endless_loop is not None
     found = confirm_loop(check, run.name, result.endless_loop, result.trace)
     if found is None or (run.endless_loop.is_proved and not found.loop.is_proved):
-        raise Departure(0, f"it is no longer proved to miss the goal of `{run.name}` forever")
+        what = "its loop" if result.trace.loops else "it"
+        raise Departure(0, f"{what} is no longer proved to miss the goal of `{run.name}` forever")
     return not found.loop.is_proved
 
 
