@@ -96,8 +96,8 @@ class CheckOptions:
         from modelcheck.engines.native.simulation.simulate import RUNS, SEED, STEPS
 
         words = ["modelcheck", "simulate", path, check]
-        if origin.run >= RUNS:
-            words += ["--runs", str(origin.run + 1)]
+        if (runs := origin.after or max(RUNS, origin.run + 1)) != RUNS:
+            words += ["--runs", str(runs)]
         if origin.seed != SEED:
             words += ["--seed", str(origin.seed)]
         if origin.most_steps != STEPS:

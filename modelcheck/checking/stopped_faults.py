@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Container, Iterator, Sequence
 from functools import cache, partial
 
 from attrs import evolve
 
 from modelcheck.checking.variants.variants import Variants, narrowed_to
 from modelcheck.core.analysis.limits import stopped, without_limits
-from modelcheck.core.model.model import Action, Initial, Model, Reachable
+from modelcheck.core.model.model import Action, Check, ExpectProperty, Initial, Model, Reachable
 from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.model.statements import Assign, Place
 from modelcheck.core.model.terms import Arithmetic, Compare, Read, Truth, literal
@@ -17,6 +17,7 @@ from modelcheck.core.model.types import Range
 from modelcheck.core.model.variables import Owner, Variable
 from modelcheck.core.results.caveats import Gap
 from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.core.results.sample import SimulationResult
 from modelcheck.support.acceptances import acceptance_of
 
 _COUNTS = Owner(".faults", "single")  # no name in a file begins with a dot
@@ -32,7 +33,7 @@ def faults_in_doubt(outcome: Outcome) -> list[Action]:
         is_exhaustive and outcome.as_expected and outcome.says_holds and outcome.reached_limits
     ):
         return []
-    if (span := outcome.check.span) is not None and acceptance_of("check-too-small", span):
+    if _is_accepted(outcome.check):
         return []
     faults = (action for action in outcome.check.model.actions if action.at_most)
     return [fault for fault in faults if outcome.used_budgets.get(fault.name) != 1]
@@ -63,6 +64,41 @@ def stopped_faults(outcome: Outcome, faults: Sequence[Action], variants: Variant
         # A search that was stopped leaves this undecided, and must not give a pass.
         if found[_stopped(fault.name)].verdict is not Verdict.FAILS or is_used_up(fault, beyond()):
             yield _gap(fault, outcome.reached_limits, is_certain=found.complete)
+
+
+def stopped_in_runs(
+    check: Check, simulated: SimulationResult, simulate: Callable[[Check], Outcome]
+) -> Iterator[Gap]:
+    """Do as `stopped_faults` for a check whose random runs have this result.
+
+    simulate  makes the same runs of another check
+    """
+    outcome = simulated.outcome
+    faults = [a for a in check.model.actions if a.at_most and a.name not in simulated.used_up]
+    if not (faults and outcome.reached_limits) or _is_accepted(check):
+        return
+
+    def reached(names: Sequence[str], change: Callable[[Model], Model]) -> Container[str] | None:
+        counting = narrowed_to(check, ()).with_model(lambda m: change(_with_counts(m, names)))
+        # The runs end as soon as they have met these expectations.
+        goals = tuple(ExpectProperty(_used_up(name), "holds") for name in names)
+        found = simulate(evolve(counting, expectations=goals))
+        return (
+            None if found.limits else {r.name for r in found.results if r.verdict is Verdict.HOLDS}
+        )
+
+    within = reached([fault.name for fault in faults], lambda model: model)
+    if not (short := [f for f in faults if within is None or _used_up(f.name) not in within]):
+        return
+    beyond = reached([fault.name for fault in short], without_limits)
+    for fault in short:
+        is_cut = within is None or _stopped(fault.name) in within
+        if is_cut or _used_up(fault.name) in (beyond or ()):
+            yield _gap(fault, outcome.reached_limits, is_certain=False)
+
+
+def _is_accepted(check: Check) -> bool:
+    return check.span is not None and acceptance_of("check-too-small", check.span) is not None
 
 
 def _used_up(fault: str) -> str:

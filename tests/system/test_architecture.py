@@ -106,6 +106,7 @@ def test_only_known_modules_say_that_a_check_is_as_expected() -> None:
         "checking.kept_messages",
         # Random runs: those that a check asks for, and `simulate`
         "checking.sampled",
+        "checking.recovery.runs",
         "engines.native.simulation.verdicts",
         # No result of `check`: a neighbour, a bounded search by the solver, vacuity under pytest
         "checking.neighbours",

@@ -33,7 +33,7 @@ from modelcheck.core.results.outcome import (
     Verdict,
 )
 from modelcheck.core.results.reasons import Evaluated, Reason, TraceLost, UndecidedReason
-from modelcheck.core.results.sample import SimulationResult
+from modelcheck.core.results.sample import Recoveries, SimulationResult
 from modelcheck.core.results.trace import Process, Step, Trace
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference.replay import with_own_histories
@@ -46,7 +46,16 @@ _CLASSES = {
     for class_ in (
         *(Outcome, Stats, Measured, PropertyResult, Verdict, Failure, Coverage),
         *(Trace, Step, Process, ExpectHolds, Estimate, Machines, DiskUse, Origin, SimulationResult),
-        *(Stop, StopReason, Overflow, Diagnostic, Severity, Evaluated, *get_args(Reason)),
+        *(
+            Recoveries,
+            Stop,
+            StopReason,
+            Overflow,
+            Diagnostic,
+            Severity,
+            Evaluated,
+            *get_args(Reason),
+        ),
     )
 }
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from attrs import evolve
 
-from modelcheck.checking.simulation import require_initial_state, run_simulation
+from modelcheck.checking.simulation import planned_runs, require_initial_state, run_simulation
 from modelcheck.core.model.model import MOST_RUNS, MOST_STEPS
 from modelcheck.core.model.settings import SettingsLike
 from modelcheck.core.results.runs.wanted import Wanted
@@ -95,7 +95,7 @@ def simulate(
         check = loaded.instance(_only_check(loaded) if name is None else name, settings)
 
     def report(finished_runs: int, _steps: int) -> None:
-        relay.progress(check.name, finished_runs, options.wanted)
+        relay.progress(check.name, finished_runs, planned_runs(check, options, begun))
         if relay.should_stop():
             raise KeyboardInterrupt  # the simulation catches it, and returns what it has found
 

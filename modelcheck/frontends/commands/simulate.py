@@ -7,7 +7,7 @@ from functools import partial
 from attrs import evolve
 
 from modelcheck.checking.options import CheckOptions
-from modelcheck.checking.simulation import require_initial_state, run_simulation
+from modelcheck.checking.simulation import planned_runs, require_initial_state, run_simulation
 from modelcheck.core.results.runs.wanted import Wanted
 from modelcheck.core.results.sample import SimulationResult
 from modelcheck.engines.native.simulation.simulate import SimulationOptions
@@ -27,11 +27,12 @@ def simulate(
     if (check := instance(options, out, file, name)) is None:
         return
     with out.guarded(f"simulation of {name} of {file.path}"):
+        total = planned_runs(check, simulation, options.search.start)
         with stages(name, "runs") as bar:
             result = run_simulation(
                 check,
                 simulation,
-                lambda runs, steps: bar.show_or_leave(f"{steps:,} steps", runs, simulation.wanted),
+                lambda runs, steps: bar.show_or_leave(f"{steps:,} steps", runs, total),
                 options.search.start,
             )
         require_initial_state(result)

@@ -18,12 +18,19 @@ from modelcheck.core.model.model import (
 )
 from modelcheck.core.results.expectations import is_listed, wanted
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.core.results.reasons import NoFormula, SolverGaveUp, UndecidedReason
+from modelcheck.core.results.reasons import (
+    NoFormula,
+    NotRecovered,
+    RecoveryUntested,
+    SolverGaveUp,
+    UndecidedReason,
+)
 from modelcheck.core.results.sample import SimulationResult
 from modelcheck.core.results.selection import irrelevant_violations, relevant_results
+from modelcheck.report.checks.sampled import faults_without_recovery, miss_notes, recovered
 from modelcheck.report.checks.summary import also
 from modelcheck.report.checks.words import expectation, few, finding, unmet
-from modelcheck.report.reasons import stopped_by
+from modelcheck.report.reasons import reason_text, stopped_by
 from modelcheck.report.status import INDENT
 from modelcheck.support.text import plural, visible, wrap_values
 
@@ -40,7 +47,8 @@ def action_lines(sampled: SimulationResult) -> list[str]:
     never = [visible(name) for name, count in counts if not count]
     later = "" if sampled.outcome.began is None else " after the given steps"
     lists = {f"taken{later}": taken, f"never taken{later}": never}
-    texts = (f"{INDENT}{heading}: {', '.join(items)}" for heading, items in lists.items() if items)
+    texts = [f"{INDENT}{heading}: {', '.join(items)}" for heading, items in lists.items() if items]
+    texts += (f"{INDENT}note: {visible(note)}" for note in miss_notes(sampled.outcome))
     return [line for text in texts for line in wrap_values(text, _COLUMNS, f"{INDENT}  ")]
 
 
@@ -48,9 +56,10 @@ def result_text(sampled: SimulationResult, *, is_brief: bool = False) -> str:
     """Describe the verdict of a simulation, and its extent: `50 runs, 49,011 steps, ...`."""
     runs = plural(sampled.runs, "run")
     steps = plural(sampled.steps, "step")
-    return partial_verdict(
-        sampled.outcome, f"{runs}, {steps}, at most {sampled.longest:,} in a run", is_brief=is_brief
+    extent = "; ".join(
+        [f"{runs}, {steps}, at most {sampled.longest:,} in a run", *recovered(sampled)]
     )
+    return partial_verdict(sampled.outcome, extent, is_brief=is_brief)
 
 
 def partial_verdict(outcome: Outcome, extent: str, *, is_brief: bool) -> str:
@@ -119,6 +128,8 @@ def _undecided(result: PropertyResult) -> str:
     skipped = (UndecidedReason.BEYOND_BOUNDED, UndecidedReason.NEEDS_GIVEN_STEPS)
     if result.kind in _NOT_CHECKED or result.reason in skipped:
         return f"{result.name} is not checked"
+    if isinstance(result.reason, NotRecovered | RecoveryUntested):
+        return f"{result.name}: {reason_text(result.reason)}"
     has_no_answer = isinstance(result.reason, SolverGaveUp | NoFormula)
     if has_no_answer or result.reason is UndecidedReason.NO_TIME:
         return f"{result.name} is not decided"
@@ -134,7 +145,8 @@ def origin(result: PropertyResult) -> list[str]:
     found_in = result.origin
     if found_in is None or result.steps is None:
         return []
-    where = f"found in run {found_in.run + 1}, after {plural(found_in.steps, 'step')}"
+    run = "recovery run" if found_in.after else "run"
+    where = f"found in {run} {found_in.run + 1}, after {plural(found_in.steps, 'step')}"
     if result.steps < found_in.steps:
         return [f"{where}; shortened, but may not be the shortest"]
     return [f"{where}; a shorter trace may exist"] if found_in.steps else [where]
@@ -159,5 +171,20 @@ def with_runs(entry: dict[str, Any], sampled: SimulationResult) -> dict[str, Any
             "restarts": sampled.restarts,
             "outgrown": sampled.outgrown,
             "weights": dict(sampled.weights),
+            "recovery": _recovery(sampled),
         },
+    }
+
+
+def _recovery(sampled: SimulationResult) -> dict[str, Any] | None:
+    if (counts := sampled.recoveries) is None:
+        return None
+    return {
+        "recovered": counts.recovered,
+        "slowest": counts.slowest,
+        "excused": counts.excused,
+        "cut": counts.cut,
+        "goals": list(counts.goals),
+        "untested_faults": faults_without_recovery(sampled),
+        "raised": list(counts.raised),
     }

@@ -111,7 +111,11 @@ def sampling_lines(outcome: Outcome) -> list[str]:
         decided = ", ".join(few([finding(result) for result in results])) or "nothing"
         lines.append(f"decided: {decided}; not decided: {', '.join(few(_undecided(outcome)))}")
     if (line := _sampled_expectation(outcome)) is not None:
-        lines.append(f"help: to test this size with random runs, use `expect {expectation(line)}`")
+        edits = [f"`expect {expectation(line)}`"]
+        untestable = [r.name for r in outcome.results if r.kind in ("always possible", "refines")]
+        if untestable and isinstance(line, ExpectHolds):
+            edits.append(f"`without {', '.join(untestable)}`")
+        lines.append(f"help: to test this size with random runs, use {' and '.join(edits)}")
     return [INDENT + visible(line) for line in lines]
 
 

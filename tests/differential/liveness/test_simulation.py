@@ -14,6 +14,7 @@ from modelcheck.core.model.model import Check
 from modelcheck.core.model.statements import Guard
 from modelcheck.core.model.terms import Or
 from modelcheck.core.results.outcome import VIOLATED, Outcome, Verdict
+from modelcheck.core.results.reasons import NotInRuns, RecoveryUntested
 from modelcheck.engines.native.simulation import verdicts
 from modelcheck.engines.native.simulation.simulate import SimulationOptions
 from tests.samples import Sample
@@ -76,7 +77,9 @@ def compare(seed: int) -> Counter[str]:
             seen["stutters" if ours.trace.loop == len(ours.trace.steps) else "loops"] += 1
         else:
             assert ours.verdict is Verdict.UNDECIDED
-            if check.model.constraint is None:
+            if check.model.limits and not isinstance(ours.reason, NotInRuns):
+                seen["in doubt"] += 1  # a loop on which a limit stops an action is no violation
+            elif check.model.constraint is None:
                 seen["missed" if is_violated else "holds"] += 1
     return seen
 
@@ -183,11 +186,9 @@ def test_a_step_that_outgrows_an_inferred_bound_is_still_enabled() -> None:
     assert outcome["Long"].verdict is Verdict.UNDECIDED
 
 
-def test_a_violation_at_a_limit_is_marked() -> None:
-    outcome = outcome_of(GROWS.format(limit="limit len(store.log) < 3"))
-    assert outcome["Long"].steps == 3
-    at_limit = outcome["Long"].at_limit
-    assert at_limit is not None and at_limit.limits == ("len(store.log) < 3",)
+def test_a_hang_at_a_limit_is_no_violation_and_no_recovery() -> None:
+    result = outcome_of(GROWS.format(limit="limit len(store.log) < 3"))["Long"]
+    assert result.verdict is Verdict.UNDECIDED and isinstance(result.reason, RecoveryUntested)
 
 
 def test_an_action_with_weight_zero_is_still_fair() -> None:

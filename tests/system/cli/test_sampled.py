@@ -127,7 +127,6 @@ def test_a_pass_names_what_the_runs_have_not_tested(here: Path) -> None:
     ran = only_large(
         here,
         f"action jam\n  when {NEVER}\n\nfault burn(m in Node)\n  when {NEVER}\n  m.rounds := 0\n\n"
-        "always possible Free\n  forall n in Node: not n.holds\n\n"
         "reachable Again\n  exists n in Node: n.rounds > 1\n\n"
         "liveness Moves\n  always eventually exists n in Node: n.holds",
     )
@@ -135,8 +134,7 @@ def test_a_pass_names_what_the_runs_have_not_tested(here: Path) -> None:
     assert re.findall(r"note: (.*)", ran.out) == [
         "actions that no run has taken: jam",
         "faults that no run has taken: burn",
-        "not tested, since random runs cannot: Free",
-        "tested only in runs that end or return to a state: Moves",
+        "tested under some fair schedules, not all: Moves",
     ]
 
 
@@ -164,7 +162,7 @@ def test_a_limit_is_named_and_decides_no_liveness_property(here: Path) -> None:
     assert ran.code == 0 and "checked only within the limit `n.rounds < 1`" in ran.out
     moves = "liveness Moves\n  always eventually exists n in Node: n.holds\n"
     ran = check(here, text + moves, "large")
-    assert ran.code == 3 and "add `without Moves` to the check" in ran.out
+    assert ran.code == 3 and "or add `without Moves`" in ran.out
 
 
 def test_an_expected_violation_that_the_runs_miss_is_undecided(here: Path) -> None:
@@ -237,6 +235,14 @@ def test_an_unfinished_search_offers_a_line_that_passes(here: Path, expected: st
         assert "decided: Held is reached after 1 step; not decided: OneHolder, Counts" in ran.out
     line = re.search(r"with random runs, use `(expect .*)`", ran.out)[1]
     assert check(here, text.replace(f"expect {expected}", line)).code == 0
+
+
+@pytest.mark.nightly
+def test_that_offer_leaves_out_what_runs_cannot_test(here: Path) -> None:
+    text = LOCK.partition("check large")[0] + "always possible Held\n  exists n in Node: n.holds\n"
+    ran = check(here, text + "check large\n  Node = 12\n  expect holds\n", "--states", "10000")
+    expect, without = re.search(r"with random runs, use `(.*)` and `(.*)`", ran.out).groups()
+    assert check(here, text + f"check large\n  Node = 12\n  {without}\n  {expect}\n").code == 0
 
 
 @pytest.mark.parametrize(

@@ -37,6 +37,8 @@ WITH_DETAILS = [
     reasons.NoFormula("this"),
     reasons.NotInRuns(1),
     reasons.NotInRuns(1, is_goal=True),
+    reasons.NotRecovered((), 1, ()),
+    reasons.RecoveryUntested("why"),
 ]
 
 OF_VIOLATIONS = {

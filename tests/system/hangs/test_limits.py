@@ -288,19 +288,20 @@ def test_an_audit_says_if_fairness_is_needed_only_at_a_limit() -> None:
     assert "the property livelocks, looping from the start, at a limit" in output
 
 
-def test_a_simulation_is_undecided_at_a_limit() -> None:
+def test_a_simulation_recovers_beyond_a_limit() -> None:
     code, output = said(model("failover", THREE_CRASHES), "simulate", engine=None)
-    assert code == 3 and "at the limit `group.epoch < MAX`" in output
-    assert "`elect` is stopped only by the limit" in output
-    document = json.loads(run("simulate", "m.model", "--format", "json").out)
-    assert document["files"][0]["checks"][0]["verdict"] == "undecided"
+    assert code == 3 and "no violation found" in output and "runs recovered" in output
+    (check,) = json.loads(run("simulate", "m.model", "--format", "json").out)["files"][0]["checks"]
+    assert (
+        check["sample"]["recovery"]["raised"] == ["MAX"] and not check["sample"]["recovery"]["cut"]
+    )
 
 
 def test_a_random_run_at_a_limit_does_not_end_a_search() -> None:
     check = load(model("failover", THREE_CRASHES, ("expect holds", "expect Finishes fails")))
     hunt = Hunt(check["correct"], SearchOptions(), Hunting(after=0, runs=500), Deadline())
     hunt.start_if_due(NOTHING)
-    assert [result.name for result in hunt.found] == ["Finishes"] and not hunt.decides(NOTHING)
+    assert not hunt.found and not hunt.decides(NOTHING)
 
 
 def test_a_run_at_a_limit_is_no_cause_of_a_failure() -> None:
