@@ -8,11 +8,14 @@ from typing import NamedTuple
 
 from modelcheck.checking.loops.raised import raised, relaxing_parameters
 from modelcheck.core.model.capacities import AMPLE
-from modelcheck.core.model.model import Check
+from modelcheck.core.model.model import Check, Model
 from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.terms import Interval, Typed, Universe
+from modelcheck.core.model.visit import walk
 from modelcheck.engines.native.layout import Unsupported, layout_of
 from modelcheck.language.loading.file import LoadedCheck
 from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.source import Span
 
 SMALL_ROOM = 64
 """What is added to a bound on which the size of a state, or a domain, depends."""
@@ -32,12 +35,14 @@ class Room(NamedTuple):
     names      the parameters that are higher
     storm      the longest storm, if a longer one would often use up the room
     is_design  true if only limits and the bounds of types differ, so that its runs are the design's
+    computes   true if the design also uses a raised parameter other than as the end of a range
     """
 
     check: Check
     names: tuple[str, ...] = ()
     storm: int | None = None
     is_design: bool = True
+    computes: bool = False
 
 
 def rooms(check: Check) -> Iterator[Room]:
@@ -46,12 +51,13 @@ def rooms(check: Check) -> Iterator[Room]:
         return
     if not (values := relaxing_parameters(check)):
         return
-    is_design = not raised(check).changed
+    changed = raised(check).changed
+    is_design, computes = not changed, bool(changed - _ends_of_ranges(check.model))
 
     def room(factor: int, storm: int | None) -> Room:
         higher = {name: factor * (2 * abs(value) + SMALL_ROOM) for name, value in values.items()}
         instance = check.file.instance(check.name, settings | Settings({**higher}))
-        return Room(instance, tuple(values), storm, is_design)
+        return Room(instance, tuple(values), storm, is_design, computes)
 
     # An axiom may forbid a room, or its states may be too wide.
     with suppress(SpecError, Unsupported):
@@ -62,6 +68,14 @@ def rooms(check: Check) -> Iterator[Room]:
     for factor in (1, _FURTHER):
         with suppress(SpecError):
             yield room(factor, _SMALL_STORM)
+
+
+def _ends_of_ranges(model: Model) -> set[Span | None]:
+    """Return the places that only say where a domain ends, as in `t in Term` or `k in 1..MAX`."""
+    nodes = list(walk((model.actions, model.properties, model.initial, model.init)))
+    ends = tuple(node.high for node in nodes if isinstance(node, Interval))
+    universes = (node for node in nodes if isinstance(node, Universe))
+    return {node.span for node in (*universes, *walk(ends)) if isinstance(node, Typed)}
 
 
 def _words(room: Room) -> int:

@@ -1,10 +1,13 @@
 """Makes the runs that test recovery, and gives each liveness property its result.
 
-a run closes a fair loop of the design                        violated
-the steps of a run repeat, and `loops/` proves that they go on  violated
-a run has missed the goal                                     undecided, with its storm
-a limit has cut a run short, also in the largest room         undecided
-otherwise                                                     no failure in the runs
+The first row that applies gives it:
+
+    a run closes a fair loop of the design                          violated
+    the steps of a run repeat, and `loops/` proves that they go on  violated
+    a run has missed the goal                                       undecided, with its storm
+    the design computes with a parameter that the room has raised   undecided
+    a limit has cut a run short, also in the largest room           undecided
+    otherwise                                                       no failure in the runs
 """
 
 from __future__ import annotations
@@ -32,7 +35,7 @@ from modelcheck.engines.search.simulate import Sampler
 from modelcheck.engines.search.verdict_cache import cached_runs
 from modelcheck.language.loading.file import LoadedCheck
 from modelcheck.support.deadline import Deadline
-from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.diagnostics import SpecError, listing
 from modelcheck.support.limits import INTERRUPTION, Stop
 from modelcheck.support.stopping import OutOfTime, stopping_when
 from modelcheck.support.text import plural
@@ -65,6 +68,9 @@ def with_recovery(
     is_decided = outcome.as_expected is not None and not options.keep_going
     if not (names and first.runs) or is_decided or deadline.is_over() or first.interrupted:
         return first
+    fair = {action.name for action in check.model.actions if action.fairness}
+    if any(weight == 0 and name in fair for name, weight in options.weights):
+        return first  # no run would be fair
     calm = max(_LEAST_CALM, _CALM_PER_STEP * options.steps)
     # Without its limits, a storm can pile up far more messages than the check allows.
     options = evolve(options, runs=first.runs, calm=calm, widest=first.widest + _WIDER)
@@ -108,7 +114,11 @@ class _Recovery:
             return _stopped(evolve(first, interrupted=True), INTERRUPTION)
         simulation = sampler.simulation
         results = tuple(found.get(result.name, result) for result in first.outcome.results)
-        recoveries = evolve(simulation.tally().recoveries, raised=room.names)
+        recoveries = evolve(
+            simulation.tally().recoveries,
+            raised=room.names,
+            longest_storm=sampler.simulation.options.steps,
+        )
         whole = evolve(first, outcome=with_results(first.outcome, results), recoveries=recoveries)
         if simulation.interrupted:
             return _stopped(evolve(whole, interrupted=True), INTERRUPTION)
@@ -167,20 +177,22 @@ class _Recovery:
             with stopping_when(self._deadline.is_over):
                 result = in_cancellable_thread(examine)
         elif isinstance(result.reason, NotInRuns):
-            return evolve(own, reason=_untested(sampler) or own.reason)
+            return evolve(own, reason=_untested(room, sampler) or own.reason)
         if (origin := result.origin) is None:
             return result
         origin = evolve(origin, most_steps=self._options.steps, after=self._first.runs)
         return evolve(result, origin=origin)
 
 
-def _untested(sampler: Sampler) -> RecoveryUntested | None:
+def _untested(room: Room, sampler: Sampler) -> RecoveryUntested | None:
     """Return why runs without a miss of some goal say too little about it, if they do."""
     simulation = sampler.simulation
     if errors := [name for name in sampler.verdicts().violated if name in ERROR_KINDS]:
         return RecoveryUntested(f"a longer run has the runtime error `{errors[0]}`")
     if simulation.end is not None:
         return RecoveryUntested("another goal has ended the runs")
+    if room.computes:  # `when tries < MAX` would give the room more tries than the design has
+        return RecoveryUntested(f"the design itself reads {listing(room.names, 'or')}")
     if cut := simulation.tally().recoveries.cut:
         return RecoveryUntested(f"a limit or a bound has cut {plural(cut, 'run')} short")
     return None

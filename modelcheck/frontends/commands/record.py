@@ -10,6 +10,7 @@ from attrs import evolve
 
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.model.model import Check, ExpectHolds
+from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.expectations import fails_as_expected, is_listed, is_sampled, wanted
 from modelcheck.core.results.leading_run import leading_first, preferred_run
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult
@@ -104,6 +105,12 @@ class Recording:
                 self.out.say_notes(_how_to_record(outcome))
                 continue
             shown = worth_keeping(file, outcome)
+            if any(_needs_higher_limits(outcome, result) for result in shown):
+                others.append(name)
+                self.out.say_notes(
+                    [f"{INDENT}note: its run is one of an instance with higher limits"]
+                )
+                continue
             if not shown:
                 left.remove(name)
                 continue
@@ -199,6 +206,14 @@ def with_preferred_runs(
             check, result = opened.check, opened.result
         preferred.append(result)
     return evolve(outcome, check=check), preferred
+
+
+def _needs_higher_limits(outcome: Outcome, result: PropertyResult) -> bool:
+    """Return true for a run that only the instance of the recovery runs can replay."""
+    simulated = CheckResult.of(outcome).simulation
+    is_raised = simulated is not None and bool(simulated.recoveries and simulated.recoveries.raised)
+    is_recovery = result.origin is not None and result.origin.after > 0
+    return is_raised and is_recovery and result.endless_loop is None
 
 
 def _how_to_record(outcome: Outcome) -> list[str]:

@@ -141,6 +141,40 @@ def test_runs_that_say_too_little_are_undecided(old, new, why):
     assert result.status is Status.UNDECIDED and why in words(result)
 
 
+def test_an_assumption_that_holds_does_not_excuse_a_run_at_a_limit():
+    text = CLOCKED.replace("now < MAX", "now < 5").replace("param MAX: int = 5\n", "")
+    text = text.replace("  eventually g", "  if always eventually g.now >= 0 then eventually g")
+    assert modelcheck.check(load(text), "bug").status is Status.UNDECIDED
+
+
+def test_recovery_with_more_tries_than_the_design_has_is_no_pass():
+    text = CLOCKED.replace("    sent: bool", "    tries: int = 0\n    sent: bool")
+    text = text.replace(
+        "  g.sent := true", "  when g.tries < MAX\n  g.tries += 1\n  g.sent := true"
+    )
+    text = text.replace("finitely often", "at most 5")
+    result = modelcheck.check(load(text), "repair")
+    assert result.status is Status.UNDECIDED and "the design itself reads `MAX`" in words(result)
+
+
+@pytest.mark.nightly
+def test_runs_without_a_fair_action_test_no_recovery():
+    assert modelcheck.simulate(load(CLOCKED), "repair", weights={"send": 0}).recoveries is None
+
+
+@pytest.mark.nightly
+def test_a_run_that_only_higher_limits_can_replay_is_not_recorded(here):
+    text = CLOCKED.replace(
+        "    sent: bool", "    unused: map 0..MAX to bool = false\n    sent: bool"
+    )
+    text = text.replace("fair action tick\n", "fair action tick\n  when g.now < 14\n")
+    expecting = "= false\n  expect Done fails in 200 runs"
+    (here / "m.model").write_text(
+        text.replace("= false\n  expect no failure in 200 runs", expecting)
+    )
+    assert "not recorded: bug" in run("record", "./m.model", "bug", "--into", "records").out
+
+
 @pytest.mark.nightly
 def test_a_premise_outside_the_assumption_is_no_goal_to_meet():
     result = modelcheck.check(
