@@ -148,8 +148,11 @@ def origin(result: PropertyResult) -> list[str]:
     run = "recovery run" if found_in.after else "run"
     where = f"found in {run} {found_in.run + 1}, after {plural(found_in.steps, 'step')}"
     if result.steps < found_in.steps:
-        return [f"{where}; shortened, but may not be the shortest"]
-    return [f"{where}; a shorter trace may exist"] if found_in.steps else [where]
+        where += "; shortened, but may not be the shortest"
+    elif found_in.steps:
+        where += "; a shorter trace may exist"
+    end = result.faults_end
+    return [f"no fault happens after step {end}", where] if end else [where]
 
 
 def with_runs(entry: dict[str, Any], sampled: SimulationResult) -> dict[str, Any]:

@@ -21,7 +21,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import partial
-from itertools import accumulate, groupby, zip_longest
+from itertools import accumulate, zip_longest
 
 from attrs import evolve
 
@@ -31,6 +31,7 @@ from modelcheck.core.results.runs.cells import Cell, owner_name
 from modelcheck.core.results.runs.channels import Message
 from modelcheck.core.results.runs.explained import Deciding, ExplainedTrace
 from modelcheck.core.results.trace import Trace
+from modelcheck.report.trace.abridged import after_blocking, after_faults
 from modelcheck.report.trace.picture.build import picture_of
 from modelcheck.report.trace.picture.data import Column, Picture, Row
 from modelcheck.report.trace.repeats import with_numbered_records
@@ -58,6 +59,7 @@ def table(
     only: Collection[str] = (),
     deciding: Deciding | None = None,
     blocked: int | None = None,
+    faults_end: int | None = None,
 ) -> str:
     """Format a trace as a text table, or as a list if it is too wide; no trailing newline.
 
@@ -66,6 +68,8 @@ def table(
     deciding  the steps to mark, and the sentences about them that stand above the table
     blocked   the step after which a goal is out of reach. A long list only names the later steps,
               other than the marked ones, unless `full` or `only` is given
+    faults_end  the last step with a fault in a random run that hangs. A long list only counts the
+              later steps that are like an earlier one, with the same exceptions
     The other options are those of `picture_of`.
     """
     model = explained.model
@@ -86,7 +90,9 @@ def table(
         start=start,
         only=only,
         relevant=_relevant_if_idle(model, trace),
-        blocked=None if full or only else blocked,
+        blocked=blocked,
+        faults_end=faults_end,
+        is_whole=full or bool(only),
         numbers_records=not full and len(trace.steps) >= _NUMBERED_FROM,
     )
     best = _best_layout(partial(build, explained), lay_out)
@@ -169,6 +175,8 @@ def _laid_out(
     only: Collection[str],
     relevant: Collection[str] | None,
     blocked: int | None,
+    faults_end: int | None,
+    is_whole: bool,
     numbers_records: bool,
 ) -> _Layout:
     """Lay out a trace as a table if it fits `width`, and otherwise as a list."""
@@ -197,7 +205,9 @@ def _laid_out(
     idle = [lane for lane in picture.lanes if lane not in lanes]
     notes = footnotes(picture, [lane for lane in idle if relevant is None or lane.name in relevant])
     is_long_list = tabled is None and sum(map(len, listed)) > _LONG_LIST
-    abridged = _abridged(picture, blocked) if is_long_list and not gaps else {}
+    abridged = {}
+    if is_long_list and not (gaps or is_whole):
+        abridged = after_faults(picture, faults_end) or after_blocking(picture, blocked)
     if tabled is None and numbers_records:
         blocks = [
             _listed(*row_parts, lanes, width - margin)
@@ -215,29 +225,11 @@ def _laid_out(
         lines += [" " * margin + line for line in more]
         for reason in row.reasons:
             lines += [" " * margin + line for line in wrap(f"  {reason}", width - margin, "    ")]
+        if 0 < row.number == faults_end:
+            lines.append(" " * margin + "the faults end here")
     for note in notes:
         lines += [" " * margin + line for line in wrap(note, width - margin, "  ")]
     return _Layout([line.rstrip() for line in lines], tabled is not None)
-
-
-def _abridged(picture: Picture, blocked: int | None) -> dict[int, str]:
-    """Map the steps that are only named to a text. The first of consecutive ones names them all.
-
-    A trace goes on after its goal is blocked, because the mistake may come later. Once the marked
-    steps have located it, the rest of that continuation matters little, except for its loop.
-    """
-    if blocked is None or not picture.blamed:
-        return {}
-    texts: dict[int, str] = {}
-    end = picture.last if picture.loop is None else picture.loop
-    later = (row for row in picture.rows if blocked < row.number <= end)
-    for is_marked, group in groupby(later, key=lambda row: row.number in picture.blamed):
-        rows = list(group)
-        if len(rows) > 1 and not is_marked:
-            names = "; ".join(row.label for row in rows)
-            texts |= {row.number: "" for row in rows}
-            texts[rows[0].number] = f"steps {rows[0].number} to {rows[-1].number}: {names}"
-    return texts
 
 
 def _with_reads(row: Row) -> Row:

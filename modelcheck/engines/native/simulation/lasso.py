@@ -67,6 +67,7 @@ class RunGraph:
     bounds: Bounds
     instances: list[FairInstance] = Factory(list)
     _numbers: dict[FairInstance, int] = Factory(dict)
+    _of_label: dict[Label, int] = Factory(dict)
     _steps: dict[int, list[Taken]] = Factory(dict)
     _enabled: dict[int, frozenset[int]] = Factory(dict)
     _truths: dict[bytes, bytes] = Factory(dict)
@@ -107,17 +108,27 @@ class RunGraph:
     def enabled_in(self, state: int) -> frozenset[int]:
         """Return the numbers of the fairness instances that are enabled in a state."""
         if state not in self._enabled:
-            self._enabled[state] = frozenset(n for _, n in self.steps(state) if n is not None)
+            listed = self.replayer.steps(self.packed(state))
+            self.replayer.charge(_WORK_PER_STATE * len(listed))
+            numbers = (self.instance(state, label, _number(after)) for label, after in listed)
+            self._enabled[state] = frozenset(n for n in numbers if n is not None)
         return self._enabled[state]
 
     def instance(self, before: int, label: Label, after: int) -> int | None:
         """Return the number of the fairness instance that a step takes; None if it takes none."""
+        fairness = self.replayer.model.actions[label[0]].fairness
+        if fairness is None:
+            return None
+        if not fairness.counts_stuttering and self._ghosts.is_stuttering(before, after):
+            return None
+        if label not in self._of_label:
+            self._of_label[label] = self._numbered(label)
+        return self._of_label[label]
+
+    def _numbered(self, label: Label) -> int:
         actions = self.replayer.model.actions
         action = actions[label[0]]
-        if action.fairness is None:
-            return None
-        if not action.fairness.counts_stuttering and self._ghosts.is_stuttering(before, after):
-            return None
+        assert action.fairness is not None
         # Argument p begins at word `at[p]` of the label. `per` has the positions of the arguments
         # for which fairness holds separately.
         at = list(

@@ -9,7 +9,7 @@ from __future__ import annotations
 import ctypes
 from array import array
 from collections.abc import Callable, Collection, Sequence
-from functools import cache
+from functools import cache, cached_property
 from typing import TypeAlias
 
 from modelcheck.core.model.failure import Failure
@@ -108,8 +108,11 @@ class Replayer:
 
     def _label_of(self, words: Sequence[int]) -> Label:
         number = words[record.INDEX]
-        count = sum(record.words_of(b.type) for b in self.model.actions[number].binders)
-        return (number, *words[record.ARGUMENTS : record.ARGUMENTS + count])
+        return (number, *words[record.ARGUMENTS : record.ARGUMENTS + self._argument_words[number]])
+
+    @cached_property
+    def _argument_words(self) -> list[int]:
+        return [sum(record.words_of(b.type) for b in a.binders) for a in self.model.actions]
 
     def steps(self, state: bytes) -> list[Move]:
         """Return the label and the packed successor of every step from a state."""
