@@ -21,6 +21,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import TypeAlias
 
+from modelcheck.checking.hunt import Hunt
 from modelcheck.checking.long_search import KeptMessagesAttempt
 from modelcheck.checking.search import search
 from modelcheck.core.model.model import Check
@@ -30,7 +31,6 @@ from modelcheck.core.results.progress import Snapshot
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.search import dispatch
-from modelcheck.engines.search.hunt import Hunt
 from modelcheck.support.deadline import Deadline
 
 Advise: TypeAlias = Callable[[Snapshot, Deadline], None]

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from attrs import evolve
 
+from modelcheck.checking.hunt import is_useful
 from modelcheck.checking.options import CheckOptions
 from modelcheck.checking.search import search
 from modelcheck.checking.variants.variants import in_memory
@@ -23,7 +24,6 @@ from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.core.results.runs.wanted import Wanted
-from modelcheck.engines.search.hunt import is_useful
 from modelcheck.explaining.explanations import for_readers
 from modelcheck.explaining.grow import lack_of_capacity
 from modelcheck.explaining.other_sizes import check_command

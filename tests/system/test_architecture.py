@@ -96,7 +96,7 @@ def test_only_known_modules_say_that_a_check_is_as_expected() -> None:
         "engines.search.native",
         "engines.search.capacities",
         # What `checking/search.py` adds
-        "engines.search.hunt",
+        "checking.hunt",
         "engines.search.limit_marks",
         "checking.from_a_run",
         "checking.real_hangs",

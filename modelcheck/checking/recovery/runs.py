@@ -12,7 +12,7 @@ The first row that applies gives it:
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -54,15 +54,24 @@ def tested_goals(check: Check) -> list[str]:
     return [name for name in goals if check.model.constraint is None and matters(check, name)]
 
 
+def _to_the_end(sampler: Sampler) -> None:
+    while not sampler.is_finished:
+        sampler.advance()
+
+
 def with_recovery(
     check: Check,
     first: SimulationResult,
     options: SimulationOptions,
     deadline: Deadline,
-    progress: Progress | None,
-    cache: Path | None,
+    progress: Progress | None = None,
+    cache: Path | None = None,
+    finish: Callable[[Sampler], None] = _to_the_end,
 ) -> SimulationResult:
-    """Make as many runs again, for the goals that the `first`, ordinary ones have not refuted."""
+    """Make as many runs again, for the goals that the `first`, ordinary ones have not refuted.
+
+    finish  advances a sampler until it is finished, or raises OutOfTime
+    """
     outcome = first.outcome
     names = [name for name in tested_goals(check) if isinstance(outcome[name].reason, NotInRuns)]
     is_decided = outcome.as_expected is not None and not options.keep_going
@@ -74,7 +83,7 @@ def with_recovery(
     calm = max(_LEAST_CALM, _CALM_PER_STEP * options.steps)
     # Without its limits, a storm can pile up far more messages than the check allows.
     options = evolve(options, runs=first.runs, calm=calm, widest=first.widest + _WIDER)
-    test = _Recovery(check, first, names, options, deadline, progress).result
+    test = _Recovery(check, first, names, options, deadline, progress, finish).result
     if cache is None or not isinstance(check, LoadedCheck):
         return test()
     # A model does not tell `MAX` from the value of `MAX`, and so does not determine its rooms.
@@ -93,7 +102,9 @@ class _Recovery:
         options: SimulationOptions,
         deadline: Deadline,
         progress: Progress | None,
+        finish: Callable[[Sampler], None],
     ) -> None:
+        self._finish = finish
         self._check = check
         self._first = first
         self._names = names
@@ -156,8 +167,7 @@ class _Recovery:
         check = evolve(room.check.with_model(only_goals), expectations=expected)
         steps = min(self._options.steps, room.storm or self._options.steps)
         sampler = Sampler(check, evolve(self._options, steps=steps), self._deadline, report)
-        while not sampler.is_finished:
-            sampler.advance()
+        self._finish(sampler)
         stop_optimising()
         return sampler
 

@@ -26,7 +26,7 @@ HAND_OVER = 1_000_000
 
 @frozen(kw_only=True)
 class Hunting:
-    """The start and the budget of the random runs beside a search: see `engines/search/hunt.py`.
+    """The start and the budget of the random runs beside a search: see `checking/hunt.py`.
 
     after  the seconds for which the search runs alone
     share  the processor time for random runs, as a fraction of that of the search

@@ -144,6 +144,11 @@ class Sampler:
         except KeyboardInterrupt:
             simulation.interrupted = True
 
+    def begin_again(self, runs: int) -> None:
+        """Replace the simulation by one with this number of runs, without compiling again."""
+        self._options = evolve(self._options, runs=runs)
+        self._begin(self.simulation.check, self.simulation.walks)
+
     def _enlarge(self, small: Collection[Inferred]) -> None:
         """Start again with these bounds raised or, if that is not possible, marked as largest."""
         sizes = self._sizes

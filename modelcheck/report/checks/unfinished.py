@@ -23,6 +23,7 @@ from modelcheck.core.model.model import (
     Refinement,
     Sampling,
 )
+from modelcheck.core.model.settings import FINITE, Settings
 from modelcheck.core.model.statements import Change
 from modelcheck.core.results.check_result import (
     CheckResult,
@@ -48,6 +49,7 @@ _EXPLAIN = "`modelcheck explain does-not-finish`"
 _MOST_VARIABLES = 3
 
 _PROPOSED_RUNS = 50_000
+_RECOVERY_RUNS = 2_000
 _BEYOND_RUNS = ("reachable", "always possible", "refines")
 
 _LEAST_STATES = 10_000
@@ -110,13 +112,42 @@ def sampling_lines(outcome: Outcome) -> list[str]:
         results = (r for r in relevant_results(outcome) if r.verdict is not Verdict.UNDECIDED)
         decided = ", ".join(few([finding(result) for result in results])) or "nothing"
         lines.append(f"decided: {decided}; not decided: {', '.join(few(_undecided(outcome)))}")
-    if (line := _sampled_expectation(outcome)) is not None:
+    untestable = [r.name for r in outcome.results if r.kind in ("always possible", "refines")]
+    if _leaves_liveness_open(outcome):
+        lines += _recovery_check(outcome.check, untestable)
+    elif (line := _sampled_expectation(outcome)) is not None:
         edits = [f"`expect {expectation(line)}`"]
-        untestable = [r.name for r in outcome.results if r.kind in ("always possible", "refines")]
         if untestable and isinstance(line, ExpectHolds):
             edits.append(f"`without {', '.join(untestable)}`")
         lines.append(f"help: to test this size with random runs, use {' and '.join(edits)}")
     return [INDENT + visible(line) for line in lines]
+
+
+def _leaves_liveness_open(outcome: Outcome) -> bool:
+    check = outcome.check
+    if expected_failures(check.expectations) or check.model.constraint is not None:
+        return False
+    results = relevant_results(outcome)
+    return any(r.kind == "liveness" and r.verdict is Verdict.UNDECIDED for r in results)
+
+
+def _recovery_check(check: Check, untestable: Sequence[str]) -> list[str]:
+    """Return the help with a check whose runs test recovery at this size."""
+    # More members often need more faults to hang, and runs can afford any number.
+    finite = {action.name: FINITE for action in check.model.actions if action.at_most}
+    # A `faults` line replaces the inherited one, so it must repeat the other budgets.
+    faults = (check.model.settings | Settings(budgets=finite)).phrases().get("faults")
+    body = [
+        *([faults] if finite else []),
+        *([f"without {', '.join(untestable)}"] if untestable else []),
+        f"expect {expectation(ExpectHolds(Sampling(_RECOVERY_RUNS)))}",
+    ]
+    return [
+        "help: random runs can test that this size recovers. Search a smaller one, and add:",
+        f"  check {check.name}_sampled like {check.name}",
+        *(f"    {line}" for line in body),
+        *(["note: keep the budget of a fault that may happen only so often"] if finite else []),
+    ]
 
 
 def _sampled_expectation(outcome: Outcome) -> Expectation | None:

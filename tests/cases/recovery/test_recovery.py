@@ -3,6 +3,7 @@
 import json
 import re
 import shlex
+import textwrap
 from pathlib import Path
 
 import pytest
@@ -224,3 +225,43 @@ def test_nor_does_it_hide_a_hang_from_the_runs_beside_a_search():
     options = SearchOptions(limits=Limits(states=1), hunt=Hunting(after=0, runs=20_000))
     found = search_with_side_work(check, options)["Done"]
     assert found.is_refuted and "wedge" in found.faults
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("name", ["bug", "repair"])
+def test_the_runs_beside_a_search_test_recovery(name):
+    check = load(CLOCKED.replace("expect no failure in 200 runs", "expect holds"))[name]
+    options = SearchOptions(limits=Limits(states=1), hunt=Hunting(after=0, runs=200))
+    outcome = search_with_side_work(check, options)
+    assert outcome.as_expected is (False if name == "bug" else None)
+    if name == "bug":
+        origin = outcome["Done"].origin
+        again = modelcheck.simulate(check.file, name, runs=origin.after, steps=origin.most_steps)
+        assert origin.after and again.outcome["Done"].trace == outcome["Done"].trace
+
+
+# --- what the report shows and offers ---
+
+
+@pytest.mark.nightly
+def test_the_offered_check_finds_a_hang_that_needs_more_faults_and_shows_it_briefly(here):
+    text = (HERE / "more_nodes_need_more_faults.model").read_text("utf-8")
+    (here / "m.model").write_text(text)
+    stopped = run("check", "./m.model", "--states", "20000")
+    offered = re.search(r"( +)check five_sampled like five\n(\1  .*\n)+", stopped.out)
+    assert stopped.code == 3 and "crash = finite" in offered[0]
+    (here / "m.model").write_text(text + textwrap.dedent(offered[0]))
+    ran = run("check", "./m.model", "five_sampled")
+    faults, calm = ran.out[: ran.out.index("violated[")].split("the faults end here")
+    assert ran.code == 1 and "! crash" in faults and "!" not in calm and "alike:" in calm
+    last = re.findall(r"(\d+)! crash", faults)[-1]
+    assert f"no fault happens after step {last}" in ran.out and int(last) < 20
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("name", ["informed_adversary", "slow_flapping"])
+def test_a_search_finds_the_hangs_that_runs_are_documented_to_miss(name):
+    text = (HERE / f"{name}.model").read_text("utf-8")
+    assert modelcheck.check(load(text), "sampled").verdict == "sampled"
+    searched = load(re.sub("expect no failure.*", "expect holds", text))
+    assert modelcheck.check(searched, "sampled").status is not Status.PASS

@@ -212,7 +212,7 @@ def test_vacuity_as_an_error_is_undecided_after_a_limit(
     project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     # Random runs make the check pass, but its search goes on to the limit, as if near its end.
-    monkeypatch.setattr("modelcheck.engines.search.hunt._is_near_its_end", lambda _: True)
+    monkeypatch.setattr("modelcheck.checking.hunt._is_near_its_end", lambda _: True)
     monkeypatch.setattr(
         "modelcheck.engines.native.options.Hunting", lambda: Hunting(after=0, runs=5)
     )

@@ -12,10 +12,10 @@ import pytest
 
 import modelcheck
 from modelcheck.auditing.tolerance.search import BudgetSearch
+from modelcheck.checking.hunt import Hunt
 from modelcheck.core.results.outcome import Verdict
 from modelcheck.core.results.progress import NOTHING
 from modelcheck.engines.native.options import Hunting, SearchOptions
-from modelcheck.engines.search.hunt import Hunt
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.effort import effort_so_far
 from modelcheck.support.limits import Limits

@@ -16,6 +16,7 @@ from unittest.mock import Mock
 import pytest
 from attrs import evolve
 
+from modelcheck.checking import hunt
 from modelcheck.checking.schedule import search_with_side_work
 from modelcheck.checking.simulation import run_simulation
 from modelcheck.core.linearizability import numbering
@@ -28,7 +29,7 @@ from modelcheck.engines.native import options
 from modelcheck.engines.native.histories import histories_of
 from modelcheck.engines.native.options import Hunting, SearchOptions
 from modelcheck.engines.reference import confirm
-from modelcheck.engines.search import hunt, simulate
+from modelcheck.engines.search import simulate
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import INTERRUPTION, Limits

@@ -6,6 +6,9 @@ It shares nothing with the search, so it cannot change the outcome of a search t
 But the search ends early once the hunt has found all the failures that the check still expects, and
 soon after it has found one that the check does not expect.
 
+If the check has liveness properties, ordinary runs alternate with those that test recovery, in ever
+larger rounds. Each round is what `simulate` does with so many runs, so that command repeats it.
+
 The hunt may sleep until the search has ended, in any call of `poll`. So no code may poll while it
 holds a lock that the search takes too.
 """
@@ -16,6 +19,7 @@ import logging
 import time
 from collections.abc import Callable, Sequence
 from contextlib import closing, suppress
+from math import inf
 from threading import Event, Thread
 from typing import TYPE_CHECKING
 
@@ -32,9 +36,9 @@ from modelcheck.core.results.expectations import (
     with_results,
 )
 from modelcheck.core.results.notes import note
-from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.core.results.progress import NOTHING, Snapshot
-from modelcheck.core.results.reasons import UndecidedReason
+from modelcheck.core.results.reasons import NotInRuns, UndecidedReason
 from modelcheck.engines.native.budget import Budget, OutOfMemory
 from modelcheck.engines.native.layout import Unsupported
 from modelcheck.engines.native.memory import available_memory
@@ -62,6 +66,11 @@ _NEED_ALL_VALUES = ("always possible", "liveness", "refines")
 _LEAST_STEPS = 250
 _STEPS_PER_LEVEL = 4
 _MOST_STEPS = 100_000
+_FIRST_ROUND = 500
+_GROWTH_OF_ROUNDS = 8
+_HURRY = 5
+"""The first round gets this multiple of the share, since a search finds no hang before its end."""
+
 _LEAST_FREE_BYTES = 1 << 28
 _MOST_HISTORY_BYTES = 1 << 27
 
@@ -74,11 +83,18 @@ class Hunt:
     `_so_far` is the latest progress report, of the search or of a pass that follows it.
 
     deadline  that of the search
+    tests_recovery  false for a search that does not begin in the design's initial states
     found     the violations so far, all confirmed by the reference engine
     """
 
     def __init__(
-        self, check: Check, options: SearchOptions, hunting: Hunting, deadline: Deadline
+        self,
+        check: Check,
+        options: SearchOptions,
+        hunting: Hunting,
+        deadline: Deadline,
+        *,
+        tests_recovery: bool = True,
     ) -> None:
         self.found: tuple[PropertyResult, ...] = ()
         self._check = check
@@ -93,8 +109,10 @@ class Hunt:
         self._grace: Deadline | None = None  # begins when a run makes the check fail
         self._closed = Event()
         self._thread: Thread | None = None
-        self._spent: Callable[[], float] = time.thread_time
-        self._for_optimiser = 0.0  # its estimated time, which counts as spent
+        self._tests_recovery = tests_recovery
+        self._is_first_round = False
+        self._compiling = Budget()
+        self._in_other_threads = 0.0  # the time of the runs, and the optimiser's estimated time
         self._is_urgent = hunting.runs is not None
         self._disagreement: Exception | None = None
 
@@ -196,12 +214,16 @@ class Hunt:
         if self._is_urgent:
             return True
         total = time.process_time() - self._began
-        return is_useful(self._so_far) and self._hunting.allows(spent, total)
+        hunting = self._hunting
+        if self._is_first_round:
+            hunting = evolve(hunting, share=_HURRY * hunting.share)
+        return is_useful(self._so_far) and hunting.allows(spent, total)
 
     def _wait_for_turn(self) -> bool:
         """Sleep until the hunt is within its budget; return true if it must end instead."""
         while not (self._closed.is_set() or self._of_search.has_expired):
-            if self._may_run(self._spent() + self._for_optimiser):
+            spent = time.thread_time() + self._compiling.subprocess_seconds + self._in_other_threads
+            if self._may_run(spent):
                 return False
             self._closed.wait(_SLICE_SECONDS)
         return True
@@ -223,6 +245,7 @@ class Hunt:
         stop_optimising()
 
     def _simulate(self) -> None:
+        from modelcheck.checking.recovery.runs import tested_goals
         from modelcheck.engines.native.simulation.simulate import ENDLESS, SimulationOptions
         from modelcheck.engines.search.simulate import Sampler
 
@@ -238,19 +261,56 @@ class Hunt:
         )
         # The numbers of the search's own histories are part of its checkpoints.
         check = evolve(self._check, model=with_new_history(self._check.model))
-        compiling = Budget()
-        with compiling.applied():
-            self._spent = lambda: time.thread_time() + compiling.subprocess_seconds
+        goals = tested_goals(check) if options.liveness and self._tests_recovery else []
+        # A run cannot tell `blocks` from `livelocks`, or the length of the shortest trace.
+        goals = [
+            name for name in goals if should_hold(check, name) or is_expected(check, name, None)
+        ]
+        self._is_first_round = bool(goals)
+        with self._compiling.applied():
             sampler = Sampler(check, options, self._deadline)
-            self._spent = lambda: (
-                time.thread_time() + compiling.subprocess_seconds + sampler.processor_seconds
-            )
-            while not (sampler.is_finished or self._deadline.is_over()):
-                if available_memory() < _LEAST_FREE_BYTES or _has_many_histories(sampler):
-                    return
-                self._optimise_if_due(sampler, available_memory())
-                sampler.advance(_SLICE_SECONDS)
+            if goals:
+                self._make_rounds(check, goals, sampler)
+                self._is_first_round = False
+                sampler.begin_again(options.runs or 0)
+            self._finish(sampler, collects=True)
+
+    def _make_rounds(self, check: Check, goals: Sequence[str], sampler: Sampler) -> None:
+        """Alternate the two kinds of run, until one violates something or recovery is in doubt."""
+        from modelcheck.checking.recovery.runs import with_recovery
+
+        runs = self._hunting.runs or _FIRST_ROUND
+        while runs <= (self._hunting.runs or inf):
+            sampler.begin_again(runs)
+            self._finish(sampler, collects=True)
+            if any(matters(check, name) for name in sampler.verdicts().violated):
+                return
+            first, options = sampler.verdicts().result(), sampler.simulation.options
+            tested = with_recovery(check, first, options, self._deadline, finish=self._finish)
+            self._is_first_round = False
+            results = [tested.outcome[name] for name in goals]
+            for result in results:
+                self._keep(result)
+            # More runs would only have more of them cut short, or slow without a proof.
+            if not all(isinstance(result.reason, NotInRuns) for result in results):
+                return
+            runs *= _GROWTH_OF_ROUNDS
+
+    def _finish(self, sampler: Sampler, *, collects: bool = False) -> None:
+        """Make the runs of a sampler, in slices. Raises OutOfTime if the hunt must end."""
+        while not sampler.is_finished:
+            is_full = available_memory() < _LEAST_FREE_BYTES or _has_many_histories(sampler)
+            if is_full or self._deadline.is_over():
+                self._deadline.cancel()
+                break
+            self._optimise_if_due(sampler, available_memory())
+            before = sampler.processor_seconds
+            sampler.advance(_SLICE_SECONDS)
+            self._in_other_threads += sampler.processor_seconds - before
+            if collects:
                 self._collect(sampler)
+        if self._deadline.has_expired:
+            raise OutOfTime
 
     def _optimise_if_due(self, sampler: Sampler, memory: int) -> None:
         """Have the runs' machine code optimised once they have run long enough to pay for that.
@@ -260,7 +320,7 @@ class Hunt:
         code = sampler.simulation.walks.code
         code.spent = sampler.simulation.processor_seconds
         if code.is_due():
-            self._for_optimiser += code.cost
+            self._in_other_threads += code.cost
         if not self._wait_for_turn():  # in advance, because the optimiser's process cannot sleep
             code.advance(memory)
 
@@ -276,11 +336,14 @@ class Hunt:
                 result = verdicts.of(name)
                 result = result if result.origin is None else marked_run(result)
                 self._is_urgent = was_urgent
-                if result.verdict is Verdict.FAILS:
-                    self.found += (result,)
-                    fails_check = result.is_refuted and should_hold(self._check, name)
-                    if self._grace is None and fails_check:
-                        self._grace = self._of_search.within(self._hunting.grace)
+                self._keep(result)
+
+    def _keep(self, result: PropertyResult) -> None:
+        if result.verdict in VIOLATED:
+            self.found += (result,)
+            fails_check = result.is_refuted and should_hold(self._check, result.name)
+            if self._grace is None and fails_check:
+                self._grace = self._of_search.within(self._hunting.grace)
 
 
 def is_useful(so_far: Snapshot) -> bool:
@@ -311,9 +374,12 @@ def _with_sampled(outcome: Outcome, found: Sequence[PropertyResult]) -> Outcome:
     added = {}
     for result in found:
         searched = outcome[result.name]
-        assert searched.verdict is not Verdict.HOLDS, f"a run violates `{result.name}`, which holds"
+        # Only a run that tests recovery goes beyond the limits within which a property holds.
+        is_beyond = result.origin is not None and result.origin.after > 0
+        holds = searched.verdict is Verdict.HOLDS
+        assert is_beyond or not holds, f"a run violates `{result.name}`, which holds"
         stays_open = searched.reason is UndecidedReason.NO_VALUE and result.kind in _NEED_ALL_VALUES
-        if searched.verdict is Verdict.UNDECIDED and not stays_open:
+        if (holds or searched.verdict is Verdict.UNDECIDED) and not stays_open:
             added[result.name] = result
     if not added:
         return outcome
