@@ -19,8 +19,8 @@ from benchmarks.proofs import cpu_clock, hints
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.explaining.runs.proofs import explain_proof
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
+from modelcheck.proving.decide import decide
 from modelcheck.report.proofs.text import findings
 from modelcheck.support.deadline import processor_time
 from modelcheck.support.source import Source
@@ -53,7 +53,7 @@ def measure(path: Path, lemma: str) -> Measurement:
     blocks = (block.split() for block in text.split("\nproof ")[1:])
     name = next(words[0] for words in blocks if lemma in hints.lemmas(" ".join(words)))
     try:
-        (result,) = run_proofs(file, name, ProofOptions().within(LIMIT_SECONDS), early=stop)
+        (result,) = decide(file, name, ProofOptions().within(LIMIT_SECONDS), early=stop)
     except _TableIsReady as ready:
         (result,) = ready.args
     findings(explain_proof(result))

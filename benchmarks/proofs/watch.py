@@ -15,8 +15,8 @@ from benchmarks import ROOT
 from benchmarks.proofs import cpu_clock
 from modelcheck.engines.solver.memory import Memory
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
+from modelcheck.proving.decide import decide
 from modelcheck.support.deadline import processor_time
 from modelcheck.support.source import Source
 
@@ -30,7 +30,7 @@ def measure(protocol: str, proof: str, old: str, new: str) -> dict[str, float | 
     seconds = []
     for version in (text, text.replace(old, new)):
         began = processor_time()
-        (result,) = run_proofs(loader.load_source(Source(str(path), version)), proof, options)
+        (result,) = decide(loader.load_source(Source(str(path), version)), proof, options)
         seconds.append(processor_time() - began)
     whole, again = seconds
     return {"verdict": result.verdict.value, "whole proof s": whole, "after the edit s": again}

@@ -9,8 +9,8 @@ import pytest
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.core.results.proof_runs import run_of
 from modelcheck.engines.reference.replay import replay
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
+from modelcheck.proving.decide import decide
 from tests.markers import nightly_if
 
 # For each case the instance with the violation; None if the proof goes through.
@@ -42,7 +42,7 @@ VIOLATED_IN = {
 @pytest.mark.slow
 @pytest.mark.parametrize("name", nightly_if(lambda name: "watch" in name, VIOLATED_IN))
 def test_a_proof_is_violated_exactly_if_some_instance_is(name: str) -> None:
-    (result,) = run_proofs(loader.load_file(Path(__file__).with_name(f"{name}.model")))
+    (result,) = decide(loader.load_file(Path(__file__).with_name(f"{name}.model")))
     if VIOLATED_IN[name] is None:
         assert result.verdict is ProofVerdict.PROVED
         return

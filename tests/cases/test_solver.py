@@ -9,8 +9,9 @@ import pytest
 from modelcheck.core.results.outcome import VIOLATED, Outcome
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_bounded, run_proofs
 from modelcheck.language.loading import loader
+from modelcheck.proving.bounded_check import run_bounded
+from modelcheck.proving.decide import decide
 from tests.searching import plain_search
 
 FILES = sorted(Path(__file__).parent.glob("solver_*.model"))
@@ -30,5 +31,5 @@ def test_bounded_search_agrees_and_nothing_false_is_proved(path: Path) -> None:
     check = file[next(iter(file))]
     searched = plain_search(check, engine="reference", keep_going=True)
     assert violations(run_bounded(check, searched.stats.depth)) == violations(searched)
-    for proved in run_proofs(file, options=ProofOptions(suggest=False)) if file.proofs else ():
+    for proved in decide(file, options=ProofOptions(suggest=False)) if file.proofs else ():
         assert (proved.verdict is ProofVerdict.PROVED) == (not violations(searched))

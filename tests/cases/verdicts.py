@@ -21,8 +21,8 @@ def verdicts(path: Path) -> dict[str, Any]:
     """For each check and each proof of the file, by name, what is decided."""
     from modelcheck import SpecError
     from modelcheck.engines.solver.options import ProofOptions
-    from modelcheck.frontends.running.proofs import run_proofs
     from modelcheck.language.loading import loader
+    from modelcheck.proving.decide import decide
 
     file = loader.load_file(path)
     decided: dict[str, Any] = {}
@@ -33,7 +33,7 @@ def verdicts(path: Path) -> dict[str, Any]:
             decided[f"check {name}"] = [each.id for each in refused.diagnostics]
     for proof in file.proofs:
         try:
-            (proved,) = run_proofs(file, proof.name, ProofOptions(suggest=False))
+            (proved,) = decide(file, proof.name, ProofOptions(suggest=False))
             lines = [each.verdict.name for each in proved.goal_results]
             decided[f"proof {proof.name}"] = [proved.verdict.name, *lines]
         except SpecError as refused:

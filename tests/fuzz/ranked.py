@@ -14,9 +14,9 @@ from modelcheck.core.results.proof import ProofResult
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.rank.prover import Prover
 from modelcheck.engines.solver.task import Task
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading.file import File
 from modelcheck.language.resolve.proof import instances, open_proof
+from modelcheck.proving.decide import decide
 from tests.loading import load
 from tests.searching import plain_search
 
@@ -67,7 +67,7 @@ def drawn(seed: int) -> str:
 
 
 def proved(text: str) -> ProofResult:
-    (result,) = run_proofs(load(text), None, ProofOptions(suggest=False))
+    (result,) = decide(load(text), None, ProofOptions(suggest=False))
     return result
 
 

@@ -20,8 +20,8 @@ from modelcheck.core.model.values import State, values_of
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.solver.queries import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.resolve.proof import instances
+from modelcheck.proving.decide import decide
 from tests.loading import load
 from tests.markers import nightly_after
 
@@ -170,7 +170,7 @@ def compare_verdicts(seeds: Iterable[int]) -> Counter[ProofVerdict]:
     found = Counter[ProofVerdict]()
     for seed in seeds:
         text, twin_text = drawn(seed)
-        (result,) = run_proofs(load(text), None, ProofOptions(suggest=False, work=3_000_000))
+        (result,) = decide(load(text), None, ProofOptions(suggest=False, work=3_000_000))
         found[result.verdict] += 1
         if result.verdict is ProofVerdict.PROVED:
             twin = Semantics(load(twin_text).instance("two").model)

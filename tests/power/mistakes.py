@@ -20,6 +20,7 @@ PACKAGES = (
     "engines/search",
     "engines/proving",
     "checking",
+    "proving",
     "pipelines",
     "auditing",
     "conformance",

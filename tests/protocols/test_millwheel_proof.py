@@ -13,9 +13,9 @@ from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.solver.induction import Induction
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.queries import ask
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from modelcheck.language.resolve.proof import open_proof
+from modelcheck.proving.decide import decide
 from modelcheck.support.source import Source
 
 from .mechanisms import PROTOCOLS
@@ -45,7 +45,7 @@ proof WithoutWitness
 def test_no_loss_follows_from_an_existential_lemma() -> None:
     text = (PROTOCOLS / "streams" / "millwheel.model").read_text("utf-8") + PROOF
     file = loader.load_source(Source("millwheel.model", text))
-    (result,) = run_proofs(file, "WithoutWitness", ProofOptions(suggest=False))
+    (result,) = decide(file, "WithoutWitness", ProofOptions(suggest=False))
     assert result.verdict is ProofVerdict.PROVED, result
 
 

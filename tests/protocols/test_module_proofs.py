@@ -13,8 +13,8 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.resolve.declarations.module_uses import module_uses
+from modelcheck.proving.decide import decide
 from tests.markers import nightly_if
 from tests.protocols.templates.test_templates import shipped
 
@@ -23,7 +23,7 @@ FILES = sorted(Path(__file__).with_name("module_proofs").glob("*.model"))
 
 def assert_proved(name: str, folder: Path = FILES[0].parent, /, **settings: str) -> None:
     file = modelcheck.load(folder / f"{name}.model")
-    (result,) = run_proofs(file, settings=settings)
+    (result,) = decide(file, settings=settings)
     assert result, modelcheck.describe(result)
     proved = [lemma for line in result.module_results for lemma in line.proof_step.names]
     assert proved == file.resolved.proof_table.template_lemmas

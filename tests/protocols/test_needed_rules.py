@@ -24,10 +24,10 @@ from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.solver.induction import Induction
 from modelcheck.engines.solver.options import ProofOptions, SolverEffort
 from modelcheck.engines.solver.queries import ask
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading.file import File
 from modelcheck.language.loading.settings import as_overrides
 from modelcheck.language.resolve.proof import open_proof
+from modelcheck.proving.decide import decide
 from tests import declared
 from tests.markers import nightly_after, release_after
 
@@ -86,7 +86,7 @@ def test_the_proof_of_a_broken_variant_is_violated(name: str, check: str) -> Non
         pytest.skip("the check enables a fault that the proof assumes not to happen")
     switches = evolve(info.settings.excluding(proof.general).excluding_faults(), restrictions={})
 
-    (result,) = run_proofs(file, proof.name, settings=switches)
+    (result,) = decide(file, proof.name, settings=switches)
 
     assert result.verdict is ProofVerdict.VIOLATED
     assert not any(each.queries for each in result.steps), "the solver was not needed"
@@ -145,7 +145,7 @@ def test_the_solver_needs_each_rule_of_zab(rule: str) -> None:
 def test_the_proof_of_zab_is_violated_if_a_leader_selects_any_history() -> None:
     without = Settings(rules={"best_history": False})
 
-    (result,) = run_proofs(shipped_protocol(ZAB), "AnySize", settings=without)
+    (result,) = decide(shipped_protocol(ZAB), "AnySize", settings=without)
 
     assert result.verdict is ProofVerdict.VIOLATED
     runs = {met.name: met for each in result.steps for met in each.counterexamples}

@@ -6,7 +6,7 @@ import pytest
 
 from modelcheck.engines.proving.solver_trace import Disagreement
 from modelcheck.engines.solver.induction import Induction
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.corpus import ROOT
 from tests.loading import load_once
 from tests.unit.engines.solver.proof_checks import SETTINGS, broken_variants
@@ -22,4 +22,4 @@ def test_the_self_check_contradicts_it(name: str, monkeypatch: pytest.MonkeyPatc
     for variant in variants:
         # With these options, no search that a check suggests can come before the self-check.
         with pytest.raises(Disagreement, match="the solver proves it, but"):
-            run_proofs(load_once(path), variant.proof, SETTINGS, settings=variant.switches)
+            decide(load_once(path), variant.proof, SETTINGS, settings=variant.switches)

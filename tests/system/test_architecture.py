@@ -63,10 +63,10 @@ def test_a_stale_pointer_is_caught() -> None:
     assert stale_pointers("core.model.values", text) == ["model/gone.py", "gone.py", "core.gone"]
 
 
-def test_the_package_has_eleven_folders_and_no_loose_modules() -> None:
+def test_the_package_has_twelve_folders_and_no_loose_modules() -> None:
     page = (ROOT / "ARCHITECTURE.md").read_text("utf-8")
     described = re.findall(r"^\| \[`(\w+)`\]", page, re.MULTILINE)
-    assert len(described) == 11
+    assert len(described) == 12
     assert {name.partition(".")[0] for name in modules()} == {*described, "__init__", "__main__"}
 
 

@@ -42,6 +42,7 @@ PLANTED = {
     "exports": (".", ".engines.native.jit"),
     "public-names": ("frontends.commands.list", "modelcheck"),
     "lemmas": ("engines.proving.prove", ".engines.proving.lemmas.search"),
+    "proved": ("frontends.commands.prove", ".engines.proving.prove"),
     "decision": ("engines.proving.decision", ".engines.proving.table"),
     "stages": ("checking.search", ".engines.search.stages.search"),
     "tla": ("checking.search", ".engines.tla.export"),

@@ -29,6 +29,7 @@ from modelcheck.core.model.variables import Variable
 from modelcheck.core.results.caveats import Caveats, Gap
 from modelcheck.core.results.outcome import PropertyResult
 from modelcheck.core.results.proof_assumptions import assumptions
+from modelcheck.core.results.proof_stop import ProofStop
 from modelcheck.core.results.public_result import PublicResult
 from modelcheck.core.results.query_subject import Subject
 from modelcheck.core.results.rank import FailedCondition
@@ -331,8 +332,7 @@ class ProofResult(PublicResult):
     runtime_errors  the result of the implicit last proof step, `Proof.runtime_errors`
     alive           the smallest instance in which the axioms hold and a step can be taken; None if
                     none was found, and then the proof is not `proved`
-    stopped         what ended the work early, as a message: a limit, an interruption, `only`, or a
-                    false goal
+    stopped         what ended the work early: a limit, an interruption, `only`, or a false goal
     searched        after a failure: the instances that were searched. Each violation that was found
                     is among the counterexamples
     size_conditions  what the types and initial values require of the open parameters, as far as it
@@ -354,7 +354,7 @@ class ProofResult(PublicResult):
     runtime_errors: StepResult
     alive: tuple[tuple[str, str], ...] | None
     seconds: float = field(default=0.0, eq=False)
-    stopped: str | None = None
+    stopped: ProofStop | None = None
     searched: tuple[Searched, ...] = ()
     size_conditions: tuple[SizeCondition, ...] = ()
     module_results: tuple[StepResult, ...] = ()
@@ -469,7 +469,7 @@ class ProofResults(PublicResult, Sequence[ProofResult]):
 
 
 class Interrupted(KeyboardInterrupt):
-    """Raised on Ctrl-C during a proof; `proof_result` holds the partial result."""
+    """Replaces a KeyboardInterrupt during a proof; `proof_result` holds the partial result."""
 
     def __init__(self, proof_result: ProofResult) -> None:
         super().__init__()

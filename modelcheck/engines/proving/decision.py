@@ -1,20 +1,7 @@
-"""Decides when a proof is `proved`: by which queries, under which assumptions, in which order.
+"""Decides which proof steps are proved: by which queries, under which assumptions, in which order.
 
-A proof is `proved` if all of this has happened:
-
-1. Some instance meets the axioms and can take a step, so the claim is not vacuous.
-2. Each proof step is proved, in the order of the file. By induction, that means that Z3 has found
-   every query of `solver/induction.py` unsatisfiable. A proof step assumes only the invariants of
-   the proof steps before it, and the lemmas of modules and limits, which are proved the same way.
-   The argument of an election is an induction in a model with one more variable: `election.py`.
-   One `by rank` also needs the conditions of `solver/rank/`, for the design without limits.
-3. A last, implicit proof step has ruled out runtime errors, in the initial values and in each step.
-   The others treat a step with an error as disabled, which is right in every run up to its first
-   error. So this is not circular.
-4. The self-check has found no violation in small instances. Only tests switch it off.
-
-A goal that is proved only below a limit that no parameter removes is then a gap: `fixed_limits.py`.
-So are the sizes that only a type of the proof file excludes: `solver/assumed_sizes.py`.
+`decide` in `modelcheck/proving/decide.py` lists the conditions for `proved`. This module enforces
+the first four, which need only the proof and not its file, and finds the gaps of limits and sizes.
 
 The other modules of this package choose what to try and with how much work, and explain failures.
 They call this one, and never hand it an answer: it asks the solver itself.
@@ -39,6 +26,7 @@ from modelcheck.core.results.proof import (
     QueryResult,
     StepResult,
 )
+from modelcheck.core.results.proof_stop import Cutoff, LateStage, Omission, ProofStop
 from modelcheck.engines.proving.election import ElectionClaim, proved_queries
 from modelcheck.engines.proving.fixed_limits import without_fixed_limits
 from modelcheck.engines.proving.non_vacuity import live_instance
@@ -56,11 +44,6 @@ from modelcheck.support.lazy_attrs import define
 
 _GRACE = 2.0
 """The seconds that a claim of inference gets even after the deadline."""
-
-_IN_SELF_CHECK = (
-    "during the self-check; the solver has proved every line, but a proof is accepted only after "
-    "it has been compared with searches of small instances"
-)
 
 
 @define(eq=False)
@@ -293,12 +276,12 @@ class Decision:
             is_conditional |= number in self._relied_on and not self._relied_on[number].is_proved
 
     def result(
-        self, explain: Callable[[int, StepResult], StepResult], stopped: str | None
+        self, explain: Callable[[int, StepResult], StepResult], cause: Cutoff | Omission | None
     ) -> ProofResult:
         """Return the result so far.
 
         explain  adds to the result of a proof step. It is ignored if it reports a success
-        stopped  the reason if the proof has ended early
+        cause    the reason if the proof has ended early
         """
         results = []
         for number, decided in enumerate(self.step_results()):
@@ -310,14 +293,13 @@ class Decision:
         if not errors.is_proved:  # the others cover only the steps that have no runtime error
             written = [*map(_conditional, written)]
             built_in = [*map(_conditional, built_in)]
-        if stopped is not None and self._has_begun_self_check:
-            stopped = f"{stopped} {_IN_SELF_CHECK}"
+        stage = LateStage.SELF_CHECK if self._has_begun_self_check else None
         result = ProofResult(
             self._task.proof,
             goal_results=tuple(written),
             runtime_errors=errors,
             alive=None if self._alive is None else self._task.proof.shown(self._alive),
-            stopped=stopped,
+            stopped=None if cause is None else ProofStop(cause, stage),
             size_conditions=self._sizes,
             added_sizes=self._added_sizes,
             fixed_limits=self._fixed_limits,
@@ -325,7 +307,7 @@ class Decision:
             unproved_module_steps=tuple(self._unproved_modules),
         )
         if result.verdict is ProofVerdict.PROVED and not self._is_concluded:
-            return evolve(result, stopped="the self-check has not been made")
+            return evolve(result, stopped=ProofStop(Omission.NO_SELF_CHECK))
         return result
 
 

@@ -16,6 +16,7 @@ from attrs import Factory, evolve
 
 from modelcheck.core.model.rank import RankObligation
 from modelcheck.core.results.proof import ProofResult, ProofVerdict, StepResult
+from modelcheck.core.results.proof_stop import Cutoff, Omission
 from modelcheck.engines.proving.decision import Decision
 from modelcheck.engines.proving.lemmas import suggest_lemma
 from modelcheck.engines.proving.rank import explained_failure
@@ -43,9 +44,9 @@ class Explanation:
     failures: dict[int, StepResult] = Factory(dict)
     started: float = Factory(time.monotonic)
 
-    def result(self, stopped: str | None = None) -> ProofResult:
-        """Return the result so far. `stopped` is the reason if the proof ended early."""
-        result = self.decision.result(self._explained, stopped)
+    def result(self, cause: Cutoff | Omission | None = None) -> ProofResult:
+        """Return the result so far. `cause` is the reason if the proof ended early."""
+        result = self.decision.result(self._explained, cause)
         seconds = time.monotonic() - self.started
         searched = tuple(self.violations.searched)
         return evolve(result, seconds=seconds, searched=searched, only=self.task.options.only)

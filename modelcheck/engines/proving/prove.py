@@ -1,7 +1,7 @@
 """Runs a proof: chooses what to try for each proof step, and in which order.
 
-`decision.py` decides whether it is `proved`. The choices here only affect how soon the user has an
-answer:
+`decision.py` decides what is proved, and `modelcheck/proving/decide.py` lists all the work. The
+choices here only affect how soon the user has an answer:
 
 - Every proof step by induction first gets a table in which each query has had little work
   (`table.py`). Open queries are retried afterwards, and only while the proof may still succeed.
@@ -22,6 +22,7 @@ from attrs import evolve
 from modelcheck.core.model.model import Invariant
 from modelcheck.core.model.proof import CheckModels, CheckScope, Instances, Proof, ProofStep
 from modelcheck.core.results.proof import Interrupted, ProofResult, ProofVerdict, StepResult
+from modelcheck.core.results.proof_stop import Omission
 from modelcheck.engines.proving.decision import Decision
 from modelcheck.engines.proving.explanation import Explanation
 from modelcheck.engines.proving.hints import StrategyHints
@@ -35,9 +36,6 @@ from modelcheck.engines.solver.task import Task
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.stopping import OutOfTime
 
-_FALSE_GOAL = "a goal is false, so the rest of the proof was skipped"
-_FILTERED = "`--only` has left out the rest of the proof, and its lines were assumed"
-_NOTHING_SELECTED = "this proof has none of the goals and lemmas that `--only` names"
 _NOT_CONFIRMED = "a lemma was found, but a second induction with it has not succeeded"
 
 
@@ -80,23 +78,25 @@ def prove(
             if selected.is_partial:
                 steps = (*proof.steps, proof.runtime_errors)
                 has_any = any(map(selected.has_step, steps))
-                return explanation.result(_FILTERED if has_any else _NOTHING_SELECTED)
+                return explanation.result(
+                    Omission.FILTERED if has_any else Omission.NOTHING_SELECTED
+                )
             if not decision.conclude(check_models):
                 explanation.explain_failure(early)
     except FalseGoal:
         explanation.check_agreement()
-        return explanation.result(_FALSE_GOAL)
-    except OutOfTime:
-        return explanation.result(options.limit_reached)
+        return explanation.result(Omission.FALSE_GOAL)
+    except OutOfTime as error:
+        return explanation.result(options.why_raised(error))
     except (KeyboardInterrupt, ArgumentError) as error:
         if "KeyboardInterrupt" not in repr(error):  # ctypes wraps one that meets a call of Z3
             raise
-        raise Interrupted(explanation.result("it was interrupted")) from None
+        raise Interrupted(explanation.result(options.why_raised(error))) from None
     finally:
         run.hints.save()
         if certificate is not None:
             certificate.close()
-    return explanation.result(options.limit_reached if options.deadline.has_expired else None)
+    return explanation.result(options.cutoff if options.deadline.has_expired else None)
 
 
 @frozen(eq=False)

@@ -35,6 +35,7 @@ from attrs import Factory, evolve, field
 
 from modelcheck.core.model.proof import ProofStep
 from modelcheck.core.results.proof import Counterexample, ProofVerdict, QueryResult, StepResult
+from modelcheck.core.results.proof_stop import Cutoff
 from modelcheck.core.results.query_subject import BaseCase, InductiveStep, Subject
 from modelcheck.engines.proving.hints import StrategyHints
 from modelcheck.engines.proving.obligations import Obligations
@@ -53,14 +54,8 @@ from modelcheck.engines.solver.engine import open_result
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.memory import Memory
 from modelcheck.engines.solver.needed_conjuncts import NeededConjuncts
-from modelcheck.engines.solver.options import (
-    DIED,
-    OUT_OF_MEMORY,
-    STALLED,
-    TIME_UP,
-    ProofOptions,
-    SolverEffort,
-)
+from modelcheck.engines.solver.no_answer import Unsolved
+from modelcheck.engines.solver.options import ProofOptions, SolverEffort
 from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.engines.solver.steps import SLOTS
 from modelcheck.engines.solver.task import Task
@@ -71,8 +66,6 @@ _QUICK_TEST_WORK = BRIEF_WORK // 15
 
 _SHORTCUT_WORK = 300_000
 """Z3's work for an early attempt to derive a conjunct of a `lemma` from earlier proof steps."""
-
-_SHORT_TRY = "the solver has had only a short try"
 
 
 @define(eq=False)
@@ -98,6 +91,8 @@ class Table:
     _tried: set[tuple[str, SolverEffort]] = field(factory=set, init=False)
     _searched: set[Query] = field(factory=set, init=False)
     """The open queries for which the search of the small instances has found nothing."""
+    _fully_tried: set[Query] = field(factory=set, init=False)
+    """The queries on which the solver has tried all its usual strategies."""
     _listed: Examples = field(init=False)
     """Finds counterexamples quickly, by giving large sets only a few elements."""
     _exact: Examples = field(init=False)
@@ -134,12 +129,13 @@ class Table:
         return StepResult(self.proof_step, verdict, queries, met, self._unasked())
 
     def _open_result(self, query: Query, answer: Answer) -> QueryResult:
-        # Before the round `REST`, the solver's reason would sound more final than it is.
+        # Until a query has had its turn in the round `REST`, the solver's reason would sound more
+        # final than it is. After Ctrl-C, it would blame a limit on work that was never reached.
         options = self.task.options
-        is_final = answer.reason in (None, TIME_UP, OUT_OF_MEMORY, STALLED, DIED)
-        if SolverEffort.REST not in self._rounds and not is_final:
-            reason = options.limit_reached if options.deadline.has_expired else _SHORT_TRY
-            answer = evolve(answer, reason=reason)
+        is_final = answer.reason is None or isinstance(answer.reason, Cutoff)
+        if query not in self._fully_tried and not is_final:
+            why = options.cutoff if options.deadline.has_expired else Unsolved.SHORT_TRY
+            answer = evolve(answer, reason=why)
         result = open_result(
             query, answer, is_refuted=query in self.broken or self._is_false(query)
         )
@@ -300,6 +296,8 @@ class Table:
                 self.hints.record(query, answer)
                 if answer.status != "unsat":
                     self._answers[query] = answer
+                    if options.effort in (SolverEffort.REST, SolverEffort.ALL):
+                        self._fully_tried.add(query)
                 self.task.options.check_time()
                 proved = f"{len(self.obligations.proved)} queries proved"
                 self.task.on_progress(f"{proved}, {len(self.open_queries)} open, at {query.about}")

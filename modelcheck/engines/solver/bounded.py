@@ -25,6 +25,7 @@ from modelcheck.core.model.model import (
     StepProperty,
 )
 from modelcheck.core.model.values import State
+from modelcheck.core.results.proof_stop import Cutoff
 from modelcheck.engines.solver.formulas.algebra import (
     Expr,
     both,
@@ -105,7 +106,9 @@ def search(
     def limit_reached() -> tuple[Stop, ...]:
         if options.full_memory is not None:
             return (options.full_memory,)
-        return (INTERRUPTION if seconds is None else Stop(StopReason.SECONDS, round(seconds, 1)),)
+        if seconds is None or options.cutoff is Cutoff.INTERRUPTED:
+            return (INTERRUPTION,)
+        return (Stop(StopReason.SECONDS, round(seconds, 1)),)
 
     try:
         with options.stopping():

@@ -10,7 +10,8 @@ from weakref import finalize
 import z3
 
 from modelcheck.engines.solver.formulas.algebra import NUMBER, TRUTH, Expr, applied, term_of
-from modelcheck.engines.solver.options import ProofOptions, words
+from modelcheck.engines.solver.no_answer import NoAnswer, SolverDied, Unsolved, from_z3
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.process.calls import Change, IncrementalCheck, Reply, Values
 from modelcheck.engines.solver.process.client import Ended, current_process
 from modelcheck.engines.solver.process.script import written
@@ -37,7 +38,7 @@ class Incremental:
         self, options: ProofOptions, z3_options: Mapping[str, Any] = {}, *, simple: bool = False
     ) -> None:
         self.status = z3.unknown
-        self.reason = ""
+        self.reason: NoAnswer = Unsolved.NOT_TRIED
         self.has_stalled = False
         self.work_done = 0
         self._options = options
@@ -99,7 +100,7 @@ class Incremental:
         if isinstance(reply, Ended):
             self.reason = self._options.why_ended(reply)
             return self.status
-        self.status, self.reason = _RESULTS[reply.status], words(reply.reason)
+        self.status, self.reason = _RESULTS[reply.status], from_z3(reply.reason)
         self.work_done += reply.work
         self._options.work_done.add(reply.work)
         by_number = dict(self._assumptions[a.ast.value] for a in assumptions)
@@ -140,13 +141,13 @@ class Incremental:
     def values(self) -> Mapping[str, int]:
         """Return by name the constants of the last `check`'s model, or of its guess at one.
 
-        Raises OutOfTime if the solver's process has ended since, or does so now.
+        Raises OutOfTime at the deadline, and SolverDied if the process has ended otherwise.
         """
         reply: Reply | Ended = Ended.DIED
         if self._life is self._process.life:
             reply = self._process.call(Values(self._number), None, self._options.deadline.is_over)
         if isinstance(reply, Ended):
-            raise OutOfTime
+            raise OutOfTime if self._options.deadline.is_over() else SolverDied
         return reply.values
 
     def model(self) -> z3.ModelRef:

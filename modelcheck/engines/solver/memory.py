@@ -17,6 +17,7 @@ from typing import Any, Literal, NamedTuple
 
 from attrs import field
 
+from modelcheck.engines.solver.no_answer import NoAnswer
 from modelcheck.engines.solver.positional import PositionalNames
 from modelcheck.support.lazy_attrs import define
 
@@ -29,7 +30,7 @@ class FailedAttempt(NamedTuple):
     """
 
     status: Literal["sat", "unknown"]
-    reason: str
+    reason: NoAnswer
     work: int = 0
     is_rewritten: bool = False
     has_stalled: bool = False

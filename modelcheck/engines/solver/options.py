@@ -1,4 +1,4 @@
-"""`ProofOptions`: the limits and settings of a proof, and the reasons for which a limit ends it."""
+"""`ProofOptions`: the limits and settings of a proof, and which of them has ended it."""
 
 from __future__ import annotations
 
@@ -10,24 +10,20 @@ from typing import TYPE_CHECKING, Protocol
 
 from attrs import Factory, evolve, field
 
+from modelcheck.core.results.proof_stop import Cutoff
 from modelcheck.engines.solver.memory import Memory
+from modelcheck.engines.solver.no_answer import SolverDied
 from modelcheck.engines.solver.process.client import Ended, solvers_bytes
 from modelcheck.engines.solver.stored_memory import StoredMemory
 from modelcheck.engines.solver.strategies import GROUPS, Strategy
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import define, frozen
-from modelcheck.support.limits import Stop
+from modelcheck.support.limits import Stop, StopReason
 from modelcheck.support.memory_watch import MemoryWatch, free_bytes
 from modelcheck.support.stopping import OutOfTime, WorkLimit, is_time_up, stopping_when
 
 if TYPE_CHECKING:
     from modelcheck.engines.solver.query import Query
-
-TIME_UP = "the time limit was reached"
-OUT_OF_MEMORY = "the memory limit was reached"
-OUT_OF_WORK = "the solver has reached its limit on work"
-STALLED = "the solver stalled, and was stopped by a limit on processor time"
-DIED = "the solver's process could not be started, has crashed, or was killed by the system"
 
 Z3_UNITS = 100
 """So many units of Z3's work take about as long as one unit of `WorkLimit`."""
@@ -179,13 +175,34 @@ class ProofOptions:
         return None if self._memory_watch is None else self._memory_watch.reached
 
     @property
-    def limit_reached(self) -> str:
+    def cutoff(self) -> Cutoff:
         """The reason to give for work that the deadline has ended."""
-        return TIME_UP if self.full_memory is None else OUT_OF_MEMORY
+        # Full memory interrupts the deadline too, and so may a caller with a time limit of its own.
+        is_interrupted = self.deadline.is_interrupted()
+        if self.full_memory is not None:
+            return Cutoff.OUT_OF_MEMORY
+        if is_interrupted and self.deadline.reason.reason is not StopReason.SECONDS:
+            return Cutoff.INTERRUPTED
+        return Cutoff.TIME_UP
 
-    def why_ended(self, ended: Ended) -> str:
+    def why_raised(self, error: BaseException) -> Cutoff:
+        """Return the reason to give for work that OutOfTime or Ctrl-C has ended."""
+        if isinstance(error, SolverDied):
+            return Cutoff.DIED
+        # `--total-seconds` raises KeyboardInterrupt too, but only once the deadline has passed.
+        if isinstance(error, OutOfTime) or self.deadline.has_expired:
+            return self.cutoff
+        return Cutoff.INTERRUPTED
+
+    def why_ended(self, ended: Ended) -> Cutoff:
         """Return the reason to give for a call of the solver that has no reply."""
-        return {Ended.STALLED: STALLED, Ended.DIED: DIED}.get(ended, self.limit_reached)
+        match ended:
+            case Ended.STALLED:
+                return Cutoff.STALLED
+            case Ended.DIED:
+                return Cutoff.DIED
+            case Ended.CANCELLED:
+                return self.cutoff
 
     @property
     def finite_work(self) -> int | None:
@@ -209,13 +226,3 @@ class ProofOptions:
 def enclosing_limits() -> ProofOptions:
     """Return default options for work that learns of its time limit only through `poll`."""
     return ProofOptions(deadline=Deadline().interrupted_by(is_time_up))
-
-
-def words(reason: str) -> str:
-    """Translate Z3's reason for an "unknown" that no clock has caused into a message."""
-    # Z3 has two words for `rlimit`. There is no reason if a rewriting has used up the work.
-    if not reason or "canceled" in reason or "resource limit" in reason:
-        return OUT_OF_WORK
-    if "incomplete" in reason:
-        return "the formula is outside the logic that the solver can decide"
-    return reason

@@ -26,7 +26,8 @@ from modelcheck.engines.solver.formulas.algebra import operands_of
 from modelcheck.engines.solver.formulas.finite_sets import COSTLY, PREFIX
 from modelcheck.engines.solver.incremental import Incremental
 from modelcheck.engines.solver.memory import FailedAttempt, Memory
-from modelcheck.engines.solver.options import ProofOptions, SolverEffort, words
+from modelcheck.engines.solver.no_answer import NoAnswer, Unsolved, from_z3
+from modelcheck.engines.solver.options import ProofOptions, SolverEffort
 from modelcheck.engines.solver.positional import PositionalNames
 from modelcheck.engines.solver.process.calls import Attempt, Reply
 from modelcheck.engines.solver.process.client import Ended, borrowing_a_process, current_process
@@ -194,7 +195,7 @@ class _HardQuery:
         """Try the strategies in turn."""
         options = self._options.within(self._options.seconds)
         started = time.monotonic()
-        reason = "no solver strategy was tried"
+        reason: NoAnswer = Unsolved.NOT_TRIED
         too_weak: list[tuple[bool, bool]] = []
         failures: list[FailedAttempt] = []
         for strategy in strategies:
@@ -230,7 +231,7 @@ class _HardQuery:
         # If a clock has ended any attempt, the answer may differ on another machine. It says so.
         reason = next((failure.reason for failure in failures if failure.has_stalled), reason)
         if options.deadline.is_over():
-            reason = options.limit_reached
+            reason = options.cutoff
         return Answer("unknown", time.monotonic() - started, reason)
 
     def _failure_of(
@@ -250,7 +251,7 @@ class _HardQuery:
                 self._remember(strategy, chosen, options)
                 return None
             failure = FailedAttempt(
-                reply.status, words(reply.reason), reply.work, reply.is_rewritten
+                reply.status, from_z3(reply.reason), reply.work, reply.is_rewritten
             )
         if not options.deadline.is_over():
             self._memory.add_failure(self._addresses, key, failure)

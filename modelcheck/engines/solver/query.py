@@ -11,6 +11,7 @@ from attrs import evolve
 from modelcheck.core.model.terms import Term
 from modelcheck.core.results.query_subject import Subject
 from modelcheck.engines.solver.formulas.algebra import Expr, term_of
+from modelcheck.engines.solver.no_answer import NoAnswer
 from modelcheck.engines.solver.process.calls import SatStatus
 from modelcheck.engines.solver.strategies import Strategy
 from modelcheck.support.lazy_attrs import frozen
@@ -83,7 +84,7 @@ class Answer:
 
     status: SatStatus
     seconds: float
-    reason: str | None = None
+    reason: NoAnswer | None = None
     strategy: Strategy | None = None
     left_out: frozenset[int] = frozenset()
     is_cached: bool = False

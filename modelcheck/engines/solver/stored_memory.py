@@ -19,6 +19,7 @@ import z3
 from attrs import field
 
 from modelcheck.engines.solver.memory import FailedAttempt, Memory
+from modelcheck.engines.solver.no_answer import from_stored
 from modelcheck.engines.solver.process.script import written
 from modelcheck.support import cache
 from modelcheck.support.lazy_attrs import define
@@ -64,7 +65,10 @@ class StoredMemory(Memory):
         if (known := Memory.failure(self, assertions, attempt)) is not None:
             return known
         stored = self._load("failures", assertions, {}).get(attempt)
-        return None if stored is None else FailedAttempt(*stored)
+        if stored is None:
+            return None
+        status, reason, *rest = stored
+        return FailedAttempt(status, from_stored(reason), *rest)
 
     def add_failure(
         self, assertions: tuple[int, ...], attempt: str, failure: FailedAttempt

@@ -22,8 +22,8 @@ from modelcheck.frontends.api.arguments import (
 from modelcheck.frontends.api.reporter import Relay, Reporter
 from modelcheck.frontends.api.time_limit import raising_timeout_after
 from modelcheck.frontends.running.proof_names import named_proofs
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading.file import File
+from modelcheck.proving.decide import decide
 from modelcheck.support.stopping import raising_timeout, stopping_when
 
 
@@ -107,7 +107,7 @@ def prove(
     def prove_one(proof: str | None) -> ProofResult:
         try:
             with raising_timeout_after(seconds):
-                (result,) = run_proofs(
+                (result,) = decide(
                     loaded,
                     proof,
                     options.with_time_limit(seconds),

@@ -197,7 +197,7 @@ class Browsing:
         from modelcheck.engines.solver.options import ProofOptions
         from modelcheck.frontends.running.proof_names import named_proofs
         from modelcheck.frontends.running.proof_report import proof_report
-        from modelcheck.frontends.running.proofs import run_proofs
+        from modelcheck.proving.decide import decide
 
         interruption.leave()
         limits = self._limits()
@@ -207,7 +207,7 @@ class Browsing:
         ).with_time_limit(limits.seconds)
         # Under the name of a check, the default proof would seem to cover that check.
         names = [] if name == "default" and not named_proofs(file) else [name]
-        (result,) = run_proofs(file, next(iter(names), None), solving, settings=settings)
+        (result,) = decide(file, next(iter(names), None), solving, settings=settings)
         self._start_item()  # a proof that has used up its time still gets its pages
         options = evolve(self.options, settings=settings)
         called = shipped.called(file.path)

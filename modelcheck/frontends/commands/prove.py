@@ -33,12 +33,13 @@ from modelcheck.frontends.commands.terminal import (
 from modelcheck.frontends.commands.usage_errors import NO_PROOFS, nothing_proved
 from modelcheck.frontends.running.proof_names import named_proofs, proofs_in_directory
 from modelcheck.frontends.running.proof_report import proof_report
-from modelcheck.frontends.running.proofs import run_bounded, run_proofs
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File, no_checks
 from modelcheck.pipelines.proofs.claims import is_proved_by_stages
 from modelcheck.pipelines.proofs.report import early_gaps
 from modelcheck.pipelines.proofs.result import PipelineProofResult
+from modelcheck.proving.bounded_check import run_bounded
+from modelcheck.proving.decide import decide
 from modelcheck.report.checks.report import bounded_report
 from modelcheck.report.proofs import text as proof_text
 from modelcheck.support.lazy_attrs import frozen
@@ -140,7 +141,7 @@ class Proving:
         try:
             with stages(name or shipped.called(file.path)) as bar:
                 replaced = self.options.settings
-                (proof_result,) = run_proofs(
+                (proof_result,) = decide(
                     file,
                     name,
                     self._starting_now(),

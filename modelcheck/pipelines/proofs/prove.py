@@ -20,6 +20,7 @@ from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Instances, Proof, Pro
 from modelcheck.core.model.size_conditions import SizeCondition
 from modelcheck.core.model.view import outermost
 from modelcheck.core.results.proof import Interrupted, ProofVerdict, QueryResult, StepResult
+from modelcheck.core.results.proof_stop import ProofStop
 from modelcheck.core.results.query_subject import Consequence
 from modelcheck.engines.proving.hints import StrategyHints
 from modelcheck.engines.proving.obligations import Obligations
@@ -65,12 +66,12 @@ def prove_stages(
     try:
         with task.options.stopping():
             run.carry_out(sample_sizes or {})
-    except OutOfTime:
-        return run.result(options.limit_reached)
+    except OutOfTime as error:
+        return run.result(ProofStop(options.why_raised(error)))
     except (KeyboardInterrupt, ArgumentError) as error:
         if "KeyboardInterrupt" not in repr(error):  # ctypes wraps one that meets a call of Z3
             raise
-        raise Interrupted(run.result("it was interrupted")) from None
+        raise Interrupted(run.result(ProofStop(options.why_raised(error)))) from None
     finally:
         hints.save()
         if task.certificate is not None:
@@ -134,7 +135,7 @@ class _PipelineRun:
             if sampled is None or sink.name in sampled.unreached:
                 self._give_up(sink.name, "no run was seen to reach it, so a proof may be vacuous")
 
-    def result(self, stopped: str | None = None) -> PipelineProofResult:
+    def result(self, stopped: ProofStop | None = None) -> PipelineProofResult:
         """Return the result. Until runtime errors are ruled out, the lemmas show nothing."""
         nothing = unproved(self.task.proof, self.sinks)
         pairs = zip(self.sinks, nothing.sinks, strict=True)
@@ -220,9 +221,8 @@ class _PipelineRun:
                 self.task.on_progress(f"proving {query.name}")
                 if answer.status != "unsat":
                     reason = answer.reason or "the solver has a counterexample to the query"
-                    return engine.open_result(
-                        query, evolve(answer, reason=reason), is_refuted=False
-                    )
+                    result = engine.open_result(query, answer, is_refuted=False)
+                    return evolve(result, reason=reason)
         return None
 
 

@@ -38,7 +38,7 @@ def record(proof_result: ProofResult) -> dict[str, Any]:
         "axioms": [axiom.name for axiom in proof.axioms],
         "nonvacuous_instance": None if proof_result.alive is None else dict(proof_result.alive),
         "seconds": round(proof_result.seconds, 3),
-        "stopped": proof_result.stopped,
+        "stopped": None if proof_result.stopped is None else str(proof_result.stopped),
         "only": list(proof_result.only),
         "searched": [_searched(searched) for searched in proof_result.searched],
         "notes": list(open_queries.about_no_answer(proof_result)),

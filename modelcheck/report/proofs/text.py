@@ -132,10 +132,7 @@ def _findings(
             )
         if result.rejected is not None:
             parts.append(rejected(result.rejected, command, width))
-        if result.verdict is ProofVerdict.UNKNOWN and result.reason not in (
-            None,
-            proof_result.stopped,
-        ):
+        if result.verdict is ProofVerdict.UNKNOWN and result.reason is not None:
             text = _noted(
                 f"unknown: {step_text(result.proof_step)}", [f"note: {result.reason}"], width
             )

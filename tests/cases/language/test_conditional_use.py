@@ -6,7 +6,7 @@ import pytest
 
 from modelcheck import Settings, Status
 from modelcheck.checking.matrix import cells_at
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from modelcheck.support.diagnostics import SpecError
 
 from .small import counts, refused, run, small_protocol, verdicts
@@ -142,18 +142,18 @@ FEW = "invariant Few\n  (if LARGE then large.n else small.n) <= 2\n"
 )
 def test_each_of_two_exclusive_designs_gets_its_own_verdict(block: str) -> None:
     file = small_protocol(PROVABLE + FEW + BOTH + block)
-    assert run_proofs(file).status is Status.PASS
-    (large,) = run_proofs(file, settings={"LARGE": True})
+    assert decide(file).status is Status.PASS
+    (large,) = decide(file, settings={"LARGE": True})
     assert large.verdict.value == "violated"
 
 
 @pytest.mark.slow
 def test_the_property_of_another_design_is_a_gap_of_the_default_proof() -> None:
     file = small_protocol(PROVABLE + BOTH.replace("large.Low fails", "holds"))
-    (small,) = run_proofs(file)
+    (small,) = decide(file)
     assert small.proof.goal_names == ("small.Low",)
     assert [gap.name for gap in small.caveats.open] == ["large.Low"]
-    (large,) = run_proofs(file, settings={"LARGE": True})
+    (large,) = decide(file, settings={"LARGE": True})
     assert large.proof.goal_names == ("large.Low",)
 
 
@@ -166,17 +166,15 @@ def test_the_property_of_another_design_is_a_gap_of_the_default_proof() -> None:
 )
 def test_a_proof_cannot_be_about_a_module_that_may_be_absent(lines: str, message: str) -> None:
     with pytest.raises(SpecError, match=message):
-        run_proofs(small_protocol(f"{PROVABLE}proof All\n  {lines}\n"))
+        decide(small_protocol(f"{PROVABLE}proof All\n  {lines}\n"))
 
 
 def test_a_proof_cannot_remove_a_rule_of_an_absent_module() -> None:
     with pytest.raises(SpecError, match=r"lacks `large\.capped`"):
-        run_proofs(small_protocol(RULED), settings=REQUESTS["without large.capped"])
+        decide(small_protocol(RULED), settings=REQUESTS["without large.capped"])
 
 
 def test_a_proof_does_not_drop_a_branch_that_an_open_parameter_selects() -> None:
     claim = "param OTHER: bool = false\n" + FEW.replace("LARGE", "OTHER")
     with pytest.raises(SpecError, match="this proof lacks `large`"):
-        run_proofs(
-            small_protocol(f"{COUNTERS}{claim}proof All\n  for any OTHER\n  Few by induction\n")
-        )
+        decide(small_protocol(f"{COUNTERS}{claim}proof All\n  for any OTHER\n  Few by induction\n"))

@@ -6,7 +6,7 @@ import pytest
 
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.searching import plain_search
 
 from .written import comes_out, formatted_protocol, refusal
@@ -65,7 +65,7 @@ def test_one_lose_crashes_a_process_with_its_connections_to_all_modules() -> Non
 
 def test_a_property_of_connections_is_proved_for_any_number_of_workers() -> None:
     file = formatted_protocol(f"{MIXED}proof All\n  for any Worker\n  Together by induction\n")
-    (proof,) = run_proofs(file, "All", ProofOptions(suggest=False))
+    (proof,) = decide(file, "All", ProofOptions(suggest=False))
     assert {each.verdict for each in proof.goal_results} == {ProofVerdict.PROVED}
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 
 from .small import refused
 from .written import comes_out, formatted_protocol
@@ -396,7 +396,7 @@ proof All
   for any Node
   AllTold by induction using Told
 """)
-    (proof,) = run_proofs(file, "All", ProofOptions(suggest=False))
+    (proof,) = decide(file, "All", ProofOptions(suggest=False))
     assert {each.verdict for each in proof.goal_results} == {ProofVerdict.PROVED}
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.searching import plain_search
 
 from .small import small_protocol
@@ -99,7 +99,7 @@ def test_the_fault_of_an_absent_module_is_disabled() -> None:
 @pytest.mark.slow
 def test_a_search_and_a_proof_name_the_assumption() -> None:
     file = small_protocol(f"{MODEL}fault drop at most 1\n  when LOSSY and s.x == 1\n  s.x := 2")
-    (proof,) = run_proofs(file)
+    (proof,) = decide(file)
     assert proof.caveats.declared == ("no_loss",)
     assert plain_search(file["only"]).caveats.declared == ("no_loss",)
 

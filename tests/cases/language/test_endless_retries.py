@@ -10,7 +10,7 @@ from modelcheck import Verdict
 from modelcheck.checking.simulation import run_simulation
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.native.simulation.simulate import SimulationOptions
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests import command
 from tests.searching import plain_search
 
@@ -126,5 +126,5 @@ proof Any
   Finished by induction
   Ends by rank not job.done using Finished
 """
-    (result,) = run_proofs(formatted_protocol(JOB.format(process=process, verdict="fails") + proof))
+    (result,) = decide(formatted_protocol(JOB.format(process=process, verdict="fails") + proof))
     assert (result.goal_results[-1].verdict is ProofVerdict.PROVED) != may_retry

@@ -7,9 +7,9 @@ import pytest
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading.file import interpreted_instance
 from modelcheck.language.parse.formatter import format_text
+from modelcheck.proving.decide import decide
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.source import Source
 from tests.rendering import report
@@ -232,7 +232,7 @@ proof Any
     [("replay(s.log) == s.total", True), ("replay(s.log) == s.total and s.total < 6", False)],
 )
 def test_a_fold_over_a_bounded_sequence_can_be_proved(goal: str, is_proved: bool) -> None:
-    (result,) = run_proofs(
+    (result,) = decide(
         formatted_protocol(JOURNAL.format(capacity=3, goal=goal)),
         options=ProofOptions(suggest=False),
     )
@@ -248,7 +248,7 @@ def test_a_fold_over_a_bounded_sequence_can_be_proved(goal: str, is_proved: bool
 )
 def test_a_proof_rejects_a_domain_of_any_size(capacity: str, goal: str, place: str) -> None:
     with pytest.raises(SpecError) as raised:
-        list(run_proofs(formatted_protocol(JOURNAL.format(capacity=capacity, goal=goal))))
+        list(decide(formatted_protocol(JOURNAL.format(capacity=capacity, goal=goal))))
     (error,) = raised.value.diagnostics
     assert error.primary is not None
     assert (error.id, error.primary.span.text) == ("for-any-fold", place)
@@ -267,7 +267,7 @@ invariant Goal
 proof Short
   Goal by induction
 """)
-    (result,) = run_proofs(file, options=ProofOptions(suggest=False, self_check=False))
+    (result,) = decide(file, options=ProofOptions(suggest=False, self_check=False))
     assert result.verdict is ProofVerdict.PROVED
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from modelcheck import describe
 from modelcheck.core.results.proof import ProofVerdict
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.searching import plain_search
 
 from .small import counts, refused, run, small_protocol, verdicts
@@ -103,10 +103,10 @@ proof AnySize
   for any Node
   Unique by induction
 """
-    (result,) = run_proofs(small_protocol(text))
+    (result,) = decide(small_protocol(text))
     assert result.verdict is ProofVerdict.PROVED
     shared = "let new = fresh(Id)\n  for m in Node\n    m.id := new"
-    (result,) = run_proofs(small_protocol(text.replace("n.id := fresh(Id)", shared)))
+    (result,) = decide(small_protocol(text.replace("n.id := fresh(Id)", shared)))
     assert result.verdict is ProofVerdict.VIOLATED
 
 

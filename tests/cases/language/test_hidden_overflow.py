@@ -13,7 +13,7 @@ from modelcheck.checking.simulation import run_simulation
 from modelcheck.core.results.reasons import NotWithinSteps, UndecidedReason
 from modelcheck.engines.reference import engine as reference
 from modelcheck.engines.search.capacities import with_enough_capacity
-from modelcheck.frontends.running.proofs import run_bounded
+from modelcheck.proving.bounded_check import run_bounded
 from modelcheck.support.limits import Limits
 from tests.differential.solver.cross_check import Agreement, cross_check
 from tests.searching import plain_search

@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 
 from modelcheck.core.results.proof import ProofVerdict
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from modelcheck.language.loading.file import File
 from modelcheck.language.resolve.proof import open_proof
+from modelcheck.proving.decide import decide
 from modelcheck.support.diagnostics import SpecError
 
 from .written import formatted_protocol, is_as_expected, refusal
@@ -70,7 +70,7 @@ def test_the_user_can_declare_the_name_of_a_private_variable(declaration: str, c
 @pytest.mark.slow
 def test_the_prover_reads_the_local_too() -> None:
     text = (CASES / "module_variable_hides_a_local.model").read_text().partition("Upload\n")[2]
-    (proof,) = run_proofs(formatted_protocol(text.replace("OneWinner fails in 6 steps", "holds")))
+    (proof,) = decide(formatted_protocol(text.replace("OneWinner fails in 6 steps", "holds")))
     assert proof.verdict is ProofVerdict.VIOLATED
 
 
@@ -178,7 +178,7 @@ proof P
   for any Node
   Same by induction
 """
-    (proof,) = run_proofs(formatted_protocol(text))
+    (proof,) = decide(formatted_protocol(text))
     assert proof.verdict is ProofVerdict.VIOLATED
 
 

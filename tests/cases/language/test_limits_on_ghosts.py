@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.searching import plain_search
 
 from .small import refused
@@ -59,7 +59,7 @@ check main
 
 @pytest.mark.slow
 def test_a_proof_names_the_limit_as_an_assumption() -> None:
-    (result,) = run_proofs(formatted_protocol(WRITES))
+    (result,) = decide(formatted_protocol(WRITES))
     assert result and "limit storage.acked < MAX" in result.caveats.assumptions
 
 

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from modelcheck.core.results.proof import ProofVerdict
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
+from modelcheck.proving.decide import decide
 from modelcheck.support.diagnostics import Diagnostic, SpecError
 
 from .small import small_protocol
@@ -146,4 +146,4 @@ proof AnyTerm
     assert file["long"].model
     with pytest.raises(SpecError, match="`TERM` is set to 0"):
         file["short"]
-    assert [each.verdict for each in run_proofs(file)] == [ProofVerdict.PROVED]
+    assert [each.verdict for each in decide(file)] == [ProofVerdict.PROVED]

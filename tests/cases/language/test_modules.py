@@ -12,8 +12,8 @@ import pytest
 
 from modelcheck import conform
 from modelcheck.core.model.settings import Settings
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
+from modelcheck.proving.decide import decide
 from tests.command import run
 from tests.searching import plain_search
 
@@ -395,7 +395,7 @@ proof Wrong
   for any Client
   BusyIsOpen by induction
 """)
-    right, wrong = (each.verdict.value for each in run_proofs(file))
+    right, wrong = (each.verdict.value for each in decide(file))
     assert right == "proved" != wrong
 
 

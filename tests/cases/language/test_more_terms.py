@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 
 from .written import comes_out, formatted_protocol, refusal
 
@@ -143,7 +143,7 @@ check c
 
 def test_a_ghost_of_proofs_costs_no_states() -> None:
     comes_out(GHOST)
-    assert run_proofs(formatted_protocol(GHOST))[0].verdict.value == "proved"
+    assert decide(formatted_protocol(GHOST))[0].verdict.value == "proved"
     assert refusal(GHOST.replace("expect holds", "expect Remembered holds")).startswith(
         "proof-ghost"
     )
@@ -153,4 +153,4 @@ def test_a_ghost_of_proofs_costs_no_states() -> None:
 def test_a_ghost_of_proofs_cannot_hold_a_step_back(update: str) -> None:
     text = GHOST.replace("s.was_on := true", update)
     comes_out(text)
-    assert run_proofs(formatted_protocol(text))[0].runtime_errors.verdict.value == "violated"
+    assert decide(formatted_protocol(text))[0].runtime_errors.verdict.value == "violated"

@@ -6,7 +6,7 @@ import pytest
 
 from modelcheck import describe
 from modelcheck.checking.search import ENGINES
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.searching import plain_search
 
 from .small import refused, run, small_protocol, verdicts
@@ -110,5 +110,5 @@ proof AnySize
   for any Node
   Behind by induction
 """
-    (result,) = run_proofs(small_protocol(text))
+    (result,) = decide(small_protocol(text))
     assert (result.verdict.value == "proved") == is_proved

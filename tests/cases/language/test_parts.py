@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck.checking.matrix import cells_at
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.rendering import picture_of_finding
 from tests.searching import plain_search
 
@@ -41,7 +41,7 @@ check one
 def test_each_use_has_its_own_state_rules_and_properties() -> None:
     comes_out(text := COUNTERS.format(more=""))
     assert cells_at(formatted_protocol(text), "both", ["without"])[0].check.name == "one"
-    assert run_proofs(formatted_protocol(text))[0].verdict.value == "proved"
+    assert decide(formatted_protocol(text))[0].verdict.value == "proved"
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ import pytest
 from modelcheck.checking.matrix import cells_at, free_axes
 from modelcheck.core.results.matrix import Matrix
 from modelcheck.frontends.browse.documents import matrix_document
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests import command
 from tests.searching import plain_search
 
@@ -121,7 +121,7 @@ stops when true
 def test_a_protocol_that_refines_a_module_keeps_its_proofs() -> None:
     proof = "invariant Few\n  clock.ticks <= 4\nproof All\n  Few by induction\n"
     file = small_protocol(f"{CLOCK}refines Tally(limits = Limits(MOST)) with ({HALF})\n{proof}")
-    assert [each.verdict.value for each in run_proofs(file)] == ["proved"]
+    assert [each.verdict.value for each in decide(file)] == ["proved"]
 
 
 def test_only_the_checks_that_satisfy_its_condition_have_a_refinement() -> None:
@@ -143,7 +143,7 @@ def test_a_refinement_is_no_gap_of_a_default_proof_whose_settings_rule_it_out(
 ) -> None:
     text = f"{CLOCK}sort Node\nparam TIED: bool = false\ninvariant Few\n  clock.ticks <= 4\n"
     text += f"refines Tally(limits = Limits(2)) with ({HALF}) if {condition}\n"
-    (result,) = run_proofs(small_protocol(text), settings=settings)
+    (result,) = decide(small_protocol(text), settings=settings)
     assert result.proof.chosen is not None
     assert [name for name, _ in result.proof.chosen.unattempted] == gaps
     assert result.proof.uncovered == ("Tally",)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
+from modelcheck.proving.decide import decide
 from modelcheck.support.diagnostics import Diagnostic, SpecError
 from modelcheck.support.source import Source
 
@@ -125,7 +125,7 @@ def test_a_field_that_is_read_keeps_its_bounds() -> None:
 def test_a_proof_also_covers_the_values_that_a_module_rejects() -> None:
     proof = "lemma Two\n  source.sent <= 2\n"
     proof += "proof All\n  for any ON\n  last.Few by induction using Two\n"
-    assert [each.verdict.value for each in run_proofs(small_protocol(STAGES + READER + proof))] == [
+    assert [each.verdict.value for each in decide(small_protocol(STAGES + READER + proof))] == [
         "proved"
     ]
 

@@ -9,7 +9,7 @@ import pytest
 
 from modelcheck.checking.matrix import cells_at
 from modelcheck.core.model.settings import Settings
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.command import run
 from tests.searching import plain_search
 
@@ -91,5 +91,5 @@ def test_the_command_line_knows_them(tmp_path: Path) -> None:
 
 def test_a_proof_fails_without_its_rule() -> None:
     file = formatted_protocol(RULES + "invariant Low\n  s.x < 2\nproof P\n  Low by induction\n")
-    assert run_proofs(file)[0].verdict.value == "proved"
-    assert run_proofs(file, settings=Settings(rules={"capped": False}))[0].verdict.value != "proved"
+    assert decide(file)[0].verdict.value == "proved"
+    assert decide(file, settings=Settings(rules={"capped": False}))[0].verdict.value != "proved"

@@ -10,7 +10,7 @@ from modelcheck.core.model.visit import walk
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.native.lower.program import lower
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.rendering import report
 from tests.searching import plain_search
 
@@ -80,7 +80,7 @@ def test_all_engines_and_the_report_get_through_thirty_levels(name: str) -> None
     ("name", "is_proved"), [("numbers", True), ("violated", False), ("undefined", False)]
 )
 def test_the_prover_gets_through_thirty_levels(name: str, is_proved: bool) -> None:
-    (result,) = run_proofs(formatted_protocol(CHAINS[name]), options=ProofOptions(suggest=False))
+    (result,) = decide(formatted_protocol(CHAINS[name]), options=ProofOptions(suggest=False))
     assert (result.verdict is ProofVerdict.PROVED) == is_proved
 
 

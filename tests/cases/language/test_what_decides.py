@@ -10,8 +10,8 @@ import pytest
 from modelcheck.checking.simulation import run_simulation
 from modelcheck.core.results.outcome import VIOLATED, Outcome
 from modelcheck.engines.native.simulation.simulate import SimulationOptions
-from modelcheck.frontends.running.proofs import run_bounded
 from modelcheck.language.loading.file import File
+from modelcheck.proving.bounded_check import run_bounded
 from modelcheck.report.checks import summary
 from tests.searching import plain_search
 

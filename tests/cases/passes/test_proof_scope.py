@@ -9,7 +9,7 @@ import pytest
 import modelcheck
 from modelcheck.core.results.result import Status
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.command import run
 from tests.loading import load
 
@@ -63,7 +63,7 @@ COUNTED = (
 
 
 def proved(text):
-    (result,) = run_proofs(load(text), options=ProofOptions(self_check=False, threads=1))
+    (result,) = decide(load(text), options=ProofOptions(self_check=False, threads=1))
     assert result.verdict.value == "proved"
     return result
 

@@ -12,7 +12,7 @@ import modelcheck
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.core.results.result import Status
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running import uncovered_checks
+from modelcheck.proving import uncovered_checks
 from modelcheck.support.limits import Limits
 from tests.command import run
 from tests.loading import load

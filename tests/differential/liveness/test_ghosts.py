@@ -21,8 +21,8 @@ from modelcheck.core.results.recorded_json import parse_record
 from modelcheck.engines.native.simulation.simulate import SimulationOptions
 from modelcheck.explaining.diagnose.replay import follow
 from modelcheck.frontends.api import readable
-from modelcheck.frontends.running.proofs import run_bounded
 from modelcheck.language.loading import loader
+from modelcheck.proving.bounded_check import run_bounded
 from modelcheck.report.checks import recorded
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import Limits

@@ -8,8 +8,8 @@ import pytest
 
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
+from modelcheck.proving.decide import decide
 from tests.markers import nightly_if
 from tests.searching import plain_search
 
@@ -61,5 +61,5 @@ def test_a_proof_about_a_process_has_the_result_of_its_twin(
     name: str, proof: str, is_proved: bool
 ) -> None:
     file = loader.load_file(HERE / f"{name}.model")
-    (result,) = run_proofs(file, proof, ProofOptions(suggest=False))
+    (result,) = decide(file, proof, ProofOptions(suggest=False))
     assert (result.verdict.name == "PROVED") == is_proved

@@ -21,8 +21,8 @@ from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.api.readable import state_as_dict
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
+from modelcheck.proving.decide import decide
 from modelcheck.support.limits import Limits
 from modelcheck.support.source import Source
 from tests.differential.solver.agreement import walked
@@ -170,7 +170,7 @@ def proved_claims(seed: int) -> int:
     walked(file["only"].model, 6).compare()
     if program.removes:
         return 0  # the proof is about the model with all its named rules
-    results = run_proofs(file, "All", ProofOptions(suggest=False))[0].goal_results
+    results = decide(file, "All", ProofOptions(suggest=False))[0].goal_results
     proved = [
         name
         for name, each in zip(violations, results, strict=False)

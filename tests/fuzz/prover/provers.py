@@ -15,8 +15,8 @@ from modelcheck.engines.solver.counterexample import Examples
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.rank import prover
 from modelcheck.engines.solver.strategies import GROUPS, SHARED, Strategy
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading.file import File
+from modelcheck.proving.decide import decide
 
 from .protocols import Drawn
 
@@ -77,7 +77,7 @@ def _nothing_found(_task: object, argument: ProofStep, *_: object) -> tuple[Step
 
 def _prove(file: File, drawn: Drawn, options: ProofOptions) -> ProofResult:
     without = Settings(rules=dict.fromkeys(drawn.without, False))
-    (proved,) = run_proofs(file, None, options, settings=without)
+    (proved,) = decide(file, None, options, settings=without)
     return proved
 
 

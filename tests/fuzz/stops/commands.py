@@ -52,7 +52,7 @@ STOPS_RARELY = Command(
     f"check rare_end.model --vacuity error {_INTERPRETED}", 0, "explaining.never_stops"
 )
 NEIGHBOUR = Command(f"check draft.model {_INTERPRETED}", 3, "checking.neighbours")
-UNCOVERED_CHECK = Command("prove uncovered.model", 3, "frontends.running.uncovered_checks")
+UNCOVERED_CHECK = Command("prove uncovered.model", 3, "proving.uncovered_checks")
 BY_STAGES = Command(f"check relays.model {_INTERPRETED}", 0, "engines.search.stages")
 TWO_CHECKS = Command("check shared_work.model --vacuity error", 0)
 ALL_PROPERTIES = Command("check lamp.model --engine native -j1", 0)

@@ -12,8 +12,8 @@ import pytest
 
 from modelcheck.frontends.browse.server import Server
 from modelcheck.frontends.commands.interruption import interruption
-from modelcheck.frontends.running import proofs
 from modelcheck.frontends.running.runner import Runner
+from modelcheck.proving import decide as proofs
 from tests.command import run
 from tests.unit.engines.proving.lemmas.test_failure import BLOCK, THIRDS
 
@@ -161,7 +161,7 @@ def test_the_work_for_a_page_ends_when_its_tab_leaves_it(here, monkeypatch, rout
         serve(server, answer, ended.is_set)
 
     monkeypatch.setattr(Server, "serve", serve)
-    monkeypatch.setattr(proofs, "run_proofs", waiting(proofs.run_proofs))
+    monkeypatch.setattr(proofs, "decide", waiting(proofs.decide))
     monkeypatch.setattr(Runner, "decide", waiting(Runner.decide))
     assert run("browse", "it.model", "small", "--no-open").code == 0
     has_stopped, index = pages

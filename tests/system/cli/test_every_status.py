@@ -18,7 +18,7 @@ import pytest
 import modelcheck
 from modelcheck import Result, Status
 from modelcheck.frontends.cli import program
-from modelcheck.frontends.running.proofs import run_bounded
+from modelcheck.proving.bounded_check import run_bounded
 from tests.command import run
 
 PASS, FAIL, UNDECIDED = Status.PASS, Status.FAIL, Status.UNDECIDED

@@ -55,7 +55,7 @@ OTHER_COMMANDS = {
     "conformance/": "check-logs.md",
     "pipelines/proofs/": "pipelines.md",
     "core/results/proof.py": "proofs.md",
-    "frontends/running/uncovered_checks.py": "proofs.md",
+    "proving/uncovered_checks.py": "proofs.md",
     "core/results/matrix.py": "matrix.md",
 }
 """The files whose gaps are not those of `check`, and the page to which ours leaves them."""

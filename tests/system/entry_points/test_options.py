@@ -246,7 +246,7 @@ def test_an_option_of_check_reaches_the_runner_from_everywhere(
     ("function", "worker", "position", "passed_apart"),
     [
         ("simulate", "run_simulation", 1, {"settings", "start"}),
-        ("prove", "run_proofs", 2, {"settings", "waive"}),
+        ("prove", "decide", 2, {"settings", "waive"}),
         ("audit", "run_audit", 2, set()),
         ("drive", "drive_adapter", 2, {"settings", "svg"}),
         ("drive_async", "drive_adapter", 2, {"settings", "svg"}),

@@ -13,8 +13,8 @@ import modelcheck
 from examples.support.ties import Tie, log_name
 from modelcheck.core.model.proof import Proof
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.resolve.proof import open_proof
+from modelcheck.proving.decide import decide
 from tests.markers import nightly_after, release_after
 
 from .ties import TIES
@@ -107,5 +107,5 @@ def test_the_proof_is_about_one_effect_and_no_loss(tie: Tie) -> None:
 @each_tie
 def test_the_proof_goes_through_with_other_solver_seeds(tie: Tie, seed: int) -> None:
     options = ProofOptions(seconds=None, seed=seed, self_check=False)
-    result = run_proofs(modelcheck.load(tie.model), tie.proof, options)
+    result = decide(modelcheck.load(tie.model), tie.proof, options)
     assert result, str(result)

@@ -8,7 +8,7 @@ import pytest
 
 import modelcheck
 from modelcheck.engines.solver.queries import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from modelcheck.support.diagnostics import Diagnostic
 from tests.command import run
 
@@ -229,7 +229,7 @@ def test_a_runtime_error_that_would_hide_a_violation_proves_nothing(
     edit(PROOF, "  History by induction", "  History by induction\n  Few by induction")
     edit(PROOF, "proof drops: int = 0", f"proof drops: int = 0\n    {variable}")
     append(PROOF, f"extend take\n  {update}")
-    (result,) = run_proofs(modelcheck.load(PROOF), options=ProofOptions(suggest=False, threads=1))
+    (result,) = decide(modelcheck.load(PROOF), options=ProofOptions(suggest=False, threads=1))
     assert result.verdict.value in ("violated", "not inductive")
 
 
@@ -250,7 +250,7 @@ def test_an_axiom_of_the_proof_file_is_in_the_result() -> None:
 
 def gaps() -> list[tuple[str | None, str]]:
     options = ProofOptions(self_check=False, threads=1)
-    (result,) = run_proofs(modelcheck.load(PROOF), options=options)
+    (result,) = decide(modelcheck.load(PROOF), options=options)
     assert result.verdict.value == "proved"
     return [(gap.name, gap.description) for gap in result.caveats.open]
 

@@ -23,7 +23,7 @@ def proving(project: pytest.Pytester) -> pytest.Pytester:
 def test_a_proof_is_an_item_of_its_own(
     proving: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("modelcheck.frontends.running.proofs.prove", lambda *_: everything_proved())
+    monkeypatch.setattr("modelcheck.proving.decide.prove", lambda *_: everything_proved())
     run = proving.inline_run("tokens.model::Fencing")
     run.assertoutcome(passed=1)
 
@@ -31,7 +31,7 @@ def test_a_proof_is_an_item_of_its_own(
 def test_what_is_not_proved_fails_with_the_report(
     proving: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("modelcheck.frontends.running.proofs.prove", lambda *_: not_inductive())
+    monkeypatch.setattr("modelcheck.proving.decide.prove", lambda *_: not_inductive())
     run = proving.inline_run()
     run.assertoutcome(failed=1)
     (report,) = [each for each in run.getreports("pytest_runtest_logreport") if each.failed]
@@ -44,7 +44,7 @@ def test_what_is_not_proved_fails_with_the_report(
 def test_what_has_no_answer_fails(
     proving: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("modelcheck.frontends.running.proofs.prove", lambda *_: no_answer())
+    monkeypatch.setattr("modelcheck.proving.decide.prove", lambda *_: no_answer())
     run = proving.inline_run()
     run.assertoutcome(failed=1)
 

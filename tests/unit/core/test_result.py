@@ -8,7 +8,7 @@ import pytest
 
 import modelcheck
 from modelcheck import Status
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.unit.engines.solver.tokens import everything_proved, no_answer, not_inductive
 
 LAMP = """\
@@ -47,7 +47,7 @@ def test_a_violated_check_is_false(lamp: modelcheck.File) -> None:
 
 
 def test_a_violated_proof_is_false(lamp: modelcheck.File) -> None:
-    results = run_proofs(lamp)
+    results = decide(lamp)
     assert not results
     assert not results[0]
 

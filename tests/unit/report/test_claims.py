@@ -22,8 +22,8 @@ from modelcheck.frontends.browse.documents import matrix_document
 from modelcheck.frontends.browse.site import Website
 from modelcheck.frontends.browse.static_report import report_entry
 from modelcheck.frontends.browse.stepping import ManualStepper
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
+from modelcheck.proving.decide import decide
 from modelcheck.report.checks import bounded, fairness
 from modelcheck.report.reports import Report
 from modelcheck.support.limits import Limits
@@ -178,6 +178,6 @@ def test_the_summary_of_a_default_proof_names_the_checks_that_it_does_not_cover(
 
 @pytest.mark.slow
 def test_a_proof_that_succeeds_after_an_early_report_has_its_assumptions() -> None:
-    (proved,) = run_proofs(modelcheck.load(saved(LIMITED + "proof P\n  Small by induction\n")))
+    (proved,) = decide(modelcheck.load(saved(LIMITED + "proof P\n  Small by induction\n")))
     early = evolve(proved, goal_results=())
     assert "assumed: limit counter.n < 2" in rendering.rest_of_report(early, proved)

@@ -37,6 +37,7 @@ from attrs import evolve
 from modelcheck.core.model.model import Invariant
 from modelcheck.core.model.proof import Proof, ProofStep
 from modelcheck.core.results.proof import ProofVerdict, StepResult, Suggestion
+from modelcheck.core.results.proof_stop import Cutoff
 from modelcheck.engines.proving.election import ElectionClaim
 from modelcheck.engines.proving.lemmas.instance import Violated
 from modelcheck.engines.proving.lemmas.partial import partial_result, without_implied_conjuncts
@@ -46,6 +47,7 @@ from modelcheck.engines.proving.lemmas.sizes import Sizes
 from modelcheck.engines.proving.lemmas.text import declaration
 from modelcheck.engines.solver.counterexample import Example
 from modelcheck.engines.solver.formulas.symbols import Unsupported
+from modelcheck.engines.solver.no_answer import SolverDied
 from modelcheck.engines.solver.options import Z3_UNITS, ProofOptions, SolverEffort, WorkCounter
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.stopping import OutOfTime, WorkLimit
@@ -114,9 +116,9 @@ def prove_by_inference(
     except Violated as violated:
         reason = _NEEDS_BUDGET if violated.beyond_budgets else _VIOLATED
         return evolve(unknown, reason=reason), violated.sizes
-    except OutOfTime:
+    except OutOfTime as error:
         result = None
-        reason = f"no lemmas were found {_ended_by(limited, limit)}; allow more with `--seconds`"
+        reason = _why_cut_short(error, limited, limit)
     except Unsupported as unsupported:
         return evolve(unknown, reason=unsupported.reason), None
     if result is None:
@@ -150,10 +152,13 @@ def _counted(options: ProofOptions, limit: WorkLimit) -> ProofOptions:
     return evolve(options, work_done=WorkCounter(limit))
 
 
-def _ended_by(options: ProofOptions, limit: WorkLimit) -> str:
-    """Name the limit that has ended a search. Only a limit on work is the same on every machine."""
-    is_by_clock = limit.work >= 0 and options.deadline.is_over()
-    return "in time" if is_by_clock else "within the limit on work"
+def _why_cut_short(error: OutOfTime, options: ProofOptions, limit: WorkLimit) -> str:
+    """Say what has ended a search. Only a limit on work is the same on every machine."""
+    if limit.work < 0 or not (isinstance(error, SolverDied) or options.deadline.is_over()):
+        return "no lemmas were found within the limit on work; allow more with `--seconds`"
+    if (cutoff := options.why_raised(error)) is Cutoff.TIME_UP:
+        return "no lemmas were found in time; allow more with `--seconds`"
+    return f"the search for lemmas has not finished: {cutoff}"
 
 
 def suggest_lemma(

@@ -9,7 +9,8 @@ import z3
 
 from modelcheck.engines.solver.formulas.algebra import Expr
 from modelcheck.engines.solver.incremental import Incremental
-from modelcheck.engines.solver.options import OUT_OF_WORK, ProofOptions
+from modelcheck.engines.solver.no_answer import Unsolved
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import define
 from modelcheck.support.stopping import OutOfTime
@@ -80,7 +81,7 @@ class Solver:
         if solver.has_stalled or (status == z3.unknown and self._options.deadline.has_expired):
             raise GaveUp(solver.reason)
         if self.budget.work < 0:
-            raise GaveUp(OUT_OF_WORK)
+            raise GaveUp(Unsolved.OUT_OF_WORK)
         if status == z3.unsat:
             self.core = solver.core()
         else:

@@ -10,9 +10,10 @@ from attrs import evolve
 
 from modelcheck.checking.traps import find
 from modelcheck.checking.traps.find import FoundTrap, NoTrap, find_trap
+from modelcheck.core.results.proof_stop import Cutoff
 from modelcheck.core.results.trace import Trace
 from modelcheck.engines.solver.incremental import Incremental
-from modelcheck.engines.solver.options import OUT_OF_WORK, STALLED
+from modelcheck.engines.solver.no_answer import Unsolved
 from modelcheck.support.deadline import Deadline
 from tests.loading import load
 from tests.searching import search_without_proofs
@@ -215,16 +216,16 @@ def test_a_query_without_an_answer_proves_nothing(monkeypatch: pytest.MonkeyPatc
 
 def test_a_stalled_solver_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
     def stall(solver: Incremental, *_: object) -> object:
-        solver.has_stalled, solver.reason = True, STALLED
+        solver.has_stalled, solver.reason = True, Cutoff.STALLED
         return z3.unknown
 
     monkeypatch.setattr(Incremental, "check", stall)
-    assert refusal(wedged()) == STALLED
+    assert refusal(wedged()) == Cutoff.STALLED
 
 
 @pytest.mark.parametrize(
     ("budget", "work", "reason"),
-    [("_SOLVER_WORK", 5000, OUT_OF_WORK), ("_OWN_WORK", 1, "the model is too large")],
+    [("_SOLVER_WORK", 5000, Unsolved.OUT_OF_WORK), ("_OWN_WORK", 1, "the model is too large")],
 )
 def test_a_budget_of_work_ends_the_attempt(
     budget: str, work: int, reason: str, monkeypatch: pytest.MonkeyPatch

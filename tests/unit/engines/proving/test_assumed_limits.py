@@ -3,7 +3,7 @@
 import pytest
 
 from modelcheck.core.results.proof_assumptions import limit_clauses
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 
 from .lemmas.files import NO_SELF_CHECK, alarm, file_with
 
@@ -30,7 +30,7 @@ template Queue(MOST: int, spare: int)
 )
 def test_the_limit_of_a_module_is_shown_with_its_fixed_numbers(arguments: str, values: str) -> None:
     text = alarm("false", more=f"{QUEUE}use Queue({arguments}) as q", general="N")
-    (result,) = run_proofs(file_with(text), options=NO_SELF_CHECK)
+    (result,) = decide(file_with(text), options=NO_SELF_CHECK)
     clause = f"limit not is_full{values}"
     assert limit_clauses(result.proof) == [clause]
     # A limit without an open parameter is tried, and this goal is proved without it.

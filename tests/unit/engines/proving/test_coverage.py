@@ -9,7 +9,7 @@ import pytest
 
 import modelcheck
 from modelcheck import Settings, Status
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.command import run
 from tests.loading import load
 
@@ -143,7 +143,7 @@ def test_a_refinement_is_a_gap(tmp_path: Path, check: str) -> None:
     (result,) = modelcheck.prove(path)
     assert (result.verdict.value, result.status) == ("proved", Status.UNDECIDED)
     assert [gap.name for gap in result.caveats.open] == ["Abstract"]
-    assert run_proofs(modelcheck.load(path), waive="Abstract")
+    assert decide(modelcheck.load(path), waive="Abstract")
 
 
 @pytest.mark.slow

@@ -17,8 +17,8 @@ from modelcheck.engines.proving.election import ElectionClaim
 from modelcheck.engines.solver.memory import Memory
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.task import Task
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.resolve.proof import instances, open_proof
+from modelcheck.proving.decide import decide
 from tests.unit.engines.solver.tokens import opened
 
 CHAIN = """\
@@ -44,7 +44,7 @@ proof Any
 
 
 def result_of(steps: str) -> ProofResult:
-    return run_proofs(opened(CHAIN.format(steps=steps)))[0]
+    return decide(opened(CHAIN.format(steps=steps)))[0]
 
 
 def decision_of(steps: str) -> Decision:
@@ -96,7 +96,7 @@ def test_inference_is_believed_only_if_its_lemma_completes_the_induction(
     monkeypatch.setattr(prove, "prove_by_inference", claiming)
     options = ProofOptions(self_check=False)
     file = opened(CHAIN.format(steps="B by inference\n  A, C by induction"))
-    (result,) = run_proofs(file, None, options)
+    (result,) = decide(file, None, options)
     assert bool(result) == (lemma == "A")
     assert ("a second induction" in (result.goal_results[0].reason or "")) == (lemma != "A")
 
@@ -107,7 +107,7 @@ def test_a_result_that_cites_an_election_is_not_believed(monkeypatch: pytest.Mon
 
     monkeypatch.setattr(prove, "prove_by_inference", claiming)
     file = opened(CHAIN.format(steps="B by inference\n  A, C by induction"))
-    (result,) = run_proofs(file, None, ProofOptions(self_check=False))
+    (result,) = decide(file, None, ProofOptions(self_check=False))
     assert not result and "a second induction" in (result.goal_results[0].reason or "")
 
 
@@ -150,9 +150,9 @@ def test_liveness_is_not_proved_by_its_lemmas_alone(monkeypatch: pytest.MonkeyPa
         "protocol Switch\nstate\n  v\n    on: bool = false\nfair action flip\n  v.on := true\n"
         "liveness On\n  eventually v.on\nproof Any\n  On by rank if v.on then 0 else 1\n"
     )
-    assert run_proofs(opened(text))
+    assert decide(opened(text))
     monkeypatch.setattr(Decision, "prove_rankings", lambda _: None)
-    assert not run_proofs(opened(text))
+    assert not decide(opened(text))
 
 
 @pytest.mark.parametrize(("assume_open", "second"), [(True, "conditional"), (False, "unknown")])

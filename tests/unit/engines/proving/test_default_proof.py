@@ -12,7 +12,7 @@ from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
 from modelcheck.engines.proving import explanation, prove
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from modelcheck.report.proofs import default_proof
 from modelcheck.support.diagnostics import SpecError
 from tests.command import run
@@ -47,7 +47,7 @@ SMALL = f"check small\n  Node = 2\n{EXPECT}"
 
 
 def proved(text: str, settings: Settings | None = None) -> ProofResult:
-    (result,) = run_proofs(load(text), options=ProofOptions(self_check=False), settings=settings)
+    (result,) = decide(load(text), options=ProofOptions(self_check=False), settings=settings)
     return result
 
 
@@ -276,7 +276,7 @@ def test_a_check_does_not_have_the_lemmas_of_a_module() -> None:
 
 @pytest.mark.slow
 def test_the_lemmas_of_a_module_are_proved_and_then_used() -> None:
-    (result,) = run_proofs(load(BOX))
+    (result,) = decide(load(BOX))
     (line,) = result.module_results
     assert result and line.queries and result.goal_results[0].lemma_text is None
     block = default_proof.block(result)

@@ -21,10 +21,10 @@ from modelcheck.engines.reference.replay import replay
 from modelcheck.engines.reference.search import explore
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading.file import File
 from modelcheck.language.resolve.file import CheckInfo
 from modelcheck.language.resolve.proof import check_models, instances, open_proof
+from modelcheck.proving.decide import decide
 from modelcheck.support.limits import Limits
 from tests import declared
 from tests.differential.solver.cross_check import happens_no_more_often
@@ -44,7 +44,7 @@ def proofs(paths: Iterable[Path], marks: Callable[[Path], Any] = lambda path: ()
 
 
 def is_proved(path: Path, name: str) -> ProofResult:
-    (proved,) = run_proofs(load_once(path), name, SETTINGS)
+    (proved,) = decide(load_once(path), name, SETTINGS)
     if proved.verdict is not ProofVerdict.PROVED:
         still_open = [q for line in proved.steps for q in line.queries if q.answer != "proved"]
         pytest.fail(f"{proved.verdict.value}, with these open queries: {still_open}", pytrace=False)
@@ -93,7 +93,7 @@ def broken_variants(path: Path) -> list[Variant]:
 
 
 def is_not_proved(file: File, variant: Variant) -> None:
-    (proved,) = run_proofs(file, variant.proof, SETTINGS, settings=variant.switches)
+    (proved,) = decide(file, variant.proof, SETTINGS, settings=variant.switches)
     about = [
         each
         for each in proved.goal_results

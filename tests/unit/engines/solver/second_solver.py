@@ -20,7 +20,7 @@ from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.proving import non_vacuity
 from modelcheck.engines.solver.certificate import INDEX
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.loading import load_once
 
 cvc5 = pytest.importorskip("cvc5")
@@ -68,7 +68,7 @@ def certified(
     options = ProofOptions(certificate=directory)
     work = non_vacuity._WORK * (1 if is_large else 12)
     with patch.object(non_vacuity, "_WORK", work):
-        (proved,) = run_proofs(load_once(path), name, options, settings=replaced)
+        (proved,) = decide(load_once(path), name, options, settings=replaced)
     assert proved.verdict is ProofVerdict.PROVED
     found = entries(directory / name)
     asked = {

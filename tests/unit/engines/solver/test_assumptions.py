@@ -10,9 +10,9 @@ from modelcheck import describe
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.frontends.running.proof_report import proof_report
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from modelcheck.language.loading.file import File
+from modelcheck.proving.decide import decide
 from modelcheck.report.reports import ReportOptions
 from modelcheck.support.diagnostics import SpecError
 from tests.searching import plain_search
@@ -48,7 +48,7 @@ def model(variables: str, declarations: str = "", n: str = "int") -> str:
 
 
 def proved(file: File, **settings: int) -> ProofResult:
-    (result,) = run_proofs(file, None, ProofOptions(self_check=False), settings=settings)
+    (result,) = decide(file, None, ProofOptions(self_check=False), settings=settings)
     assert result, describe(result)
     return result
 
@@ -107,10 +107,10 @@ def with_goal(text: str, goal: str) -> File:
 @pytest.mark.slow
 def test_an_instance_with_an_empty_range_is_not_claimed_but_its_check_is_a_gap() -> None:
     text = model("x: set of Spare = {}", "type Spare = 2..N")
-    (result,) = run_proofs(with_goal(text, "N >= 2"))  # the self-check would begin with N = 1
+    (result,) = decide(with_goal(text, "N >= 2"))  # the self-check would begin with N = 1
     assert result.verdict is ProofVerdict.PROVED and result.caveats.assumptions == ("N >= 2",)
     assert [gap.name for gap in result.caveats.gaps] == ["small"]
-    (result,) = run_proofs(with_goal(text, "N >= 3"))
+    (result,) = decide(with_goal(text, "N >= 3"))
     assert result.verdict is ProofVerdict.VIOLATED
 
 
@@ -118,7 +118,7 @@ def test_an_instance_with_an_empty_range_is_not_claimed_but_its_check_is_a_gap()
 @pytest.mark.parametrize(("axiom", "n"), [("N >= 0", "int"), ("0 <= N", "int"), ("M > 0", "0..3")])
 def test_a_lower_bound_of_the_users_own_can_allow_an_empty_range(axiom: str, n: str) -> None:
     text = model("x: Slot? = none", f"axiom Sizes\n  {axiom}", n)
-    (result,) = run_proofs(with_goal(text, "N != 0"))
+    (result,) = decide(with_goal(text, "N != 0"))
     assert result.verdict is ProofVerdict.VIOLATED
 
 
@@ -131,7 +131,7 @@ def test_maps_whose_keys_agree_for_one_size_only_are_rejected() -> None:
     variables = "x: map Slot to bool = false\n    y: map Three to bool = false"
     text = model(variables, "type Three = 1..3\naction copy\n  v.x := v.y")
     with pytest.raises(SpecError) as rejected:
-        run_proofs(opened(text))
+        decide(opened(text))
     assert "the same keys" in describe(rejected.value)
     assert proved(opened(text), N=3)
 
@@ -188,7 +188,7 @@ def test_a_default_is_named_once_in_the_text_and_is_in_the_data() -> None:
 
 
 def test_an_overridden_default_is_not_named() -> None:
-    (result,) = run_proofs(opened(PAYMENT), settings={"RETRIES": 1})
+    (result,) = decide(opened(PAYMENT), settings={"RETRIES": 1})
     assert not result and "RETRIES = 1" in describe(result)
     assert "RETRIES = 0" not in describe(result)
 

@@ -11,8 +11,8 @@ from modelcheck.engines.solver.formulas.choices import subsets_of
 from modelcheck.engines.solver.induction import Induction
 from modelcheck.engines.solver.options import ProofOptions, SolverEffort
 from modelcheck.engines.solver.queries import ask
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.resolve.proof import open_proof
+from modelcheck.proving.decide import decide
 
 from .tokens import opened
 
@@ -43,7 +43,7 @@ proof Any
 @pytest.mark.slow
 def test_a_truncation_by_count_is_proved() -> None:
     text = LOG.format(using=" using Sorted")
-    (result,) = run_proofs(opened(text), None, ProofOptions(suggest=False, self_check=False))
+    (result,) = decide(opened(text), None, ProofOptions(suggest=False, self_check=False))
     assert result.verdict is ProofVerdict.PROVED
 
 

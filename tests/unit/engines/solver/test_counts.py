@@ -12,7 +12,7 @@ import pytest
 from benchmarks.proofs.files import FILES
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 
 from .test_sums_and_loops import file
 from .tokens import opened
@@ -75,7 +75,7 @@ proof AnySize
 
 
 def verdict(text: str, options: ProofOptions) -> ProofVerdict:
-    (result,) = run_proofs(opened(text), None, options)
+    (result,) = decide(opened(text), None, options)
     return result.verdict
 
 

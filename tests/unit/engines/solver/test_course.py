@@ -15,13 +15,14 @@ from attrs import evolve
 
 from modelcheck import describe, load
 from modelcheck.core.results.proof import Interrupted, ProofVerdict
+from modelcheck.core.results.proof_stop import Cutoff, ProofStop
 from modelcheck.core.results.query_subject import BaseCase
 from modelcheck.engines.solver import queries
 from modelcheck.engines.solver.induction import Induction
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.queries import ask_all
 from modelcheck.engines.solver.query import Query, build_query
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from modelcheck.support.deadline import Deadline
 from tests.command import run
 
@@ -64,7 +65,7 @@ def test_the_counterexample_is_printed_before_a_lemma_is_looked_for(
 
 
 def test_a_proof_that_succeeds_after_a_search_does_not_mention_it() -> None:
-    proved, failed = run_proofs(load("tokens.model"))
+    proved, failed = decide(load("tokens.model"))
     assert proved and "the search found no run" in describe(failed)
     assert describe(evolve(proved, searched=failed.searched)) == describe(proved)
 
@@ -102,7 +103,7 @@ def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.ci_cases(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "place", ["engines.proving.explanation.suggest_lemma", "frontends.commands.prove.run_proofs"]
+    "place", ["engines.proving.explanation.suggest_lemma", "frontends.commands.prove.decide"]
 )
 def test_an_interruption_of_a_native_call_is_no_bug(
     place: str, monkeypatch: pytest.MonkeyPatch
@@ -122,7 +123,7 @@ def test_a_counterexample_is_kept_from_the_moment_that_it_is_found() -> None:
             interrupt()
 
     with pytest.raises(Interrupted) as raised:
-        run_proofs(tokens(), progress=told)
+        decide(tokens(), progress=told)
     standings = [each.verdict for each in raised.value.proof_result.goal_results]
     assert standings == [ProofVerdict.NOT_INDUCTIVE, ProofVerdict.CONDITIONAL]
 
@@ -155,7 +156,7 @@ def test_an_interrupted_search_keeps_the_violations_that_it_has_found(
 
     monkeypatch.setattr("modelcheck.core.results.control._BETWEEN_REPORTS_SECONDS", -1.0)
     with pytest.raises(Interrupted) as raised:
-        run_proofs(opened(COUNTER), progress=told)
+        decide(opened(COUNTER), progress=told)
     found = raised.value.proof_result.goal_results[0].counterexample
     assert found is not None and (found.name, found.initial, len(found.trace.steps)) == (
         "Small",
@@ -184,10 +185,10 @@ def test_whenever_the_time_is_up_nothing_false_is_proved(monkeypatch: pytest.Mon
         monkeypatch.setattr(queries, "ask", counted)
         is_over = property(lambda _, a=asked, n=most: len(a) >= n)
         monkeypatch.setattr(Deadline, "has_expired", is_over)
-        (proved,) = run_proofs(file)
+        (proved,) = decide(file)
         if proved.goal_results[0].verdict is not ProofVerdict.UNKNOWN:
             break
-        assert proved.stopped == "the time limit was reached"
+        assert proved.stopped == ProofStop(Cutoff.TIME_UP)
     assert most > 3 and proved.goal_results[0].verdict is ProofVerdict.NOT_INDUCTIVE
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 
 from .tokens import opened
 
@@ -35,5 +35,5 @@ proof Any
 @pytest.mark.parametrize("method", ["induction", "inference"])
 def test_two_billion_subformulas_are_not_built(top: str, method: str) -> None:
     file = opened(FILE.format(top=top, method=method))
-    (result,) = run_proofs(file, None, ProofOptions().within(1.0))
+    (result,) = decide(file, None, ProofOptions().within(1.0))
     assert result.verdict in (ProofVerdict.UNKNOWN, ProofVerdict.VIOLATED)

@@ -12,7 +12,7 @@ from modelcheck.engines.solver import queries
 from modelcheck.engines.solver.options import ProofOptions, SolverEffort
 from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.engines.solver.strategies import GROUPS
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 
 from .tokens import opened
 
@@ -47,7 +47,7 @@ def line(monkeypatch: pytest.MonkeyPatch, text: str, *undecided: str) -> StepRes
         return ask(query, *more)
 
     monkeypatch.setattr(queries, "ask", giving_up)
-    (result,) = run_proofs(opened(text), None, ProofOptions(suggest=False, self_check=False))
+    (result,) = decide(opened(text), None, ProofOptions(suggest=False, self_check=False))
     return result.goal_results[0]
 
 
@@ -88,7 +88,7 @@ def test_a_line_gets_only_the_shared_solver_to_follow_from_earlier_lines(
     monkeypatch.setattr(queries, "_ask", recording)
     text = FILE.format(goal="v.x <= max(N, 0)", first="v.x > -2", using="First")
     text = text.replace("  Goal by", "  Second by induction\n  Goal by")
-    (result,) = run_proofs(opened(text), None, ProofOptions(suggest=False, self_check=False))
+    (result,) = decide(opened(text), None, ProofOptions(suggest=False, self_check=False))
     assert result.verdict is ProofVerdict.PROVED
     assert limited == {"Goal": True, "First": True}
     of_lemma = [each.about for each in result.goal_results[1].queries if each.name == "First"]
@@ -108,7 +108,7 @@ def test_a_lemma_that_does_not_follow_must_be_inductive(
     monkeypatch.setattr(queries, "GROUPS", dict.fromkeys(GROUPS, ()) | {"quick": only})
     text = FILE.format(goal="v.x > -1", first=lemma, using="First")
     text = text.replace("  Goal by", "  Second by induction\n  Goal by")
-    (result,) = run_proofs(opened(text), None, ProofOptions(suggest=False, self_check=False))
+    (result,) = decide(opened(text), None, ProofOptions(suggest=False, self_check=False))
     assert result.goal_results[0].verdict is ProofVerdict.PROVED
     assert (result.verdict is ProofVerdict.PROVED) == is_true
 

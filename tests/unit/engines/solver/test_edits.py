@@ -14,7 +14,7 @@ from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.queries import ask
 from modelcheck.engines.solver.query import build_query
 from modelcheck.engines.solver.strategies import Strategy
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.command import run
 from tests.solver_calls import recorded_calls
 
@@ -34,7 +34,7 @@ IN_STEPS = FILE.replace(
 def asked(text):
     """Prove a file as a new process would. Return its verdict, and what the cache did not have."""
     options = ProofOptions(suggest=False, self_check=False, cache=CACHE)
-    (result,) = run_proofs(opened(text), None, options)
+    (result,) = decide(opened(text), None, options)
     queries = (query for query in result.goal_results[0].queries if not query.is_cached)
     return result.verdict.value, {(str(q.about), q.name, q.conjunct) for q in queries}
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from modelcheck.core.results.result import Status
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
+from modelcheck.proving.decide import decide
 from modelcheck.support.source import Source
 
 _TEXT = """\
@@ -40,4 +40,4 @@ def test_the_proof_fails_only_if_the_empty_sequence_is_read(
     element: str, guard: str, status: Status
 ) -> None:
     text = _TEXT.format(element=element, guard=guard)
-    assert run_proofs(loader.load_source(Source("emptied.model", text))).status is status
+    assert decide(loader.load_source(Source("emptied.model", text))).status is status

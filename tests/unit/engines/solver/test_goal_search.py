@@ -15,9 +15,9 @@ from modelcheck.engines.proving import obligations, table
 from modelcheck.engines.proving.proof_search import LIMITS, first_finding, search_model
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.query import Answer, Query
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from modelcheck.language.resolve.proof import check_scopes, open_proof
+from modelcheck.proving.decide import decide
 from modelcheck.report.proofs import json_output as proof_json
 from modelcheck.support.source import Source
 
@@ -78,7 +78,7 @@ def no_suggestions(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def prove(text: str, replaced: SettingsLike = None, **options: Any) -> ProofResult:
     file = loader.load_source(Source("tank.model", text))
-    (result,) = run_proofs(file, None, ProofOptions(**options), settings=replaced)
+    (result,) = decide(file, None, ProofOptions(**options), settings=replaced)
     return result
 
 

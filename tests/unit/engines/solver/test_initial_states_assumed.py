@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
+from modelcheck.proving.decide import decide
 from modelcheck.support.source import Source
 
 SHOP = """\
@@ -34,6 +34,6 @@ proof AnySize
     ],
 )
 def test_init_and_computed_domains_may_exclude_sizes(lines: str, is_assumed: bool) -> None:
-    (result,) = run_proofs(loader.load_source(Source("shop.model", SHOP.format(lines))))
+    (result,) = decide(loader.load_source(Source("shop.model", SHOP.format(lines))))
     assert result
     assert ("an initial state exists" in result.caveats.assumptions) == is_assumed

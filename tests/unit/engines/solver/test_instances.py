@@ -13,9 +13,9 @@ from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.solver.counterexample import scopes
 from modelcheck.engines.solver.instances import with_capacities
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from modelcheck.language.resolve.proof import instances, open_proof
+from modelcheck.proving.decide import decide
 
 from .tokens import opened
 
@@ -73,20 +73,20 @@ def test_sizes_differ_and_grow_and_end_with_those_of_a_check() -> None:
 @pytest.mark.slow
 def test_open_numbers_are_tried_with_different_values() -> None:
     text = (CASES / "solver_open_numbers_that_differ.model").read_text("utf-8")
-    (proved,) = run_proofs(opened(text[: text.index("\ncheck ")]))
+    (proved,) = decide(opened(text[: text.index("\ncheck ")]))
     met = violation(proved)
     assert (met.name, len(met.trace.steps)) == ("OneHolder", 3)
 
 
 def test_the_solver_says_how_large_a_number_must_be() -> None:
-    (proved,) = run_proofs(opened(COUNTER))
+    (proved,) = decide(opened(COUNTER))
     assert violation(proved).instance == (("MAX", "40"), ("STEP", "1"))
 
 
 def test_the_solver_finds_a_large_number_beside_an_open_truth_value() -> None:
     text = COUNTER.replace("param STEP", "param ON: bool\nparam STEP")
     text = text.replace("when ", "when ON and ").replace("any MAX", "any ON, MAX")
-    (proved,) = run_proofs(opened(text))
+    (proved,) = decide(opened(text))
     assert dict(violation(proved).instance) == {"ON": "true", "MAX": "40", "STEP": "1"}
 
 
@@ -122,7 +122,7 @@ def test_rings_are_built_where_a_search_could_not_find_them() -> None:
 
 @pytest.mark.nightly
 def test_a_counterexample_to_induction_has_a_ring_of_three() -> None:
-    (proved,) = run_proofs(loader.load_file(RING), options=ProofOptions(suggest=False))
+    (proved,) = decide(loader.load_file(RING), options=ProofOptions(suggest=False))
     (concluded,) = proved.goal_results
     met = concluded.counterexample
     assert met is not None
@@ -135,7 +135,7 @@ def test_a_run_is_found_in_a_ring_that_was_built() -> None:
     claim = "forall m in network.pending, a in Node, b in Node: not between(a, m.to, b)"
     text = RING.read_text("utf-8").partition("invariant ")[0]
     text += f"invariant Few\n  {claim}\n\nproof Any\n  for any Node, MAX, ID, BETWEEN\n"
-    (proved,) = run_proofs(opened(f"{text}  Few by induction\n"))
+    (proved,) = decide(opened(f"{text}  Few by induction\n"))
     assert dict(violation(proved).instance)["Node"] == "3"
 
 
@@ -174,7 +174,7 @@ proof Any
 
 def test_a_broken_protocol_is_not_said_to_lack_a_lemma() -> None:
     early: list[ProofResult] = []
-    (proved,) = run_proofs(opened(LATE), early=early.append)
+    (proved,) = decide(opened(LATE), early=early.append)
     ((first,),) = (each.goal_results for each in early)
     assert first.verdict is ProofVerdict.NOT_INDUCTIVE
     assert violation(proved).instance == (("MAX", "4"),)
@@ -187,18 +187,18 @@ def test_no_lemma_is_looked_for_once_a_check_breaks_the_goal(
     monkeypatch.setattr(
         "modelcheck.engines.proving.explanation.suggest_lemma", lambda *_: pytest.fail("asked")
     )
-    (proved,) = run_proofs(opened(f"{LATE}\ncheck five\n  MAX = 5\n  expect holds\n"))
+    (proved,) = decide(opened(f"{LATE}\ncheck five\n  MAX = 5\n  expect holds\n"))
     assert proved.verdict is ProofVerdict.VIOLATED
 
 
 def test_the_instance_of_a_check_is_searched_too() -> None:
     later = LATE.replace(">= 3", ">= 7")
-    (proved,) = run_proofs(opened(f"{later}\ncheck eight\n  MAX = 8\n  expect Quiet fails\n"))
+    (proved,) = decide(opened(f"{later}\ncheck eight\n  MAX = 8\n  expect Quiet fails\n"))
     assert violation(proved).instance == (("MAX", "8"),)
 
 
 def test_larger_instances_are_left_alone_if_no_advice_is_wanted() -> None:
-    (proved,) = run_proofs(opened(LATE), options=ProofOptions(suggest=False))
+    (proved,) = decide(opened(LATE), options=ProofOptions(suggest=False))
     (concluded,) = proved.goal_results
     assert concluded.verdict is ProofVerdict.NOT_INDUCTIVE
     assert [each.instance for each in proved.searched] == [(("MAX", "1"),), (("MAX", "2"),)]

@@ -8,7 +8,7 @@ import pytest
 
 from modelcheck.core.model.values import show
 from modelcheck.core.results.proof import Counterexample, ProofResult, ProofVerdict
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from modelcheck.report.proofs.json_output import record
 from modelcheck.support.diagnostics import SpecError
 from tests.loading import load
@@ -46,7 +46,7 @@ def starting_at(epoch: int) -> list[tuple[str, str]]:
 
 
 def proved(text: str) -> ProofResult:
-    (result,) = run_proofs(load(text))
+    (result,) = decide(load(text))
     return result
 
 

@@ -9,8 +9,8 @@ import pytest
 from modelcheck import describe
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
 from modelcheck.engines.reference.replay import replay
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
+from modelcheck.proving.decide import decide
 
 TRUTH = """
 protocol Truth
@@ -87,7 +87,7 @@ proof AnySize
 def proved(text: str, tmp_path: Path, name: str) -> ProofResult:
     path = tmp_path / "open.model"
     path.write_text(text.lstrip(), "utf-8")
-    (found,) = run_proofs(loader.load(path), name)
+    (found,) = decide(loader.load(path), name)
     return found
 
 

@@ -6,8 +6,8 @@ import pytest
 
 from modelcheck import describe
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.resolve.proof import instances, open_proof
+from modelcheck.proving.decide import decide
 
 from .tokens import opened
 
@@ -61,14 +61,14 @@ def proved_lemmas(result: ProofResult) -> list[str]:
     ],
 )
 def test_the_bound_is_proved_and_rules_out_a_runtime_error(log: str, lemma: str) -> None:
-    (result,) = run_proofs(opened(text(log)))
+    (result,) = decide(opened(text(log)))
     assert result.verdict is ProofVerdict.PROVED
     assert f"{lemma} by induction: proved, 2 queries" in describe(result)
 
 
 def test_the_bound_is_proved_although_the_limit_may_be_negative() -> None:
     unbounded = text().replace("offset: 0..MAX", "offset: int")
-    (result,) = run_proofs(opened(unbounded.replace("implies v.is_set", "implies v.offset <= MAX")))
+    (result,) = decide(opened(unbounded.replace("implies v.is_set", "implies v.offset <= MAX")))
     assert result.verdict is ProofVerdict.PROVED
 
 
@@ -76,7 +76,7 @@ def test_the_bound_is_proved_although_the_limit_may_be_negative() -> None:
 def test_a_bound_that_another_action_exceeds_is_not_assumed() -> None:
     """The sizes of the self-check are too small to show this violation."""
     overflow = "action overflow\n  when MAX > 20\n  v.log += false"
-    (result,) = run_proofs(opened(text(more=overflow)))
+    (result,) = decide(opened(text(more=overflow)))
     assert result.verdict is not ProofVerdict.PROVED
     assert not proved_lemmas(result) and "lemmas of a module" not in describe(result)
 

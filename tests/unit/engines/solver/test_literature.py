@@ -27,13 +27,13 @@ from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.engines.solver.induction import Induction
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.queries import ask
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from modelcheck.language.loading.file import File
 from modelcheck.language.loading.settings import as_overrides
 from modelcheck.language.parse import tree
 from modelcheck.language.parse.parser import parse
 from modelcheck.language.resolve.proof import open_proof
+from modelcheck.proving.decide import decide
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import Limits
 from tests.markers import nightly_after
@@ -55,7 +55,7 @@ FIRST = ("hbase_region", "insert_registry", "locks_in_doubt", "lost_assignment",
 def test_a_protocol_holds_in_its_check_and_is_proved_with_its_lemmas(name: str) -> None:
     file = loader.load_file(WITH_LEMMAS[name])
     assert plain_search(file["small"], threads=1).as_expected
-    (proved,) = run_proofs(file, PROOF, SETTINGS)
+    (proved,) = decide(file, PROOF, SETTINGS)
     assert proved.verdict is ProofVerdict.PROVED, proved
 
 
@@ -137,7 +137,7 @@ def test_a_broken_variant_is_not_proved(name: str) -> None:
     variants = list(broken_variants(WITH_LEMMAS[name]))
     assert variants
     for each in variants:
-        (proved,) = run_proofs(each.file, PROOF, SETTINGS)
+        (proved,) = decide(each.file, PROOF, SETTINGS)
         assert proved.verdict is not ProofVerdict.PROVED, each.name
 
 

@@ -16,8 +16,8 @@ from modelcheck.engines.solver.needed_conjuncts import NeededConjuncts
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.queries import ask
 from modelcheck.engines.solver.query import Answer, Query
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.resolve.proof import instances, open_proof
+from modelcheck.proving.decide import decide
 
 from .tokens import opened
 
@@ -97,7 +97,7 @@ def swamped_solver(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def verdict() -> ProofVerdict:
     options = ProofOptions(suggest=False, self_check=False)
-    return run_proofs(opened(RELAY.format(last="not v.b")), None, options)[0].verdict
+    return decide(opened(RELAY.format(last="not v.b")), None, options)[0].verdict
 
 
 @pytest.mark.usefixtures("swamped_solver")

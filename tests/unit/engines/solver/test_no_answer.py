@@ -12,7 +12,7 @@ from modelcheck.engines.proving import explanation, obligations, table
 from modelcheck.engines.solver import queries
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.query import Answer, Query
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from modelcheck.report.proofs.json_output import record
 from modelcheck.support.deadline import Deadline
 
@@ -57,9 +57,7 @@ def no_answer_for_one_action(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def report(goal: str, mark: str = "len(v.log)", options: ProofOptions | None = None) -> str:
     """Return the report as one line."""
-    (result,) = run_proofs(
-        opened(LOG.format(goal=goal, mark=mark)), None, options or ProofOptions()
-    )
+    (result,) = decide(opened(LOG.format(goal=goal, mark=mark)), None, options or ProofOptions())
     shown = " ".join(describe(result).split())
     assert "no answer for stuck" in shown
     return shown
@@ -92,7 +90,7 @@ def test_a_construct_in_a_line_that_the_query_needs_is_suspected() -> None:
     needed = "forall i in 0..1: exists j in 0..1: j == i and v.floor >= j"
     unneeded = "forall i in 0..1: exists j in 0..1: j == i or v.floor == 7"
     text = LOG.format(goal=f"v.mark >= 0\n  {needed}\n  {unneeded}", mark="v.floor")
-    (result,) = run_proofs(opened(text.replace("= 0\nlet", "= 0\n    floor: int = 1\nlet")))
+    (result,) = decide(opened(text.replace("= 0\nlet", "= 0\n    floor: int = 1\nlet")))
     assert "below a `forall` at tokens.model:16 may be why" in " ".join(describe(result).split())
 
 
@@ -120,7 +118,7 @@ def test_neighbours_are_items_whose_positions_differ_by_one(
 
 def test_the_json_has_the_place_of_an_open_line_and_the_notes_of_the_text() -> None:
     text = LOG.format(goal="len(v.log) >= 0\n  v.mark >= 0", mark="zeros")
-    (result,) = run_proofs(opened(text))
+    (result,) = decide(opened(text))
     proof = record(result)
     queries = proof["arguments"][0]["queries"]
     places = [(query["about"], query["place"]["line"]) for query in queries if query["place"]]
@@ -139,7 +137,7 @@ def test_membership_in_a_sequence_is_suspected_only_where_it_is_asserted() -> No
 def test_without_a_suspect_the_lines_of_the_argument_are_named() -> None:
     goal = "v.mark >= 0\n  v.floor >= -2\n  v.floor < 2\n  v.floor != -2\n  v.floor != -1"
     text = LOG.format(goal=goal, mark="v.floor").replace("= 0\nlet", "= 0\n    floor: int = 1\nlet")
-    shown = " ".join(describe(run_proofs(opened(text))[0]).split())
+    shown = " ".join(describe(decide(opened(text))[0]).split())
     assert "`Goal` after `stuck` follows from tokens.model:16, 18, 19; the solver may need" in shown
 
 
@@ -163,10 +161,12 @@ def test_only_an_exists_that_needs_witnesses_is_suspected(goal: str, is_suspecte
 
 
 def test_a_spent_limit_is_not_called_a_short_try(monkeypatch: pytest.MonkeyPatch) -> None:
-    deadline = Deadline()
+    now = 0.0
+    deadline = Deadline(3600, clock=lambda: now)
 
     def running_out(*_: object) -> bool:
-        deadline.cancel()
+        nonlocal now
+        now = 3600
         return False
 
     monkeypatch.setattr(table.Table, "_find_small_example", running_out)
@@ -177,7 +177,7 @@ def test_a_spent_limit_is_not_called_a_short_try(monkeypatch: pytest.MonkeyPatch
 
 @pytest.mark.nightly
 def test_an_open_query_says_at_which_sizes_it_is_inductive() -> None:
-    (result,) = run_proofs(opened(LOG.format(goal="v.mark <= len(v.log)", mark="len(v.log)")))
+    (result,) = decide(opened(LOG.format(goal="v.mark <= len(v.log)", mark="len(v.log)")))
     assert "stuck (it gave up) inductive with MAX = 4 " in " ".join(describe(result).split())
     sizes = [query["inductive_at"] for query in record(result)["arguments"][0]["queries"]]
     assert list(filter(None, sizes)) == [[{"MAX": "4"}]]

@@ -16,8 +16,8 @@ from modelcheck.engines.solver.order import ordered
 from modelcheck.engines.solver.queries import ask
 from modelcheck.engines.solver.query import build_query
 from modelcheck.engines.solver.strategies import GROUPS
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
+from modelcheck.proving.decide import decide
 
 X, Y, TOP = z3.Ints("x y TOP")
 EFFORT = 200_000
@@ -116,4 +116,4 @@ def test_flexible_paxos_is_proved_with_numbers_for_ballots() -> None:
     file = loader.load_file(
         Path(__file__).parents[4] / "benchmarks/proofs/protocols/flexible_paxos.model"
     )
-    assert {each.verdict for each in run_proofs(file)} == {ProofVerdict.PROVED}
+    assert {each.verdict for each in decide(file)} == {ProofVerdict.PROVED}

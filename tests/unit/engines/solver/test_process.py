@@ -16,8 +16,9 @@ import z3
 
 import modelcheck
 from modelcheck.core.results.proof import ProofVerdict
+from modelcheck.core.results.proof_stop import Cutoff, ProofStop
 from modelcheck.engines.solver.incremental import Incremental
-from modelcheck.engines.solver.options import DIED, OUT_OF_MEMORY, STALLED, TIME_UP, ProofOptions
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.process import client
 from modelcheck.engines.solver.process.script import read, written
 from modelcheck.engines.solver.queries import ask
@@ -49,14 +50,14 @@ def running_solver():
 
 @pytest.mark.ci_cases(1)
 @pytest.mark.slow
-@pytest.mark.parametrize("reason", [TIME_UP, OUT_OF_MEMORY, STALLED])
+@pytest.mark.parametrize("reason", [Cutoff.TIME_UP, Cutoff.OUT_OF_MEMORY, Cutoff.STALLED])
 def test_a_limit_ends_a_call_that_z3_cannot_interrupt(reason, monkeypatch):
     client.current_process().kill()
     child = running_solver()
     options = ProofOptions(work=2_000_000)
-    if reason == TIME_UP:
+    if reason == Cutoff.TIME_UP:
         options = options.within(0.3)
-    elif reason == OUT_OF_MEMORY:
+    elif reason == Cutoff.OUT_OF_MEMORY:
         options = ProofOptions(work=2_000_000, most_bytes=40 << 20).watching_memory()
     else:
         monkeypatch.setattr(client, "_allowed_seconds", lambda _: 0.3)
@@ -78,7 +79,7 @@ def test_a_solver_gets_its_scopes_and_assumptions_back_in_a_new_process():
     solver.push()
     solver.add(x < 10)
     running_solver().kill()
-    assert solver.check() == z3.unknown and solver.reason == DIED
+    assert solver.check() == z3.unknown and solver.reason == Cutoff.DIED
     assert solver.check(is_five) == z3.sat and solver.values() == {"x": 5}
     assert solver.check(is_large, x != 3) == z3.unsat and solver.core() == [is_large]
     solver.pop()
@@ -88,13 +89,13 @@ def test_a_solver_gets_its_scopes_and_assumptions_back_in_a_new_process():
 def test_a_process_that_cannot_be_started_is_named(monkeypatch):
     client.current_process().kill()
     monkeypatch.setattr(sys, "executable", "no such program")
-    assert ask(pigeons(2), ProofOptions()).reason == DIED
+    assert ask(pigeons(2), ProofOptions()).reason == Cutoff.DIED
 
 
 def test_the_solver_uses_up_a_limit_on_processor_time():
     before = processor_time()
     options = ProofOptions(deadline=Deadline().within_processor_time(0.2))
-    assert ask(pigeons(30), options).reason == TIME_UP
+    assert ask(pigeons(30), options).reason == Cutoff.TIME_UP
     assert processor_time() - before >= 0.2
 
 
@@ -162,10 +163,13 @@ def little_memory(monkeypatch, here):
 def test_a_proof_at_its_memory_limit_is_undecided_and_writes_its_reports():
     ran = run("prove", "tokens.model", "--memory", "1M", "--junit", "out.xml", "--format", "json")
     (proof,) = json.loads(ran.out)["files"][0]["proofs"]
-    assert (ran.code, proof["stopped"]) == (3, OUT_OF_MEMORY)
-    assert OUT_OF_MEMORY in Path("out.xml").read_text("utf-8")
+    assert (ran.code, proof["stopped"]) == (3, Cutoff.OUT_OF_MEMORY)
+    assert Cutoff.OUT_OF_MEMORY in Path("out.xml").read_text("utf-8")
     (result,) = modelcheck.prove("tokens.model", memory=1 << 20)
-    assert (result.verdict, result.stopped) == (ProofVerdict.UNKNOWN, OUT_OF_MEMORY)
+    assert (result.verdict, result.stopped) == (
+        ProofVerdict.UNKNOWN,
+        ProofStop(Cutoff.OUT_OF_MEMORY),
+    )
     assert modelcheck.prove("tokens.model", memory=3 << 20)
 
 

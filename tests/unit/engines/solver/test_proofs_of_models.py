@@ -8,7 +8,7 @@ import pytest
 from attrs import evolve
 
 from modelcheck.core.results.proof import ProofVerdict
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests import corpus, declared
 from tests.loading import load_once
 from tests.markers import nightly_if
@@ -39,7 +39,7 @@ def test_a_proof_goes_through(path: Path, name: str) -> None:
 
 @pytest.mark.parametrize(("path", "name"), proofs(UNSAFE))
 def test_an_unsafe_twin_is_not_proved(path: Path, name: str) -> None:
-    (proved,) = run_proofs(load_once(path), name, evolve(SETTINGS, suggest=True))
+    (proved,) = decide(load_once(path), name, evolve(SETTINGS, suggest=True))
     assert proved.verdict is ProofVerdict.VIOLATED
     proof_checks.judge(proved)
 

@@ -14,7 +14,7 @@ import modelcheck
 from modelcheck.core.model.proof import Instances, Proof
 from modelcheck.core.results.proof import ProofResult
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.command import Ran, run
 
 from .tokens import (
@@ -55,7 +55,7 @@ def solver(monkeypatch: pytest.MonkeyPatch, here: Path) -> Solver:
     """A file `tokens.model`, and a stand-in for the solver."""
     Path("tokens.model").write_text(TOKENS + PROOF, "utf-8")
     played = Solver()
-    monkeypatch.setattr("modelcheck.frontends.running.proofs.prove", played.prove)
+    monkeypatch.setattr("modelcheck.proving.decide.prove", played.prove)
     return played
 
 
@@ -110,7 +110,7 @@ def test_a_certificate_that_cannot_be_written_is_told(
     def fail(*_: Any) -> ProofResult:
         raise PermissionError("no room in out")
 
-    monkeypatch.setattr("modelcheck.frontends.running.proofs.prove", fail)
+    monkeypatch.setattr("modelcheck.proving.decide.prove", fail)
     result = prove("tokens.model", "--certificate", "out")
     assert result.code == 2
     assert "cannot write the certificate: no room in out" in result.both
@@ -235,12 +235,12 @@ def test_a_violation_that_a_bounded_search_meets_is_shown() -> None:
 
 
 def test_all_proofs_of_a_file_or_one_can_be_asked_for(solver: Solver) -> None:
-    (proved,) = run_proofs(tokens())
+    (proved,) = decide(tokens())
     assert proved.verdict is modelcheck.ProofVerdict.PROVED
-    (again,) = run_proofs(tokens(), "Fencing")
+    (again,) = decide(tokens(), "Fencing")
     assert again == proved
     assert modelcheck.describe(proved).startswith(
         "PASS  Fencing  FenceWasGranted, FenceNeverFalls proved for any Node, MAX"
     )
     with pytest.raises(modelcheck.SpecError):
-        run_proofs(tokens(), "Nothing")
+        decide(tokens(), "Nothing")

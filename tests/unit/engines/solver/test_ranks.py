@@ -24,11 +24,11 @@ from modelcheck.engines.solver.task import Task
 from modelcheck.frontends.lsp.completion import complete
 from modelcheck.frontends.lsp.rename import rename
 from modelcheck.frontends.lsp.workspace import Workspace
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from modelcheck.language.parse.formatter import format_text
 from modelcheck.language.resolve.proof import open_proof
 from modelcheck.language.resolve.proof_model import elaborate_proof
+from modelcheck.proving.decide import decide
 from modelcheck.report.proofs import json_output as proof_json
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.source import Source
@@ -388,7 +388,7 @@ def test_a_step_that_changes_only_the_history_takes_a_fair_action(body: str, hol
     """A run that repeats `write` is then fair, so `finish` need never happen."""
     file = load(WITH_HISTORY.format(body=body))
     assert bool(plain_search(file["one"])) == holds
-    assert bool(run_proofs(file)) == holds
+    assert bool(decide(file)) == holds
 
 
 def test_a_loop_that_cannot_fail_is_counted_on() -> None:
@@ -423,7 +423,7 @@ def test_a_condition_that_is_not_decided_quickly_gets_the_full_time(
         return ask(query, options) if has_time else Answer("unknown", 0.0, "timeout")
 
     monkeypatch.setattr("modelcheck.engines.solver.rank.prover.ask", slow)
-    (result,) = run_proofs(load(box(DOWN)), None, options)
+    (result,) = decide(load(box(DOWN)), None, options)
     assert result.verdict is ProofVerdict.PROVED
 
 
@@ -461,7 +461,7 @@ def test_a_runtime_error_that_the_proof_excludes_is_no_counterexample(
     monkeypatch.setattr("modelcheck.engines.solver.rank.prover.ask", undecided)
     down = DOWN + "  box.done += 1\ninvariant Sum\n  box.x + box.done == MAX\n"
     text = box(down, more="    done: 0..MAX = 0") + "  Sum by induction\n"
-    (result,) = run_proofs(load(text), None, ProofOptions(suggest=False))
+    (result,) = decide(load(text), None, ProofOptions(suggest=False))
     assert result.verdict is ProofVerdict.UNKNOWN
 
 
@@ -594,7 +594,7 @@ def test_an_editor_completes_and_renames_the_names_of_a_rank(tmp_path: Path) -> 
 @pytest.mark.parametrize("name", RAISED_BY)
 def test_an_example_is_proved_and_its_wrong_rank_refused(name: str) -> None:
     file = loader.load(EXAMPLES / f"{name}.model")
-    right, wrong = run_proofs(file)
+    right, wrong = decide(file)
     assert came(right) == "proved" and came(wrong) == "raised"
     met = wrong.goal_results[0].counterexample
     assert met is not None and met.witness is not None
@@ -640,7 +640,7 @@ def test_no_example_is_proved_that_a_missing_line_has_made_false(name: str) -> N
             continue
         if not holds(file, goal):
             false += 1
-            (result,) = run_proofs(file, file.proofs[0].name, ProofOptions(suggest=False))
+            (result,) = decide(file, file.proofs[0].name, ProofOptions(suggest=False))
             assert came(result) != "proved", text
     assert false >= 4
 

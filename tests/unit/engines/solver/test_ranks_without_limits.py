@@ -15,7 +15,7 @@ from modelcheck import describe
 from modelcheck.core.results.outcome import Verdict
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.loading import load
 from tests.searching import plain_search
 
@@ -90,7 +90,7 @@ def proved(text: str, *edits: Edit) -> ProofResult:
     for old, new in edits:
         assert old in text
         text = text.replace(old, new)
-    (result,) = run_proofs(load(text), "Always", ProofOptions(suggest=False, threads=1))
+    (result,) = decide(load(text), "Always", ProofOptions(suggest=False, threads=1))
     return result
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from modelcheck import describe
 from modelcheck.core.results.proof import ProofVerdict
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 
 from .tokens import opened
 
@@ -46,7 +46,7 @@ COVER = "forall x in 1..synced: exists b in 1..n: v.batches[b].after < x and x <
 
 
 def test_a_missing_cover_is_said_to_need_an_induction_along_the_sequence() -> None:
-    (result,) = run_proofs(opened(BATCHES.format(cover="")))
+    (result,) = decide(opened(BATCHES.format(cover="")))
     shown = " ".join(describe(result).split())
     assert result.verdict is ProofVerdict.UNKNOWN
     assert "no answer for finish" in shown
@@ -55,4 +55,4 @@ def test_a_missing_cover_is_said_to_need_an_induction_along_the_sequence() -> No
 
 
 def test_the_cover_completes_the_proof() -> None:
-    assert run_proofs(opened(BATCHES.format(cover=COVER)))
+    assert decide(opened(BATCHES.format(cover=COVER)))

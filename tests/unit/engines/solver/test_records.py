@@ -13,7 +13,7 @@ import pytest
 
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.solver.queries import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.loading import load
 
 from .proof_checks import is_proved
@@ -50,7 +50,7 @@ def test_a_mistake_gets_a_counterexample(name: str) -> None:
     right, wrong = MISTAKES[name]
     assert text.count(right) == 1
     options = ProofOptions(suggest=False, self_check=False)
-    (result,) = run_proofs(load(text.replace(right, wrong)), None, options)
+    (result,) = decide(load(text.replace(right, wrong)), None, options)
     assert result.verdict in (ProofVerdict.VIOLATED, ProofVerdict.NOT_INDUCTIVE)
     assert any(step.counterexamples for step in result.steps)
 

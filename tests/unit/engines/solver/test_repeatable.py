@@ -12,10 +12,12 @@ import z3
 
 from modelcheck import describe
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
+from modelcheck.core.results.proof_stop import Cutoff
 from modelcheck.core.results.query_subject import BaseCase
 from modelcheck.engines.solver import queries
 from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.options import OUT_OF_WORK, STALLED, TIME_UP, ProofOptions
+from modelcheck.engines.solver.no_answer import Unsolved
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.positional import PositionalNames
 from modelcheck.engines.solver.process import client
 from modelcheck.engines.solver.process.calls import Attempt
@@ -23,7 +25,7 @@ from modelcheck.engines.solver.process.script import Script
 from modelcheck.engines.solver.queries import ask, ask_all, ask_by_cases
 from modelcheck.engines.solver.query import Query, build_query
 from modelcheck.engines.solver.strategies import GROUPS, SHARED, Strategy
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from modelcheck.support.deadline import Deadline
 from tests.solver_calls import recorded_calls
 from tests.uncached import cached
@@ -62,9 +64,7 @@ HOPELESS = Strategy(1, {})
 
 
 def proof_of(text: str, **options: Any) -> ProofResult:
-    (result,) = run_proofs(
-        opened(text), None, ProofOptions(suggest=False, self_check=False, **options)
-    )
+    (result,) = decide(opened(text), None, ProofOptions(suggest=False, self_check=False, **options))
     return result
 
 
@@ -142,11 +142,11 @@ def test_threads_make_the_same_attempts(monkeypatch: pytest.MonkeyPatch) -> None
 @pytest.mark.nightly
 def test_an_answer_names_the_limit_that_has_ended_it(monkeypatch: pytest.MonkeyPatch) -> None:
     only(monkeypatch, quick=[Strategy(10_000, {})])
-    assert ask(pigeons(30), ProofOptions()).reason == OUT_OF_WORK
+    assert ask(pigeons(30), ProofOptions()).reason == Unsolved.OUT_OF_WORK
     only(monkeypatch, quick=[Strategy(4_000_000_000, {}), HOPELESS])
-    assert ask(pigeons(30), ProofOptions(seconds=0.05)).reason == TIME_UP
+    assert ask(pigeons(30), ProofOptions(seconds=0.05)).reason == Cutoff.TIME_UP
     monkeypatch.setattr(client, "_allowed_seconds", lambda _: 0.01)
-    assert ask(pigeons(30), ProofOptions()).reason == STALLED
+    assert ask(pigeons(30), ProofOptions()).reason == Cutoff.STALLED
 
 
 @pytest.mark.slow
@@ -154,7 +154,7 @@ def test_a_query_that_keeps_stalling_is_given_up(monkeypatch: pytest.MonkeyPatch
     only(monkeypatch, quick=[Strategy(4_000_000_000, {"random_seed": n}) for n in range(9)])
     monkeypatch.setattr(client, "_allowed_seconds", lambda _: 0.01)
     calls = recorded_calls(monkeypatch)
-    assert ask(pigeons(30), ProofOptions()).reason == STALLED
+    assert ask(pigeons(30), ProofOptions()).reason == Cutoff.STALLED
     assert len(calls) == queries._MOST_STALLS
 
 
@@ -179,13 +179,15 @@ def test_a_hint_saves_attempts_and_is_not_trusted(
 
 
 def test_a_limit_that_ends_the_self_check_is_named() -> None:
-    deadline = Deadline()
+    now = 0.0
+    deadline = Deadline(3600, clock=lambda: now)
 
     def stop(stage: str) -> None:
+        nonlocal now
         if stage == "checking the proof against small instances":
-            deadline.cancel()
+            now = 3600
 
-    (result,) = run_proofs(opened(VOTING), None, ProofOptions(deadline=deadline), stop)
+    (result,) = decide(opened(VOTING), None, ProofOptions(deadline=deadline), stop)
     assert result.verdict is ProofVerdict.UNKNOWN and all(e.is_proved for e in result.steps)
     assert "time limit was reached during the self-check" in " ".join(describe(result).split())
 

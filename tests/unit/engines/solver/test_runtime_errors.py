@@ -15,7 +15,7 @@ from modelcheck import describe
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
 from modelcheck.engines.solver.incremental import Incremental
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from modelcheck.report.proofs import json_output as proof_json
 from tests.rendering import proof_problems
 
@@ -51,7 +51,7 @@ def file(variables: str, actions: str, declarations: str = "", method: str = "in
 
 
 def proved(text: str, *, suggest: bool = False, self_check: bool = True) -> ProofResult:
-    (result,) = run_proofs(opened(text), None, ProofOptions(suggest=suggest, self_check=self_check))
+    (result,) = decide(opened(text), None, ProofOptions(suggest=suggest, self_check=self_check))
     assert describe(result) and json.dumps(proof_json.record(result))
     return result
 

@@ -17,7 +17,7 @@ from modelcheck.engines.solver.memory import Memory
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.rank import conditions
 from modelcheck.engines.solver.rank.prover import Prover
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.command import run
 from tests.searching import plain_search
 
@@ -43,7 +43,7 @@ FALSE_FOR_TWO = "invariant Goal\n  forall n in Node, m in Node: n.x == m.x"
 
 
 def standing(text: str, *, self_check: bool) -> ProofVerdict:
-    (result,) = run_proofs(opened(text), None, ProofOptions(suggest=False, self_check=self_check))
+    (result,) = decide(opened(text), None, ProofOptions(suggest=False, self_check=self_check))
     return result.verdict
 
 
@@ -79,9 +79,9 @@ def test_an_edit_is_checked_although_an_earlier_round_has_passed(
         opened(FILE.format(guard="<", goal=each.replace("invariant", kind), method="induction"))
         for each in (TRUE, FALSE_FOR_TWO)
     )
-    assert run_proofs(true, None, options)
+    assert decide(true, None, options)
     with pytest.raises(Disagreement, match="`Goal` fails"):
-        run_proofs(false, None, options)
+        decide(false, None, options)
 
 
 def test_a_runtime_error_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:

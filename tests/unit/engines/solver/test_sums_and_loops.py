@@ -19,8 +19,8 @@ from modelcheck.engines.solver.formulas.choices import subsets_of
 from modelcheck.engines.solver.induction import Induction
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.queries import ask
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.resolve.proof import open_proof
+from modelcheck.proving.decide import decide
 
 from .tokens import opened
 
@@ -195,7 +195,7 @@ def variant(name: str, is_true: bool) -> str:
 @pytest.mark.parametrize("name", CASES)
 def test_the_true_variant_is_proved(name: str) -> None:
     options = ProofOptions(suggest=False, self_check=False)
-    (result,) = run_proofs(opened(variant(name, True)), None, options)
+    (result,) = decide(opened(variant(name, True)), None, options)
     assert result.verdict is ProofVerdict.PROVED
 
 
@@ -203,7 +203,7 @@ def test_the_true_variant_is_proved(name: str) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
 def test_the_false_variant_is_violated(name: str) -> None:
-    (result,) = run_proofs(opened(variant(name, False)), None, ProofOptions(0.5, suggest=False))
+    (result,) = decide(opened(variant(name, False)), None, ProofOptions(0.5, suggest=False))
     assert result.verdict is ProofVerdict.VIOLATED
 
 
@@ -270,5 +270,5 @@ def test_a_parameter_may_be_any_subset_of_a_set_of_records_that_contain_sets() -
         "(q in subset of v.known); v.picked := q",
         "v.picked subset v.known",
     ).replace("state\n", "type Team(event: Event, members: set of Node)\nstate\n")
-    (result,) = run_proofs(opened(text), None, ProofOptions(suggest=False, self_check=False))
+    (result,) = decide(opened(text), None, ProofOptions(suggest=False, self_check=False))
     assert result.verdict is ProofVerdict.PROVED

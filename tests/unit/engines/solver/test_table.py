@@ -14,8 +14,8 @@ from modelcheck.engines.proving import lemmas
 from modelcheck.engines.solver import queries
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.query import Answer, Query
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading.file import File
+from modelcheck.proving.decide import decide
 from modelcheck.report.proofs import text as proof_text
 from modelcheck.report.proofs.json_output import record
 from modelcheck.support.deadline import Deadline
@@ -70,7 +70,7 @@ def table_of(file: File) -> ProofResult:
         raise _TableIsReady(result)
 
     with pytest.raises(_TableIsReady) as raised:
-        run_proofs(file, early=stop)
+        decide(file, early=stop)
     result: ProofResult = raised.value.args[0]
     return result
 
@@ -163,7 +163,7 @@ def test_a_pair_without_an_answer_is_told_apart(monkeypatch: pytest.MonkeyPatch)
     monkeypatch.setattr(
         "modelcheck.engines.proving.explanation.suggest_lemma", lambda *_: (None, False)
     )
-    (final,) = run_proofs(copies("v.source >= -1"), early=keep)
+    (final,) = decide(copies("v.source >= -1"), early=keep)
     assert rows(early[0])[1::2] == [
         "not preserved by copy_a, copy_both",
         "no answer for raise (the solver has had only a short try)",
@@ -185,7 +185,7 @@ def test_a_limit_keeps_the_answered_queries_and_names_the_rest(is_interrupted: b
 
     options = ProofOptions(deadline=deadline)
     try:
-        (result,) = run_proofs(copies("v.source >= 0"), None, options, stop_at_the_second_action)
+        (result,) = decide(copies("v.source >= 0"), None, options, stop_at_the_second_action)
     except Interrupted as interrupted:
         result = interrupted.proof_result
     assert result.verdict is ProofVerdict.UNKNOWN
@@ -202,7 +202,7 @@ def test_a_suggestion_that_is_cut_off_says_so_and_names_inference(
         "modelcheck.engines.proving.explanation.Explanation._search_larger_instances",
         lambda *_: None,
     )
-    (result,) = run_proofs(tokens())
+    (result,) = decide(tokens())
     shown = " ".join(describe(result).split())
     assert "was cut off; to search for longer, write `by inference`" in shown
     assert record(result)["arguments"][0]["suggestion_cut_off"]
@@ -223,7 +223,7 @@ def test_a_table_that_took_more_work_allows_a_longer_search_for_a_suggestion(
 
     monkeypatch.setattr(lemmas, "LEAST_SUGGESTION_WORK", 100)
     monkeypatch.setattr("modelcheck.engines.proving.explanation.suggest_lemma", after_a_hard_table)
-    (result,) = run_proofs(tokens())
+    (result,) = decide(tokens())
     assert table_work[0] > 0
     assert "add this lemma" in describe(result)
 
@@ -238,7 +238,7 @@ def test_a_slow_machine_gets_the_same_suggestion() -> None:
         now += 3600 * text.endswith("running small instances")
 
     options = ProofOptions(deadline=Deadline(clock=lambda: now))
-    (result,) = run_proofs(tokens(), None, options, wait)
+    (result,) = decide(tokens(), None, options, wait)
     suggestion = result.goal_results[0].suggestion
     assert now > 0 and suggestion is not None and suggestion.proves
 
@@ -257,6 +257,6 @@ def test_the_last_round_finds_a_counterexample_that_takes_much_work(
     monkeypatch.setattr(queries, "ask", giving_up)
     monkeypatch.setattr("modelcheck.engines.solver.counterexample.Examples.small", lambda *_: None)
     monkeypatch.setattr("modelcheck.engines.proving.table.BRIEF_WORK", 0)
-    (result,) = run_proofs(copies(lines="Goal by induction"), None, ProofOptions(suggest=False))
+    (result,) = decide(copies(lines="Goal by induction"), None, ProofOptions(suggest=False))
     assert result.verdict is ProofVerdict.NOT_INDUCTIVE
     judge(result)

@@ -31,7 +31,8 @@ from modelcheck.engines.solver.queries import ask_all
 from modelcheck.engines.solver.query import Query, build_query
 from modelcheck.engines.solver.stored_memory import StoredMemory
 from modelcheck.engines.solver.strategies import GROUPS, Strategy
-from modelcheck.frontends.running.proofs import run_bounded, run_proofs
+from modelcheck.proving.bounded_check import run_bounded
+from modelcheck.proving.decide import decide
 from modelcheck.support.stopping import OutOfTime, stopping_when
 
 from .test_repeatable import only
@@ -100,7 +101,7 @@ def test_an_entry_into_the_solver_waits_within_its_time_limit(
     check = file["small"]
     goal, *premises = (each for each in check.model.properties if isinstance(each, Invariant))
     entries: dict[str, Callable[[], object]] = {
-        "proof": lambda: run_proofs(file),
+        "proof": lambda: decide(file),
         "bounded check": lambda: run_bounded(check, 1),
         "implication": lambda: follows(check.model, goal, premises),
     }

@@ -10,7 +10,7 @@ import pytest
 
 from modelcheck.core.results.proof import ProofResult, ProofVerdict, Reach
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from modelcheck.support.diagnostics import SpecError
 from tests.markers import nightly_after
 from tests.searching import plain_search
@@ -43,7 +43,7 @@ def file(
 
 
 def proved(text: str) -> ProofResult:
-    (result,) = run_proofs(opened(text), None, ProofOptions(suggest=False))
+    (result,) = decide(opened(text), None, ProofOptions(suggest=False))
     return result
 
 
@@ -159,5 +159,5 @@ def test_a_proof_that_is_rejected_leaves_the_checks_alone(text: str, error: str)
     loaded = opened(text)
     assert plain_search(loaded["small"], engine="reference").as_expected
     with pytest.raises(SpecError) as refused:
-        run_proofs(loaded)
+        decide(loaded)
     assert [each.id for each in refused.value.diagnostics] == [error]

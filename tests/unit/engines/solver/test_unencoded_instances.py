@@ -13,7 +13,7 @@ from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.induction import Induction, Situation
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.query import Answer
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 
 from .tokens import opened
 
@@ -44,7 +44,7 @@ proof AnySize
 
 
 def attempt() -> ProofResult:
-    (result,) = run_proofs(opened(RELAY), None, ProofOptions(suggest=False))
+    (result,) = decide(opened(RELAY), None, ProofOptions(suggest=False))
     return result
 
 

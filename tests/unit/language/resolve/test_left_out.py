@@ -10,10 +10,10 @@ import pytest
 from modelcheck.checking.matrix import cells_at
 from modelcheck.core.model.settings import Settings
 from modelcheck.frontends.commands.record import worth_keeping
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from modelcheck.language.loading.file import unknown_check
 from modelcheck.language.loading.settings import as_line, read_line
+from modelcheck.proving.decide import decide
 from modelcheck.support.diagnostics import SpecError
 from tests import command
 from tests.searching import plain_search
@@ -164,7 +164,7 @@ def test_the_option_cannot_leave_out_an_expected_property_or_a_goal(tmp_path: Pa
     with pytest.raises(SpecError, match="expects a verdict"):
         file.instance("safety", without)
     with pytest.raises(SpecError, match="only a check"):
-        run_proofs(file, settings=without)
+        decide(file, settings=without)
 
 
 def test_settings_keep_properties_apart_from_rules() -> None:

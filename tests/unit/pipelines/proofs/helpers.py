@@ -7,8 +7,8 @@ from typing import Any
 
 import modelcheck
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.pipelines.proofs.result import PipelineProofResult
+from modelcheck.proving.decide import decide
 
 HOLDS = "check correct\n  expect holds\n"
 SECOND = "use Sender() as second\nuse Table(input = second.output) as other\n"
@@ -33,7 +33,7 @@ def edit(name: str, old: str, new: str) -> None:
 
 def prove(path: str, **options: Any) -> PipelineProofResult:
     """Run the only proof of a file, without the check, which would need a compilation."""
-    (result,) = run_proofs(modelcheck.load(path), None, ProofOptions(checks_first=False, **options))
+    (result,) = decide(modelcheck.load(path), None, ProofOptions(checks_first=False, **options))
     assert isinstance(result, PipelineProofResult)
     return result
 

@@ -13,9 +13,9 @@ from modelcheck.core.results.recorded_json import parse_record
 from modelcheck.core.results.runs.cells import lane_names
 from modelcheck.explaining.diagnose.replay import follow
 from modelcheck.frontends.api import readable
-from modelcheck.frontends.running.proofs import run_bounded
 from modelcheck.language.loading import loader
 from modelcheck.language.loading.file import File
+from modelcheck.proving.bounded_check import run_bounded
 from modelcheck.report.checks import recorded
 from modelcheck.support.source import Source
 from modelcheck.support.stopping import stopping_when

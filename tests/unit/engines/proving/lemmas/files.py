@@ -13,11 +13,11 @@ from modelcheck.core.results.proof import ProofVerdict, StepResult
 from modelcheck.engines.proving.lemmas.instance import FiniteInstance
 from modelcheck.engines.solver.counterexample import sizable
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from modelcheck.language.loading.file import File
 from modelcheck.language.resolve.proof import open_proof
 from modelcheck.language.resolve.proof_model import elaborate_proof
+from modelcheck.proving.decide import decide
 
 NO_SELF_CHECK = ProofOptions(self_check=False)
 """The tests know the verdicts, and need no self-check."""
@@ -326,7 +326,7 @@ def small(text: str, run: bool = True) -> tuple[Proof, FiniteInstance, list[Stat
 @cache
 def line(text: str, options: ProofOptions = NO_SELF_CHECK) -> StepResult:
     """The result of the last line of a file's only proof."""
-    (proved,) = run_proofs(file_with(text), options=options)
+    (proved,) = decide(file_with(text), options=options)
     return proved.goal_results[-1]
 
 

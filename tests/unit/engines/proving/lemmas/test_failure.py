@@ -16,8 +16,8 @@ from modelcheck.engines.proving.lemmas import partial as salvaging
 from modelcheck.engines.proving.lemmas.clauses import Clause
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.task import Task
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.resolve.proof import open_proof
+from modelcheck.proving.decide import decide
 from modelcheck.report.proofs import default_proof
 from modelcheck.report.proofs import json_output as proof_json
 from modelcheck.support.stopping import OutOfTime
@@ -62,7 +62,7 @@ BLOCK = "proof Always\n  Right, Quiet by inference\n"
 
 @cache
 def failed(text: str) -> ProofResult:
-    (result,) = run_proofs(file_with(text), options=NO_SELF_CHECK)
+    (result,) = decide(file_with(text), options=NO_SELF_CHECK)
     assert result.verdict is ProofVerdict.UNKNOWN
     return result
 
@@ -146,7 +146,7 @@ def test_the_query_at_which_the_search_stalls_is_named() -> None:
 @pytest.mark.nightly
 def test_a_limit_leaves_proved_lemmas_and_unproved_ones_that_can_be_pasted() -> None:
     options = evolve(NO_SELF_CHECK, inference_work=140_000)
-    (result,) = run_proofs(file_with(TICKETS), options=options)
+    (result,) = decide(file_with(TICKETS), options=options)
     partial = result.goal_results[0].partial
     assert partial is not None and partial.lemma_text and partial.unproved_text
     text = TICKETS.replace("OneAtATime by inference", "Found by induction")
@@ -166,7 +166,7 @@ def test_a_limit_during_the_salvage_leaves_what_was_proved_before(
         return for_any_size(*arguments)
 
     monkeypatch.setattr(salvaging, "_for_any_size", first_group_only)
-    (result,) = run_proofs(file_with(THIRDS + BLOCK), options=NO_SELF_CHECK)
+    (result,) = decide(file_with(THIRDS + BLOCK), options=NO_SELF_CHECK)
     partial = result.goal_results[0].partial
     assert partial is not None and partial.lemma_text == "lemma Found\n  s.a == s.b"
 
@@ -220,7 +220,7 @@ def test_a_goal_that_fails_within_the_budget_is_violated() -> None:
 
 def right_by_inference(options: ProofOptions) -> ProofResult:
     """Prove the goal that needs only the lemma `s.a == s.b`."""
-    (result,) = run_proofs(file_with(THIRDS + BLOCK.replace(", Quiet", "")), options=options)
+    (result,) = decide(file_with(THIRDS + BLOCK.replace(", Quiet", "")), options=options)
     return result
 
 
@@ -232,7 +232,7 @@ def test_inference_ends_at_its_limit_on_work_unless_the_user_gives_seconds() -> 
 
 def test_the_work_of_the_solver_counts_towards_that_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.engines.solver.options.Z3_UNITS", 1e-6)
-    (result,) = run_proofs(file_with(THIRDS + BLOCK), options=NO_SELF_CHECK)
+    (result,) = decide(file_with(THIRDS + BLOCK), options=NO_SELF_CHECK)
     assert "within the limit on work" in describe(result)
 
 

@@ -10,7 +10,7 @@ from benchmarks.proofs import hints
 from benchmarks.proofs.files import BY_INFERENCE
 from modelcheck.core.results.proof import ProofVerdict, Suggestion
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from tests.markers import release_after
 
 from .files import BROKEN_TICKETS, NO_SELF_CHECK, TICKETS, benchmark, file_with, is_found, line
@@ -69,7 +69,7 @@ proof AnySize
 
 @pytest.mark.slow
 def test_a_limit_in_an_earlier_step_excludes_a_range_error() -> None:
-    (proof,) = run_proofs(file_with(LIMITED_EARLIER), options=NO_SELF_CHECK)
+    (proof,) = decide(file_with(LIMITED_EARLIER), options=NO_SELF_CHECK)
     assert proof.verdict is ProofVerdict.PROVED, proof
 
 
@@ -180,7 +180,7 @@ def test_protocols_of_the_benchmarks_need_no_lemmas(name: str) -> None:
 )
 def test_shipped_proofs_need_no_lemmas(path: str) -> None:
     for _, text in hints.proofs(path):
-        (proof,) = run_proofs(
+        (proof,) = decide(
             file_with(hints.without(text, hints.lemmas(text), "inference")), options=NO_SELF_CHECK
         )
         assert proof.verdict is ProofVerdict.PROVED

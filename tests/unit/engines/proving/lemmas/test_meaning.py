@@ -22,9 +22,9 @@ from modelcheck.engines.proving.lemmas.units import Units
 from modelcheck.engines.proving.lemmas.vocabulary import Vocabulary
 from modelcheck.engines.solver.engine import try_induction
 from modelcheck.engines.solver.task import Task
-from modelcheck.frontends.running.proofs import run_proofs
 from modelcheck.language.loading import loader
 from modelcheck.language.resolve.proof import open_proof
+from modelcheck.proving.decide import decide
 
 from .files import NO_SELF_CHECK, alarm, file_with, small
 
@@ -266,7 +266,7 @@ def test_a_suggestion_that_assumes_an_unproved_line_is_not_called_true() -> None
     """`Roomy` is false, but only in instances that are too large to be tried."""
     text = alarm("s.armed or size(Node) > 30", "    crowded: bool = false", CROWD, "Node")
     text = text.replace("Quiet by inference", "Roomy by induction\n  Quiet by induction")
-    (result,) = run_proofs(file_with(text), options=NO_SELF_CHECK)
+    (result,) = decide(file_with(text), options=NO_SELF_CHECK)
     report = modelcheck.describe(result)
     assert "lemma Suggested\n      not s.armed" in report
     assert "if the unproved lines above hold, this lemma is true" in report

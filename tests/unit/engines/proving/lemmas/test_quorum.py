@@ -31,8 +31,8 @@ from modelcheck.engines.proving.solver_trace import Disagreement
 from modelcheck.engines.solver.options import SolverEffort
 from modelcheck.engines.solver.query import Answer
 from modelcheck.engines.solver.task import Task
-from modelcheck.frontends.running import proofs
 from modelcheck.language.resolve.proof import instances, open_proof
+from modelcheck.proving.decide import decide
 from modelcheck.report.proofs import default_proof, json_output
 
 from .files import NO_SELF_CHECK, file_with
@@ -55,7 +55,7 @@ def election(*edits: tuple[str, str]) -> str:
 
 
 def proved(text: str, **options: Any) -> ProofResult:
-    (result,) = proofs.run_proofs(file_with(text), options=evolve(NO_SELF_CHECK, **options))
+    (result,) = decide(file_with(text), options=evolve(NO_SELF_CHECK, **options))
     return result
 
 

@@ -23,7 +23,7 @@ from modelcheck.engines.solver.formulas.symbols import MOST_IN_TABLE, Unsupporte
 from modelcheck.engines.solver.instances import with_capacities
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.steps import StepEncoding, Steps
-from modelcheck.frontends.running.proofs import run_proofs
+from modelcheck.proving.decide import decide
 from modelcheck.support.stopping import OutOfTime, StopCondition
 
 from .files import NO_SELF_CHECK, TICKETS, alarm, file_with, is_found, line, small
@@ -56,7 +56,7 @@ def test_the_name_is_none_that_the_file_has() -> None:
 def test_each_line_has_a_name_of_its_own() -> None:
     more = "action wake\n  when s.late\n  s.awake := true\ninvariant Asleep\n  not s.awake"
     text = alarm("s.armed", "    late: bool = false\n    awake: bool = false", more)
-    (proved,) = run_proofs(file_with(f"{text}  Asleep by inference\n"), options=NO_SELF_CHECK)
+    (proved,) = decide(file_with(f"{text}  Asleep by inference\n"), options=NO_SELF_CHECK)
     assert [each.lemma_text for each in proved.goal_results] == [
         "lemma Found\n  not s.armed",
         "lemma Found2\n  not s.late",
@@ -286,7 +286,7 @@ def test_if_no_instance_can_be_encoded_the_result_says_why(monkeypatch: pytest.M
         raise Unsupported("this construct")
 
     monkeypatch.setattr(StepEncoding, "__init__", unsupported)
-    (proved,) = run_proofs(file_with(alarm("s.armed")), options=NO_SELF_CHECK)
+    (proved,) = decide(file_with(alarm("s.armed")), options=NO_SELF_CHECK)
     assert proved.verdict is ProofVerdict.UNKNOWN
     assert "the solver does not support this construct" in modelcheck.describe(proved)
 
@@ -295,7 +295,7 @@ def test_if_the_file_has_no_instance_the_result_says_so() -> None:
     """There are too many subsets to choose from, however few nodes there are."""
     more = "sort Node\ntype Pair(by: Node, n: 0..99)\n"
     more += "action pick(p in subset of Pair)\n  s.ticked := true"
-    (proved,) = run_proofs(
+    (proved,) = decide(
         file_with(alarm("s.armed", more=more, general="Node")), options=NO_SELF_CHECK
     )
     assert proved.verdict is ProofVerdict.UNKNOWN
@@ -314,7 +314,7 @@ def test_a_search_that_finds_nothing_does_not_blame_the_lack_of_an_instance(
     monkeypatch.setattr(LemmaSearch, "prove", in_vain)
     # The candidates of that search would be enough for a proof.
     monkeypatch.setattr("modelcheck.engines.proving.lemmas.partial_result", lambda *_: None)
-    (result,) = run_proofs(file_with(alarm("s.armed")), options=NO_SELF_CHECK)
+    (result,) = decide(file_with(alarm("s.armed")), options=NO_SELF_CHECK)
     assert result.goal_results[-1].reason == "no lemmas were found that prove it"
 
 

@@ -7,8 +7,7 @@ tool has chosen, is then violated. A written proof stays true of what it claims,
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from fractions import Fraction
 from math import inf
 
@@ -16,7 +15,7 @@ from attrs import evolve
 
 from modelcheck.checking.variants.variants import Variants, narrowed_to
 from modelcheck.core.model.model import ERROR_KINDS, Check, ExpectError
-from modelcheck.core.model.proof import Instances, Proof
+from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.settings import LINES, Settings, value_text
 from modelcheck.core.results.caveats import Gap
 from modelcheck.core.results.outcome import (
@@ -27,23 +26,21 @@ from modelcheck.core.results.outcome import (
     Verdict,
     by_cause,
 )
-from modelcheck.core.results.proof import Interrupted, ProofResult, ProofVerdict, StepResult
+from modelcheck.core.results.proof import ProofResult, ProofVerdict, StepResult
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.proving.proof_search import as_counterexample
 from modelcheck.engines.proving.self_check import BUDGET
-from modelcheck.engines.solver.options import TIME_UP, ProofOptions
-from modelcheck.frontends.running.untriggered_goals import untriggered_goals
+from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File
 from modelcheck.language.loading.settings import as_overrides
 from modelcheck.language.resolve.default_proof import differences, expected_verdict
+from modelcheck.language.resolve.file import CheckInfo
 from modelcheck.language.resolve.instance import sizes_and_budgets
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import Limits, StopReason
 from modelcheck.support.stopping import OutOfTime
 from modelcheck.support.text import command_line
-
-_STAGE = "while the checks of the file were searched"
 
 _MOST_WORK = 40_000_000
 """For each check, in words of successor states: a few processor seconds, and at most 320 MB."""
@@ -53,55 +50,27 @@ _USUAL_SUCCESSORS = 10
 """The assumed number of successors of a state, if no state has been expanded yet."""
 
 
-def with_uncovered_checks(
+def with_uncovered_check(
     file: File,
+    info: CheckInfo,
     result: ProofResult,
-    instances: Instances,
     settings: Settings,
     options: ProofOptions,
     progress: Callable[[str], None],
 ) -> ProofResult:
-    """Add to a successful proof what the file's checks show. Raises Interrupted.
+    """Add to a successful proof what a check shows if it is outside its scope. Raises OutOfTime.
 
-    These are violations in the checks outside its scope, and the goals that no check triggers.
+    settings  those that the caller has overridden. They apply to the check too
 
-    settings  those that the caller has overridden. They apply to the checks too
-
-    Cost: for each such check, a search within the budget of the self-check. If that does not
-    finish, further ones take about `_MOST_WORK` together.
+    Cost: a search within the budget of the self-check. If that does not finish, further ones take
+    about `_MOST_WORK` together.
     """
-    if result.verdict is not ProofVerdict.PROVED or not options.self_check:
+    name = info.name
+    claimed = (goal for step in result.proof.steps for goal in step.names)
+    goals = [goal for goal in claimed if expected_verdict(info, goal) == "holds"]
+    if not goals:
         return result
-    started = time.monotonic()
-    try:
-        with options.stopping():
-            for info in file.checks:
-                goals = [g for g in _goals(result.proof) if expected_verdict(info, g) == "holds"]
-                if goals and result.verdict is ProofVerdict.PROVED:
-                    progress(f"comparing the proof with the check {info.name}")
-                    result = _with_check(file, info.name, goals, result, settings, options)
-            if result.verdict is ProofVerdict.PROVED:
-                gaps = untriggered_goals(file, result.proof, instances, options, progress)
-                result = evolve(result, untriggered=tuple(gaps))
-    except OutOfTime:
-        result = evolve(result, stopped=f"{TIME_UP} {_STAGE}")
-    except KeyboardInterrupt:
-        raise Interrupted(evolve(result, stopped=f"it was interrupted {_STAGE}")) from None
-    return evolve(result, seconds=result.seconds + time.monotonic() - started)
-
-
-def _goals(proof: Proof) -> list[str]:
-    return [name for step in proof.steps for name in step.names]
-
-
-def _with_check(
-    file: File,
-    name: str,
-    goals: Sequence[str],
-    result: ProofResult,
-    settings: Settings,
-    options: ProofOptions,
-) -> ProofResult:
+    progress(f"comparing the proof with the check {name}")
     command = command_line(
         ["modelcheck", "check", shipped.called(file.path), name, *settings.arguments()]
     )
