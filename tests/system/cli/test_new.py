@@ -41,8 +41,8 @@ def proposed(output: str) -> list[str]:
 )
 def test_a_starter_checks_at_once_and_what_it_proposes_works(starter: str) -> None:
     code, output = typed(f"new {starter} 'my designs/first try'")
-    passes, bugs = (2, 3) if starter == "election" else (1, 1)
-    assert code == 0 and f"\n{passes} passed, {bugs} failed as expected in " in output
+    counts = "2 passed, 1 sampled, 3" if starter == "election" else "1 passed, 1"
+    assert code == 0 and f"\n{counts} failed as expected in " in output
     assert "warning" not in output
     report = output[output.index("PASS ") : output.index(" as expected in ")]
     lines = [line for line in report.splitlines() if "note: not tried in full" not in line]
@@ -101,7 +101,7 @@ def test_every_starter_is_offered_and_is_short() -> None:
     assert {path.stem for path in folder.iterdir()} == set(STARTERS)
     for starter in STARTERS:
         design, _, proof = text_of(starter).partition("\n# The rest is for `modelcheck prove`")
-        most = 85 if starter == "election" else 75  # it has five checks, and the others two
+        most = 90 if starter == "election" else 75  # it has six checks, and the others two
         assert 35 <= design.count("\n") <= most and proof.count("\n") <= 30
         assert starter in typed("new --help")[1]
 

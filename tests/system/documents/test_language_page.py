@@ -14,6 +14,9 @@ import pytest
 from attrs import frozen
 
 import modelcheck
+from modelcheck.checking.decide import decide
+from modelcheck.checking.options import CheckOptions
+from modelcheck.core.model.model import Check, sampling_of
 from modelcheck.language.parse.words import DECLARATIONS, INNER, RESERVED, STATEMENTS
 from tests.searching import plain_search
 
@@ -75,6 +78,11 @@ def test_the_examples_of_a_chapter_are_accepted_and_come_out_as_expected(
     checked(chapter, tmp_path)
 
 
+def outcome_of(check: Check) -> modelcheck.Outcome:
+    """Search a check, or make its random runs if it asks for them."""
+    return decide(check, CheckOptions()) if sampling_of(check.expectations) else plain_search(check)
+
+
 def checked(chapter: Chapter, tmp_path: Path) -> list[modelcheck.Outcome]:
     """The outcomes of the chapter's checks; the test fails unless all are as expected."""
     for name, text in chapter.beside.items():
@@ -86,7 +94,7 @@ def checked(chapter: Chapter, tmp_path: Path) -> list[modelcheck.Outcome]:
         assert file.warnings == ()
         for name in [*chapter.beside]:
             modelcheck.load(tmp_path / name)
-        outcomes = [plain_search(file[name]) for name in file]
+        outcomes = [outcome_of(file[name]) for name in file]
     except modelcheck.SpecError as refused:
         pytest.fail("\n".join(explained(each) for each in refused.diagnostics))
     for outcome in outcomes:
