@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from modelcheck.core.model.model import sampling_of
 from modelcheck.explaining.runs.results import explain_result
 from modelcheck.frontends.commands.record import worth_keeping
 from modelcheck.frontends.commands.tour import Tour
@@ -43,7 +44,9 @@ def test_every_report_fits_and_a_long_trace_has_at_most_four_lines_a_step(name: 
                 lines = table(explained.explanation.trace, width=80).splitlines()
                 assert max(map(len, lines)) <= 80
                 steps = len(each.trace.steps)
-                assert steps < 15 or len(lines) <= 4 * steps, check
+                # Like `larger`, a check with random runs has far wider states.
+                is_sampled = sampling_of(found.check.expectations)
+                assert is_sampled or steps < 15 or len(lines) <= 4 * steps, check
         text = "\n".join(texts)
         # Breaking a line of an excerpt would move its carets, so those must fit as they are.
         assert [line for line in too_wide(text) if line.lstrip(" 0123456789")[0] == "|"] == []
