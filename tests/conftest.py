@@ -114,9 +114,10 @@ def _our_own_edits_are_not_blamed() -> Iterator[None]:
 
 @pytest.fixture(autouse=True, scope="session")
 def _searches_run_alone() -> Iterator[None]:
-    """Keep a command in this process from starting random runs, however slow the machine is."""
+    """Keep a slow machine from starting random runs in this process, or cutting advice short."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("modelcheck.engines.native.options.Hunting", lambda: Hunting(after=inf))
+        patch.setattr("modelcheck.checking.too_large.LEAST_SECONDS_OF_ADVICE", 60)
         yield
 
 

@@ -6,11 +6,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 from modelcheck.checking.real_hangs import with_real_hangs
-from modelcheck.checking.schedule import search_with_side_work
+from modelcheck.checking.search import search
 from modelcheck.core.model.model import Check
 from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome
@@ -21,6 +22,8 @@ from modelcheck.engines.search import dispatch
 from modelcheck.engines.search.limit_marks import with_limit_marks
 from modelcheck.explaining.explanations import explained
 from modelcheck.support.limits import INTERRUPTION, Limits
+
+search_with_runs = partial(search, hunts=True)
 
 
 def stopped_when(condition: Callable[[Snapshot], object] | None) -> Control:
@@ -55,7 +58,7 @@ def plain_search(
         disk=disk,
         **fields,
     )
-    return explained(search_with_side_work(check, options, stopped_when(stop_when)))
+    return explained(search_with_runs(check, options, stopped_when(stop_when)))
 
 
 def search_without_proofs(check: Check, limits: Limits | None = None) -> Outcome:

@@ -32,9 +32,9 @@ def measure(check: Check, options: SearchOptions) -> Figures:
     began = _processor_seconds()
 
     def report(so_far: Snapshot) -> None:
-        if attempt.result is None:
+        if attempt.is_due(so_far):
             before = _processor_seconds()
-            attempt.make_if_due(so_far)
+            attempt.make(so_far)
             figures["before s"] = before - began
             figures["attempt s"] = seconds = _processor_seconds() - before
             figures["of two minutes"] = seconds / _TWO_MINUTES

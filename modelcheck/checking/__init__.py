@@ -1,7 +1,8 @@
-"""Decides which searches one `check` block needs, and has the engines run them.
+"""Decides one `check` block. `decide.py` has the table of all phases, and gives the verdict.
 
-`decide.py` gives the verdict. Most other files search the check again with a change: messages that
-stay (`kept_messages.py`, `long_search.py`), a number raised by one (`neighbours.py`), the cells
-of a matrix (`matrix.py`), or other arguments for its modules (`variants/`). `triggers.py` searches
-the other checks of the file for what makes a property matter.
+Most phases search the check again with a change: messages that stay (`kept_messages.py`,
+`long_search.py`), or a number raised by one (`neighbours.py`). `hangs/` has all that a `limit`
+makes necessary, and `triggers.py` searches the other checks of the file for what makes a property
+matter. The cells of a matrix (`matrix.py`) and other arguments for modules (`variants/`) serve the
+front ends and the advisers.
 """

@@ -1,51 +1,190 @@
-"""The verdict of a user's check. Every front end that shows one gets it from `decide`."""
+"""The verdict of a user's check: `decide` is one loop over `PHASES`, all the work that can give it.
+
+The phases up to `loops` share one `--seconds`, and each later one gets it anew. `--states` and
+`--memory` bound each search separately, but a neighbour has its own limit on states. All
+properties share the budget of a phase about hangs (`shared_budget.py`).
+
+After the verdict, `explaining/advisers.py` may search again, in this order, and only for advice:
+
+1. After a failure with faults: once without faults, and then with each smaller set of them.
+2. After a limit has left the check undecided: up to five smaller instances.
+3. After a failure in sampling: the same runs with fewer members.
+4. With `--grow`, after `holds`: larger instances. Only this advice can take a pass away.
+
+If a limit has stopped the search, the first two share a fifth of its time, or three seconds.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
-from typing import override
+from collections.abc import Callable
+from contextlib import closing
+from enum import Flag, auto
+from typing import NamedTuple
 
-from attrs import evolve
-
-from modelcheck.checking.long_search import KeptMessagesAttempt
-from modelcheck.checking.neighbours import has_neighbours, neighbours_of
+from modelcheck.checking.deciding import Deciding
+from modelcheck.checking.monitor import SearchMonitor
 from modelcheck.checking.options import CheckOptions
-from modelcheck.checking.schedule import Advise, search_with_side_work
-from modelcheck.checking.sibling_sizes import note_sizes, with_sizes_of_siblings
-from modelcheck.checking.stopped_faults import faults_in_doubt, stopped_faults
-from modelcheck.checking.triggers import with_untriggered
-from modelcheck.checking.variants.variants import Variants
-from modelcheck.core.model.model import Check, sampling_of
-from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.model import Check
 from modelcheck.core.results.check_result import CheckResult
-from modelcheck.core.results.control import Control
-from modelcheck.core.results.expectations import expecting_only
+from modelcheck.core.results.phase import Phase
+from modelcheck.language.loading.long_chains import rejecting_long_chains
 from modelcheck.support.deadline import Deadline
-from modelcheck.support.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
 
 
-class SearchMonitor:
-    """Follows the searches of `decide`, and may stop them. This base class does neither."""
+class May(Flag):
+    """What a phase may conclude about a property, or about the check."""
 
-    def searching(
-        self, label: str, seconds: float | None, deadline: Deadline
-    ) -> AbstractContextManager[Control]:
-        """Return the context of a search with this time limit, which provides its control.
-
-        deadline  the caller's, from which that of the control must be derived
-        """
-        return nullcontext(Control(deadline))
-
-    def should_stop(self) -> bool:
-        """Return true if the current stage must end although it has time left."""
-        return False
-
-    def guard_optional(self, stage: str) -> AbstractContextManager[object]:
-        """Return the context of a stage that only adds to a verdict."""
-        return suppress(OutOfTime)
+    FAIL = auto()
+    HOLD = auto()
+    DOUBT = auto()
+    """It may leave a check undecided that would otherwise pass."""
 
 
+class Row(NamedTuple):
+    """One turn of a phase. `when` and `budget` say in words what `is_due` and `run` do."""
+
+    phase: Phase
+    when: str
+    is_due: Callable[[Deciding], bool]
+    budget: str
+    run: Callable[[Deciding], None]
+    may: May
+
+
+PHASES = (
+    Row(
+        Phase.SAMPLING,
+        "the check asks for random runs, in place of all other phases",
+        Deciding.is_sampled,
+        "its scenarios; its N runs; N that test recovery; N or 2 N for fault budgets not used up",
+        Deciding.sample,
+        May.FAIL | May.HOLD | May.DOUBT,
+    ),
+    Row(
+        Phase.SCENARIOS,
+        "the check has scenarios",
+        Deciding.has_scenarios,
+        "none",
+        Deciding.run_scenarios,
+        May.FAIL | May.HOLD,
+    ),
+    Row(
+        Phase.RANDOM_RUNS,
+        "they are allowed here, and run in a thread once the native search has taken 3 seconds",
+        Deciding.can_hunt,
+        "a tenth of the search's time; half of it until 500 runs have tested recovery",
+        Deciding.allow_hunt,
+        May.FAIL,
+    ),
+    Row(
+        Phase.SEARCH,
+        "the check is not sampled",
+        Deciding.is_searched,
+        "`WORK_BEFORE_ATTEMPT`, about 20 seconds; it then waits at a level, unless it has failed",
+        Deciding.begin_search,
+        May.FAIL | May.HOLD,
+    ),
+    Row(
+        Phase.KEPT_MESSAGES,
+        "the search waits",
+        Deciding.is_waiting,
+        "`WORK_OF_ATTEMPT`, about 10 seconds",
+        Deciding.keep_messages,
+        May.HOLD,
+    ),
+    Row(
+        Phase.SEARCH,
+        "the search waits",
+        Deciding.is_waiting,
+        "none; if kept messages have decided the rest, it ends once its goals are reached",
+        Deciding.finish_search,
+        May.FAIL | May.HOLD,
+    ),
+    Row(
+        Phase.REAL_HANGS,
+        "the search is complete, and misses a goal by a run that may rely on a `limit`",
+        Deciding.has_hang_at_limit,
+        "one search of at most twice as many states",
+        Deciding.seek_real_hangs,
+        May.FAIL,
+    ),
+    Row(
+        Phase.EXACT_GRAPH,
+        "the search is complete and has reached a `limit`, and a goal is not refuted",
+        Deciding.has_open_goals,
+        "`PROOF_WORK`, 2 to 10 seconds; it gives up once its graph grows too fast, and after a "
+        "hang at a limit at the first sign of that",
+        Deciding.prove,
+        May.HOLD | May.DOUBT,
+    ),
+    Row(
+        Phase.TRAPS,
+        "a goal is still missed at a limit",
+        Deciding.needs_traps,
+        "`_SOLVER_WORK`, a few seconds, and up to five searches for each property",
+        Deciding.seek_traps,
+        May.FAIL,
+    ),
+    Row(
+        Phase.LOOPS,
+        "a proof has given up at the first sign",
+        Deciding.has_given_up,
+        "`LOOP_WORK`, 1 to 5 seconds",
+        Deciding.refute_given_up,
+        May.FAIL,
+    ),
+    Row(
+        Phase.EXACT_GRAPH,
+        "that goal is not refuted",
+        Deciding.has_given_up,
+        "what is left of `PROOF_WORK`",
+        Deciding.prove_given_up,
+        May.HOLD | May.DOUBT,
+    ),
+    Row(
+        Phase.LOOPS,
+        "a goal is neither proved nor refuted; only after this does it hold within the limits",
+        Deciding.has_open_goals,
+        "what is left of `LOOP_WORK`; nothing without a sign of a loop, or after the turn above",
+        Deciding.seek_loops,
+        May.FAIL | May.HOLD | May.DOUBT,
+    ),
+    Row(
+        Phase.KEPT_MESSAGES,
+        "a limit has stopped the search, or it was long and has ended without waiting",
+        Deciding.needs_kept_messages,
+        "`WORK_OF_ATTEMPT`; after `--states` or `--seconds`, that limit again, at most a minute",
+        Deciding.finish_kept_messages,
+        May.HOLD,
+    ),
+    Row(
+        Phase.STOPPED_FAULTS,
+        "the check holds, has reached a `limit`, and may not have used up a fault's budget",
+        Deciding.has_faults_in_doubt,
+        "one search, and at most one of 50,000 states without the limits",
+        Deciding.count_faults,
+        May.DOUBT,
+    ),
+    Row(
+        Phase.NEIGHBOURS,
+        "the check holds with at most 50,000 states",
+        Deciding.has_neighbours,
+        "`WORK_OF_ALL`, about 5 seconds for all, with compiling and with brief phases about hangs",
+        Deciding.search_neighbours,
+        May.DOUBT,
+    ),
+    Row(
+        Phase.TRIGGERS,
+        "the check passes, but has not triggered a property",
+        Deciding.lacks_triggers,
+        "the other checks of the file, to 50,000 states, to a million, and then decided in full",
+        Deciding.seek_triggers,
+        May.DOUBT,
+    ),
+)
+
+
+@rejecting_long_chains()
 def decide(
     check: Check,
     options: CheckOptions,
@@ -53,7 +192,6 @@ def decide(
     *,
     label: str | None = None,
     deadline: Deadline | None = None,
-    advise: Advise | None = None,
 ) -> CheckResult:
     """Return the verdicts of a check, without explanations. Raises SpecError.
 
@@ -77,109 +215,23 @@ def decide(
     - No `limit` keeps every run from using up a fault's budget (`stopped_faults.py`).
     - If it is small and holds, one more member or a higher limit breaks nothing (`neighbours.py`).
     - Some check of its file triggers each property that it needs to hold (`triggers.py`).
+    - No phase that was due is in `options.skipped`.
 
     A caller that wants only some expected violations names them in `options.search.until`. The
     check's other expectations are then dropped, if the search has left them open.
 
     label     names the search in progress reports; by default the name of the check
     deadline  the caller's, beside the time limit of the options
-    advise    gets turns during the check's own search, while the clock of `deadline` is paused
     """
     monitor = monitor or SearchMonitor()
-    label = label or check.name
-    deadline = deadline or Deadline()
-    seconds = options.limits.seconds
-    if (sampling := sampling_of(check.expectations)) and options.search.start is None:
-        from modelcheck.checking.sampled import sampled_result  # loads LLVM
-
-        with _searching(monitor, label, seconds, deadline) as control:
-            return sampled_result(check, sampling, options, control)
-    check = with_sizes_of_siblings(check, options.search)
-    if options.needs_real_states or options.search.start is not None:
-        with _searching(monitor, label, seconds, deadline) as control:
-            outcome = search_with_side_work(check, options.search, control, advise=advise)
-            result = CheckResult.of(outcome)
-    else:
-        result = _with_kept_messages(check, options, monitor, label, deadline, advise)
-    note_sizes(check, result)
-    if options.tries_neighbours and (faults := faults_in_doubt(result)):
-        with _searching(monitor, f"{label} (faults)", seconds, deadline) as control:
-            gaps = stopped_faults(result, faults, _variants(options, control))
-            result = evolve(result, stopped_faults=tuple(gaps))
-    if options.tries_neighbours and has_neighbours(result):
-        with _searching(monitor, f"{label} (larger)", seconds, deadline) as control:
-            result = evolve(result, neighbours=neighbours_of(result, _variants(options, control)))
-    result = _with_triggers(result, options, monitor, deadline)
-    return CheckResult.of(expecting_only(result, options.search.until))
-
-
-def _variants(options: CheckOptions, control: Control) -> Variants:
-    """Return the searches of one stage, which share its time limit."""
-    deadline = control.deadline.within(options.limits.seconds)
-    return Variants(options.search, deadline, progress=control.forward)
-
-
-class _CountsOnly(SearchMonitor):
-    """Shows the searches of another check as a part of one stage, without what they find."""
-
-    def __init__(self, stage: Control) -> None:
-        self._stage = stage
-
-    @override
-    def searching(
-        self, label: str, seconds: float | None, deadline: Deadline
-    ) -> AbstractContextManager[Control]:
-        return nullcontext(Control(deadline, self._stage.child().forward))
-
-
-def _with_triggers(
-    result: CheckResult, options: CheckOptions, monitor: SearchMonitor, deadline: Deadline
-) -> CheckResult:
-    """Look for the triggers that a check has not met. All these searches share one time limit."""
-    shared = deadline.within(options.limits.seconds).interrupted_by(monitor.should_stop)
-    # The seed of a sampled check must not change the verdict of one that is searched.
-    as_written = evolve(options, settings=Settings(), vacuity="off", tries_neighbours=False)
-    as_written = evolve(as_written, seed=0).with_search(keep_going=False, until=(), traced=())
-
-    def whole(other: Check) -> CheckResult:
-        label = f"{result.check.name} (triggers in {other.name})"
-        with monitor.searching(label, shared.remaining(), shared) as control:
-            return decide(other, as_written, _CountsOnly(control), deadline=control.deadline)
-
-    with stopping_when(shared.is_over, TRACE_GRACE_SECONDS):
-        return with_untriggered(result, options, Variants(options.search, shared), whole)
-
-
-def _with_kept_messages(
-    check: Check,
-    options: CheckOptions,
-    monitor: SearchMonitor,
-    label: str,
-    deadline: Deadline,
-    advise: Advise | None,
-) -> CheckResult:
-    """Search a check, and try kept messages once that is long or a limit has stopped it."""
-    with _searching(monitor, label, options.limits.seconds, deadline) as control:
-        attempt = KeptMessagesAttempt(check, options, control)
-        outcome = search_with_side_work(
-            check, options.search, control, advise=advise, attempt=attempt
-        )
-    with monitor.guard_optional(f"kept messages of {label}"):
-        if attempt.needs_finish(outcome):
-            seconds = (attempt.limits_after(outcome) or options.limits).seconds
-            with _searching(monitor, f"{label} (messages stay)", seconds, deadline) as control:
-                attempt.finish(outcome, control)
-    return attempt.added_to(outcome)
-
-
-@contextmanager
-def _searching(
-    monitor: SearchMonitor, label: str, seconds: float | None, deadline: Deadline
-) -> Iterator[Control]:
-    """Open a search. It watches its time itself; this stops what is evaluated around it."""
-    limit = Deadline() if seconds is None else deadline.within(seconds)  # advice pauses it too
-    with (
-        stopping_when(lambda: monitor.should_stop() or limit.has_expired, TRACE_GRACE_SECONDS),
-        monitor.searching(label, seconds, deadline) as control,
-    ):
-        yield control
+    work = Deciding(check, options, monitor, label or check.name, deadline or Deadline(), decide)
+    with closing(work):
+        work.start()
+        for row in PHASES:
+            if not row.is_due(work):
+                continue
+            if row.phase in options.skipped:
+                work.skip(row.phase)
+            else:
+                work.take_turn(row.phase, row.run, may_hold=May.HOLD in row.may)
+        return work.final_result()

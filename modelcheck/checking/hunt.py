@@ -2,8 +2,8 @@
 
 The hunt is a simulation in a thread of its own. It follows the search through the progress reports,
 and sleeps whenever it has used its share of the processor time, even in the middle of compiling.
-It shares nothing with the search, so it cannot change the outcome of a search that finishes.
-But the search ends early once the hunt has found all the failures that the check still expects, and
+It shares nothing with the search, and adds to a finished one only a hang that a `limit` hides.
+The search ends early once the hunt has found all the failures that the check still expects, and
 soon after it has found one that the check does not expect.
 
 If the check has liveness properties, ordinary runs alternate with those that test recovery, in ever
@@ -27,7 +27,7 @@ from attrs import evolve
 
 from modelcheck.core.linearizability.numbering import tracker_of, with_new_history
 from modelcheck.core.model.model import Check, Reachable
-from modelcheck.core.results.control import STATES_OF_A_FAILED_CHECK
+from modelcheck.core.results.control import STATES_OF_A_FAILED_CHECK, Control
 from modelcheck.core.results.expectations import (
     all_decided,
     is_expected,
@@ -84,6 +84,7 @@ class Hunt:
 
     deadline  that of the search
     tests_recovery  false for a search that does not begin in the design's initial states
+    seconds   the processor time so far
     found     the violations so far, all confirmed by the reference engine
     """
 
@@ -97,6 +98,7 @@ class Hunt:
         tests_recovery: bool = True,
     ) -> None:
         self.found: tuple[PropertyResult, ...] = ()
+        self.seconds = 0.0
         self._check = check
         self._options = options
         self._hunting = hunting
@@ -142,6 +144,22 @@ class Hunt:
         # The runs count only if a limit, an interruption or a violation has cut the search short.
         # Otherwise the outcome must not depend on how far they got.
         return sampled if outcome.stop_reasons or is_open or was_ended else outcome
+
+    def added_to(self, outcome: Outcome) -> Outcome:
+        """Add the violations that a finished search has left in doubt, or that lie beyond it."""
+        open_ = [found for found in self._refuting() if not outcome[found.name].is_refuted]
+        return _with_sampled(outcome, open_)
+
+    @property
+    def has_begun(self) -> bool:
+        """True if the search was long enough for random runs."""
+        return self._thread is not None
+
+    def take_turn(self, so_far: Snapshot, control: Control) -> None:
+        """Start the runs if they are due, and end the search if they have decided the check."""
+        self.start_if_due(so_far)
+        if self.decides(so_far):
+            control.stop(UndecidedReason.DECIDED_BY_RUNS)
 
     def start_if_due(self, so_far: Snapshot) -> None:
         """Start the runs if the search is long enough."""
@@ -222,8 +240,9 @@ class Hunt:
     def _wait_for_turn(self) -> bool:
         """Sleep until the hunt is within its budget; return true if it must end instead."""
         while not (self._closed.is_set() or self._of_search.has_expired):
-            spent = time.thread_time() + self._compiling.subprocess_seconds + self._in_other_threads
-            if self._may_run(spent):
+            elsewhere = self._compiling.subprocess_seconds + self._in_other_threads
+            self.seconds = time.thread_time() + elsewhere
+            if self._may_run(self.seconds):
                 return False
             self._closed.wait(_SLICE_SECONDS)
         return True
@@ -379,7 +398,8 @@ def _with_sampled(outcome: Outcome, found: Sequence[PropertyResult]) -> Outcome:
         holds = searched.verdict is Verdict.HOLDS
         assert is_beyond or not holds, f"a run violates `{result.name}`, which holds"
         stays_open = searched.reason is UndecidedReason.NO_VALUE and result.kind in _NEED_ALL_VALUES
-        if (holds or searched.verdict is Verdict.UNDECIDED) and not stays_open:
+        is_open = holds or searched.verdict is Verdict.UNDECIDED
+        if (is_open or (result.is_refuted and not searched.is_refuted)) and not stays_open:
             added[result.name] = result
     if not added:
         return outcome

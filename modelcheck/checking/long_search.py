@@ -47,8 +47,8 @@ which depend on the speed of the machine.
 class KeptMessagesAttempt:
     """The search with kept messages for one check.
 
-    `schedule.py` runs it beside the check's own search. When that has ended, call `finish` if
-    `needs_finish` says so, and then `added_to`.
+    Call `make` while the check's own search waits at a level that `is_due`. When that search has
+    ended, call `finish` if `needs_finish` says so, and then `added_to`.
 
     control  that of the check's own search
     result   None unless a search with kept messages was made
@@ -69,12 +69,14 @@ class KeptMessagesAttempt:
 
     # --- during the check's own search ---
 
-    def make_if_due(self, so_far: Snapshot) -> None:
-        """Make the attempt if the search is long, goes on, and has found no violation."""
-        has_ended = so_far.frontier == 0 or so_far.checking is not None
-        is_open = not (has_ended or so_far.violated or self._has_sampled_violation)
-        if is_open and self._is_due(self._meter.so_far(so_far)):
-            self._attempt(self._control, so_far.bytes)
+    def is_due(self, so_far: Snapshot) -> bool:
+        """Return true if the search is long, and has found no violation."""
+        is_open = not (so_far.violated or self._has_sampled_violation)
+        return is_open and self._is_due(self._meter.so_far(so_far))
+
+    def make(self, so_far: Snapshot) -> None:
+        """Make the attempt, beside a search that has got so far."""
+        self._attempt(self._control, so_far.bytes)
 
     def with_findings(self, so_far: Snapshot) -> Snapshot:
         """Add to a progress report what is known to hold."""
@@ -115,9 +117,9 @@ class KeptMessagesAttempt:
         return outcome.verdict == "holds" and self._was_missed(outcome) and self._could_give_verdict
 
     def _was_missed(self, outcome: Outcome) -> bool:
-        """Return true if the attempt became due without a progress report to start it.
+        """Return true if the attempt became due without a level at which to make it.
 
-        The search has then ended between two reports, or its outcome came from the cache.
+        The search has then ended with that level, or its outcome came from the cache.
         """
         return self._is_due(self._meter.of(outcome))
 
@@ -165,7 +167,6 @@ class KeptMessagesAttempt:
         budget = WorkBudget(self._meter, WORK_OF_ATTEMPT, labelled.deadline, labelled.forward)
         first = broken_off(self._check, NOTHING)
         try:
-            # The stop condition of the long search would report its progress from within.
             with stopping_when(control.deadline.is_over):
                 # A time limit is followed by an attempt anyway, so only a pass is worth part of it.
                 if self._options.limits.seconds is not None and not self._could_give_verdict:

@@ -8,8 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from attrs import evolve
+from attrs import Factory, evolve
 
+from modelcheck.checking.allowance import Allowance, stored_states
+from modelcheck.checking.hang_proofs import seeks_loop
 from modelcheck.checking.neighbour_choice import (
     Candidate,
     candidates,
@@ -31,10 +33,12 @@ from modelcheck.core.model.model import (
 )
 from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.model.settings import Settings
+from modelcheck.core.model.visit import walk
 from modelcheck.core.results.control import ANY_VIOLATION
 from modelcheck.core.results.expectations import expected_failures, wanted, with_results
 from modelcheck.core.results.neighbour import Neighbour, NeighbourVerdict, OneMore
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, by_cause
+from modelcheck.core.results.without_limits import OUT_OF_WORK
 from modelcheck.engines.search.limit_marks import with_limit_marks
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import LoadedCheck
@@ -50,6 +54,16 @@ WORK = 12_000_000
 """A neighbour goes on beyond `MOST_STATES` until it has taken this, in steps times variables."""
 _FEWEST_VARIABLES = 6
 """A step of a smaller model takes no less time."""
+
+WORK_OF_ALL = 12_000
+"""No further neighbour is begun after this work, about five seconds, unless it has one more member.
+
+The unit is the time to build and compile one node of a model. A search costs these nodes, and:"""
+_WORK_PER_UNIT = 8_000
+_WORK_OF_HANGS = 2_000
+"""One unit for so much of `WORK`, and this for each property that is examined beyond the limits."""
+_SHARE_OF_BOUNDS = 1 / 3
+"""Another upper bound is raised only within this share, since that seldom finds anything."""
 
 _MOST_STATES_OF_REFERENCE = 2_000
 """In place of both, if the user has asked for the reference engine, which is that much slower."""
@@ -69,10 +83,15 @@ def has_neighbours(outcome: Outcome) -> bool:
     return acceptance_of("check-too-small", check.span) is None
 
 
-def neighbours_of(outcome: Outcome, variants: Variants) -> tuple[Neighbour, ...]:
+def neighbours_of(
+    outcome: Outcome, variants: Variants, *, with_notes: bool = True
+) -> tuple[Neighbour, ...]:
     """Search the neighbours of an outcome that `has_neighbours`, except those the file rules out.
 
-    Cost: usually one search for each size and parameter, and one for all fault budgets.
+    with_notes  false to leave out those that cannot withhold the pass
+
+    Cost: usually one search for each size and parameter, and one for all fault budgets, within
+    `WORK_OF_ALL`. Those that can withhold the pass come first.
     """
     options = variants.options
     most = _MOST_STATES_OF_REFERENCE if options.engine == "reference" else MOST_STATES
@@ -89,15 +108,17 @@ def neighbours_of(outcome: Outcome, variants: Variants) -> tuple[Neighbour, ...]
     check = outcome.check
     assert isinstance(check, LoadedCheck) and check.settings is not None
     searches = _NeighbourSearches(check, check.settings, outcome, variants)
-    listed = candidates(outcome, check)
-    holding = searches.holding_together([one for one in listed if one.change.budgets])
-    found = (
-        Neighbour(one.raised, one.change, NeighbourVerdict.HOLDS)
-        if one in holding
-        else searches.of_one(one)
-        for one in listed
-    )
-    return tuple(neighbour for neighbour in found if neighbour is not None)
+    listed = [one for one in candidates(outcome, check) if with_notes or one.raised.can_object]
+    found: dict[Candidate, Neighbour | None] = {}
+    faults = [one for one in listed if one.change.budgets]
+    for one in sorted(listed, key=lambda one: not one.raised.can_object):
+        if one in faults and searches.may_begin(one):
+            for fault in searches.holding_together(faults):
+                found[fault] = Neighbour(fault.raised, fault.change, NeighbourVerdict.HOLDS)
+            faults = []
+        if one not in found:
+            found[one] = searches.of_one(one)
+    return tuple(neighbour for one in listed if (neighbour := found[one]) is not None)
 
 
 @define(eq=False)
@@ -109,6 +130,19 @@ class _NeighbourSearches:
     outcome: Outcome
     variants: Variants
     has_proved_in_vain: bool = False
+    allowance: Allowance = Factory(lambda: Allowance(WORK_OF_ALL))  # copies share it
+
+    def may_begin(self, candidate: Candidate) -> bool:
+        """Return true if enough of the budget is left for this kind of neighbour."""
+        kept = (1 - _SHARE_OF_BOUNDS) * WORK_OF_ALL if candidate.raised is OneMore.BOUND else 0
+        return candidate.raised is OneMore.MEMBER or self.allowance.left > kept
+
+    def _charge(self, outcome: Outcome) -> Outcome:
+        model, stats = outcome.check.model, outcome.stats
+        steps = stats.generated * stored_states(outcome) // max(1, stats.distinct)
+        searching = steps * max(len(model.variables), _FEWEST_VARIABLES) // _WORK_PER_UNIT
+        self.allowance.spend(sum(1 for _ in walk((model.actions, model.properties))) + searching)
+        return outcome
 
     def holding_together(self, faults: Sequence[Candidate]) -> Sequence[Candidate]:
         """Raise several budgets at once, to compile only once. Return those that are thus decided.
@@ -130,10 +164,11 @@ class _NeighbourSearches:
     def of_one(self, candidate: Candidate) -> Neighbour | None:
         """Search a neighbour; None if the file excludes it, or has it as a check of its own."""
         raised, change, _ = candidate
-        if (
-            self._is_a_check(change)
-            or (found := self._search_within_limits(change, raised)) is None
-        ):
+        if self._is_a_check(change):
+            return None
+        if not self.may_begin(candidate):
+            return Neighbour(raised, change, NeighbourVerdict.NOT_TRIED)
+        if (found := self._search_within_limits(change, raised)) is None:
             return None
         outcome, limits = found
         if raised is not OneMore.BOUND and not _real_violations(outcome):
@@ -200,11 +235,11 @@ class _NeighbourSearches:
             if raised is OneMore.BOUND:  # it can only give a note, so it gets one short search
                 variants = _with_work_times(0, variants)
             likely = growth * self.outcome.stats.distinct
-            outcome = variants.search(variant, likely)
+            outcome = self._charge(variants.search(variant, likely))
             # Keys that have grown with the change are no other bound: they may be one too few.
             if has_outgrown(outcome, same := ranges_of_keys(self.check.model)):
                 variant = variant.with_model(lambda model: with_range_errors(model, same))
-                outcome = variants.search(variant, likely)
+                outcome = self._charge(variants.search(variant, likely))
         except SpecError:
             return None
         return with_limit_marks(_expecting_to_hold(outcome))
@@ -228,7 +263,11 @@ class _NeighbourSearches:
         is_worth_it = raised in (OneMore.MEMBER, OneMore.DEFAULT_BUDGET) or (
             raised is OneMore.OWN_BUDGET and not self.has_proved_in_vain
         )
-        examined = self.variants.with_hangs(outcome, proves=is_worth_it)
+        too_large = [r.name for r in self.outcome.results if r.without_limits == OUT_OF_WORK]
+        examined = self.variants.with_hangs(outcome, proves=is_worth_it, too_large=too_large)
+        if is_worth_it:
+            open_ = [r for r in outcome.results if seeks_loop(outcome, r, self.variants.options)]
+            self.allowance.spend(_WORK_OF_HANGS * len(open_))
         self.has_proved_in_vain |= is_worth_it and any(r.at_limit for r in examined.results)
         return examined
 

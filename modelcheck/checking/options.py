@@ -9,6 +9,7 @@ from attrs import Factory, evolve
 
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.outcome import Origin, Outcome
+from modelcheck.core.results.phase import Phase
 from modelcheck.engines.native.options import SearchOptions, default_search_options
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.limits import Limits
@@ -35,6 +36,8 @@ class CheckOptions:
     all_traces  false to leave out the traces that the text of a report does not show
     needs_real_states  true if no search with kept messages may stand in for that of the check
     tries_neighbours   false for an instance that gets a verdict, but neither passes nor fails
+    notes_neighbours   false to leave out the neighbours that can only give a note
+    skipped   the phases that `--skip` names
     """
 
     search: SearchOptions = Factory(default_search_options)
@@ -49,6 +52,8 @@ class CheckOptions:
     all_traces: bool = True
     needs_real_states: bool = False
     tries_neighbours: bool = True
+    notes_neighbours: bool = True
+    skipped: frozenset[Phase] = frozenset()
 
     @property
     def limits(self) -> Limits:

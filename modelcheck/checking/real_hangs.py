@@ -33,21 +33,24 @@ def with_real_hangs(outcome: Outcome, options: SearchOptions, control: Control) 
     Cost: nothing without such a result, and otherwise one search of at most twice as many states.
     If that does not finish, the marks stay.
     """
-    if not any(result.at_limit for result in outcome.results):
+    if not hangs_at_limits(outcome, options):
         return outcome
     return as_liveness(partial(_with_real_hangs, options=options, control=control), outcome)
 
 
-def _with_real_hangs(outcome: Outcome, options: SearchOptions, control: Control) -> Outcome:
-    names = [
+def hangs_at_limits(outcome: Outcome, options: SearchOptions) -> list[str]:
+    """Return the properties for which `with_real_hangs` would search."""
+    return [
         result.name
-        for result in outcome.results
+        for result in (outcome.results if outcome.complete else ())
         if result.at_limit is not None
         and has_verdict_on_goals(outcome.check.model, result)
         and (matters(outcome.check, result.name) or result.name in options.until)
     ]
-    if not (names and outcome.complete):
-        return outcome
+
+
+def _with_real_hangs(outcome: Outcome, options: SearchOptions, control: Control) -> Outcome:
+    names = hangs_at_limits(outcome, options)
     try:
         second = _search_with_exits(outcome, names, options, control)
     except SpecError:  # the exits have made the model too large to compile

@@ -27,25 +27,39 @@ def has_verdict_on_goals(model: Model, result: PropertyResult) -> bool:
 
 def as_liveness(examine: Callable[[Outcome], Outcome], outcome: Outcome) -> Outcome:
     """Apply `examine` to the outcome as it would be with `with_refined_liveness`."""
-    model = outcome.check.model
-    refinements = {
-        prop.name: prop
-        for prop in model.properties
-        if isinstance(prop, Refinement) and has_verdict_on_goals(model, outcome[prop.name])
-    }
-    if not refinements:
-        return examine(outcome)
+    return with_refinements(outcome, examine(with_liveness(outcome)))
+
+
+def with_liveness(outcome: Outcome) -> Outcome:
+    """Return the outcome as it would be with `with_refined_liveness`."""
+    if not (refinements := _refinements(outcome)):
+        return outcome
     given = tuple(
         _of_liveness(refinements[result.name], result) if result.name in refinements else result
         for result in outcome.results
     )
-    check = outcome.check.with_model(with_refined_liveness)
-    examined = examine(evolve(outcome, check=check, results=given))
+    return evolve(outcome, check=outcome.check.with_model(with_refined_liveness), results=given)
+
+
+def with_refinements(outcome: Outcome, examined: Outcome) -> Outcome:
+    """Undo `with_liveness(outcome)` in a later form of it."""
+    if not (refinements := _refinements(outcome)):
+        return examined
+    model = outcome.check.model
     results = (
         _of_refinement(model, refinements[new.name], new) if new.name in refinements else new
         for new in examined.results
     )
     return with_results(evolve(examined, check=outcome.check), tuple(results))
+
+
+def _refinements(outcome: Outcome) -> dict[str, Refinement]:
+    model = outcome.check.model
+    return {
+        prop.name: prop
+        for prop in model.properties
+        if isinstance(prop, Refinement) and has_verdict_on_goals(model, outcome[prop.name])
+    }
 
 
 def _lines(refinement: Refinement) -> Iterator[tuple[Liveness, Obligation, Obligation]]:

@@ -15,6 +15,9 @@ from modelcheck.support.limits import Limits, Stop, StopReason
 LEAST_SECONDS_TO_TRY = 0.1
 """With less time than this, no further instance is searched."""
 
+LEAST_SECONDS_OF_ADVICE = 3.0
+_SHARE_OF_ADVICE = 0.2
+
 _MIN_SECONDS = 10
 _SHARE_OF_TIME = 0.25
 _MAX_SECONDS = 60
@@ -50,6 +53,15 @@ def allowance_after(first: Outcome, limits: Limits) -> Limits:
         return evolve(limits, states=min(limits.states, most))
     seconds = min(max(_MIN_SECONDS, _SHARE_OF_TIME * stats.seconds), _MAX_SECONDS)
     return evolve(limits, seconds=min(seconds, inf if limits.seconds is None else limits.seconds))
+
+
+def seconds_of_advice(outcome: Outcome) -> float | None:
+    """Return the time for all searches that only give advice; None if no limit has stopped one."""
+    if not outcome.limits:
+        return None
+    effort = outcome.stats.effort
+    took = outcome.stats.seconds if effort is None else effort.seconds
+    return max(LEAST_SECONDS_OF_ADVICE, _SHARE_OF_ADVICE * took)
 
 
 def has_memory_to_compile() -> bool:

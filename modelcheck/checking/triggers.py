@@ -9,6 +9,7 @@ checks were selected, or on their order.
 from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterator, Sequence
+from math import inf
 
 from attrs import evolve
 
@@ -79,7 +80,8 @@ class TriggerSearch:
     def find(self, name: str, checks: Sequence[str]) -> str | None:
         """Return one of the checks that triggers the property `name`, or else None."""
         known = _known(self.file)
-        for states in (0, *ROUNDS, None):
+        most = self.variants.options.limits.states or inf
+        for states in (0, *(states for states in ROUNDS if states < most), None):
             for check in checks:
                 so_far = known.get(check, _Triggered())
                 is_new = states is None or states > so_far.states
@@ -142,22 +144,39 @@ def triggered_in(outcome: Outcome) -> frozenset[str]:
     )
 
 
+def _needs_triggers(result: CheckResult, options: CheckOptions) -> bool:
+    is_loaded = isinstance(result.check, LoadedCheck)
+    return options.vacuity is None and bool(result.as_expected) and is_loaded
+
+
+def lacks_triggers(result: CheckResult, options: CheckOptions) -> bool:
+    """Return true if a check has passed, and `with_untriggered` has a property to look for."""
+    return _needs_triggers(result, options) and any(never_triggered(result))
+
+
+def note_triggers(result: CheckResult, options: CheckOptions) -> None:
+    """Remember what a check that has passed triggers, so that no other check searches it again."""
+    check = result.check
+    if not (_needs_triggers(result, options) and isinstance(check, LoadedCheck)):
+        return
+    # Only a search that `whole` would repeat may count, so that the selection changes no verdict.
+    is_usual = not (options.search.keep_going or options.search.until or options.search.start)
+    is_exhaustive = result.complete and not has_only_scenarios(check.expectations)
+    if is_usual and is_exhaustive and check.settings == Settings():
+        _record(check.file, result, 0)
+
+
 def with_untriggered(
     result: CheckResult,
     options: CheckOptions,
     variants: Variants,
     whole: Callable[[Check], Outcome],
 ) -> CheckResult:
-    """Add to a check that has passed a gap for each of its properties that nothing triggers."""
+    """Add to a check that `lacks_triggers` a gap for each property that nothing triggers."""
     check = result.check
-    if options.vacuity is not None or not result.as_expected or not isinstance(check, LoadedCheck):
-        return result
+    assert isinstance(check, LoadedCheck)
     file = check.file
-    # Only a search that `whole` would repeat may count, so that the selection changes no verdict.
-    is_usual = not (options.search.keep_going or options.search.until or options.search.start)
-    is_exhaustive = result.complete and not has_only_scenarios(check.expectations)
-    if is_usual and is_exhaustive and check.settings == Settings():
-        _record(file, result, 0)
+    note_triggers(result, options)
     # With overrides, the check as it is written is one more check that may trigger a property.
     own = [check.name] if check.model.settings != check_info(file, check.name).settings else []
     search = TriggerSearch(file, variants, whole)

@@ -8,7 +8,7 @@ from enum import Enum, auto
 
 from attrs import Factory
 
-from modelcheck.checking.decide import SearchMonitor
+from modelcheck.checking.monitor import SearchMonitor
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.stopping import (
@@ -74,6 +74,7 @@ class AdviceContext:
     name, path  of the check and of its file, for messages; "" for what does not apply
     deadline    that of the check's search
     seconds     the time limit, for the advisers for which it starts again
+    searching   a further limit for those that are SEARCHING
     """
 
     name: str
@@ -81,6 +82,7 @@ class AdviceContext:
     deadline: Deadline
     seconds: float | None = None
     monitor: AdviceMonitor = Factory(AdviceMonitor)
+    searching: Deadline = Factory(Deadline)
 
 
 def run_advisers[Subject, Value](
@@ -127,6 +129,8 @@ def _guard_time[Subject, Value](
     monitor = context.monitor
     own_time = {Timing.OWN_LIMIT: Deadline(context.seconds), Timing.LIMIT_PER_SEARCH: Deadline()}
     time_limit = own_time.get(adviser.timing, context.deadline)
+    if adviser.timing is Timing.SEARCHING:
+        time_limit = time_limit.within(context.searching.remaining())
     deadline = time_limit.interrupted_by(monitor.should_stop)
     grace = NOTE_GRACE_SECONDS if adviser.timing is Timing.READING else TRACE_GRACE_SECONDS
     guards.enter_context(stopping_when(deadline.is_over, grace))

@@ -7,23 +7,20 @@ An adviser reads the verdict and returns `Advice`. It never returns an outcome o
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from enum import Flag, auto
-from functools import partial
 from threading import Event
 from typing import NamedTuple, Protocol
 
 from attrs import Factory, evolve, field
 
 from modelcheck.checking.options import CheckOptions
-from modelcheck.checking.too_large import is_too_large
+from modelcheck.checking.too_large import is_too_large, seconds_of_advice
 from modelcheck.core.results.advice import Advice, ShownRun, with_advice
-from modelcheck.core.results.check_result import CheckResult, Proposal, SmallerInstances
+from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.outcome import Outcome
-from modelcheck.core.results.progress import Snapshot
 from modelcheck.core.results.runs.wanted import Wanted
 from modelcheck.core.results.selection import unexpected_violations
-from modelcheck.explaining import fewer_members, other_sizes
+from modelcheck.explaining import other_sizes
 from modelcheck.explaining.adviser_loop import (
     AdviceContext,
     AdviceMonitor,
@@ -35,7 +32,6 @@ from modelcheck.explaining.explanations import OF_SHOWN_RUNS, for_readers
 from modelcheck.explaining.faults.causes import CauseSearch
 from modelcheck.explaining.runs.outcomes import explain_runs, keeping_explanations
 from modelcheck.language.loading.file import LoadedCheck
-from modelcheck.support.callbacks import ignore
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import define
 
@@ -69,6 +65,7 @@ class Explainer:
     tried_smaller   set once some check has searched smaller instances
     shown           which runs the report shows
     shows_expected  true for a view that shows an expected violation of a check that has passed
+    searching       the time for the advisers that search, from the first `explain` on
     """
 
     options: CheckOptions
@@ -77,6 +74,7 @@ class Explainer:
     tried_smaller: Latch = Factory(Event)
     shown: Wanted = Wanted.UNEXPECTED
     shows_expected: bool = False
+    searching: Deadline | None = field(default=None, init=False)
     _causes: CauseSearch | None = field(default=None, init=False)
 
     def explain(self, decided: Outcome, wanted: Topic) -> CheckResult:
@@ -88,7 +86,10 @@ class Explainer:
             wanted &= ~(Topic.LEADING_RUN | Topic.SYMPTOMS)  # these would search the instance
         path = check.file.path if isinstance(check, LoadedCheck) else ""
         seconds = self.options.limits.seconds
-        context = AdviceContext(check.name, path, self.deadline, seconds, self.monitor)
+        self.searching = self.searching or Deadline(seconds_of_advice(decided))
+        context = AdviceContext(
+            check.name, path, self.deadline, seconds, self.monitor, self.searching
+        )
         advisers = (adviser for topic, adviser in OF_A_CHECK if topic in wanted)
         return run_advisers(
             advisers, CheckCase(CheckResult.of(decided), self), _joined, context
@@ -114,55 +115,6 @@ class CheckCase(NamedTuple):
     def causes(self) -> CauseSearch:
         """The search for the causes of the check's failure."""
         return self.explainer.causes(self.result)
-
-
-@define
-class FewerMembersTrial:
-    """The one adviser that does not wait for the verdict. `checking/schedule.py` gives it turns.
-
-    on_failure  gets the smaller instance if it fails while the search of the check goes on
-    """
-
-    check: LoadedCheck
-    explainer: Explainer
-    on_failure: Callable[[LoadedCheck, Proposal], None]
-    _is_made: bool = field(default=False, init=False)
-    _failed: Proposal | None = field(default=None, init=False)
-
-    def make_if_due(self, so_far: Snapshot, deadline: Deadline) -> None:
-        """Make the trial, once, if the search has become long."""
-        if not self._is_made and fewer_members.is_due(self.check, self.explainer.options, so_far):
-            self._make(deadline, partial(self.on_failure, self.check))
-
-    def added_to(self, result: CheckResult) -> CheckResult:
-        """Add the smaller instance to an undecided result. A decided one does not need it."""
-        if not self._is_made and fewer_members.was_missed(self.explainer.options, result):
-            self._make(Deadline(), ignore)
-        if self._failed is None or result.as_expected is not None:
-            return result
-        return with_advice(
-            result, Advice(smaller_instances=SmallerInstances(1, failed=self._failed))
-        )
-
-    def _make(self, deadline: Deadline, show: Callable[[Proposal], None]) -> None:
-        def keep(trial: FewerMembersTrial, failed: Proposal) -> FewerMembersTrial:
-            trial._failed = failed
-            show(failed)
-            return trial
-
-        self._is_made = True
-        check = self.check
-        limited = deadline.within(self.explainer.options.limits.seconds)
-        context = AdviceContext(check.name, check.file.path, limited, None, self.explainer.monitor)
-        run_advisers(OF_A_LONG_SEARCH, self, keep, context)
-
-
-def _fewer_members(trial: FewerMembersTrial, deadline: Deadline) -> Proposal | None:
-    return fewer_members.failure_with_fewer_members(trial.check, trial.explainer.options, deadline)
-
-
-OF_A_LONG_SEARCH = (Adviser("fewer members", _fewer_members, None, Timing.REPORTING),)
-"""The advisers that do not wait for the verdict."""
 
 
 def _joined(case: CheckCase, advice: Advice) -> CheckCase:
@@ -234,7 +186,7 @@ def _has_other_sizes(case: CheckCase) -> bool:
 
 def _needs_smaller_instances(case: CheckCase) -> bool:
     explainer = case.explainer
-    # Smaller instances can take a minute, so only the first unfinished check of a run gets them.
+    # Smaller instances take seconds, so only the first unfinished check of a run gets them.
     if not is_too_large(case.result) or case.result.smaller_instances is not None:
         return False
     if case.result.simulation is not None:
@@ -245,7 +197,8 @@ def _needs_smaller_instances(case: CheckCase) -> bool:
 
 def _smaller_instances(case: CheckCase, _: Deadline) -> Advice | None:
     explainer = case.explainer
-    found = other_sizes.smaller(case.result, explainer.options, explainer.monitor)
+    seconds = explainer.searching and explainer.searching.remaining()
+    found = other_sizes.smaller(case.result, explainer.options, explainer.monitor, seconds)
     if found is None:
         return None
     explainer.tried_smaller.set()

@@ -6,10 +6,10 @@ from collections.abc import Callable
 
 from attrs import evolve
 
-from modelcheck.checking.decide import SearchMonitor
+from modelcheck.checking.monitor import SearchMonitor
 from modelcheck.checking.options import CheckOptions
 from modelcheck.checking.search import search
-from modelcheck.checking.too_large import has_memory_to_compile
+from modelcheck.checking.too_large import allowance_after, has_memory_to_compile
 from modelcheck.checking.variants.variants import in_memory
 from modelcheck.core.model.model import Check, ExpectHolds, ExpectScenario
 from modelcheck.core.model.settings import Settings
@@ -44,7 +44,7 @@ def larger(
 
 
 def smaller(
-    first: Outcome, options: CheckOptions, monitor: SearchMonitor
+    first: Outcome, options: CheckOptions, monitor: SearchMonitor, seconds: float | None
 ) -> SmallerInstances | None:
     """Find the largest smaller instance that finishes; None without the memory to compile one."""
     check = first.check
@@ -58,7 +58,12 @@ def smaller(
 
     if not has_memory_to_compile():
         return None
-    return largest_that_fits(first, check, options.limits, attempt)
+    limits = allowance_after(first, options.limits)
+    seconds = Deadline(limits.seconds).remaining(seconds)
+    found, untried = largest_that_fits(first, check, evolve(limits, seconds=seconds), attempt)
+    if untried is None:
+        return found
+    return evolve(found, untried=check_command(check, options.with_settings(untried)))
 
 
 def check_command(check: LoadedCheck, options: CheckOptions) -> str:

@@ -2,17 +2,20 @@
 
 The candidates are listed from the largest to the smallest, and each lowers one size of the one
 before it. Every candidate that is tried must be compiled, so the largest one whose search finishes
-is found by bisection.
+is found by bisection. Most bugs need only three members but several faults, so a check with more
+members first tries three, with all else unchanged.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from contextlib import suppress
+from math import inf
 from time import monotonic
 
 from attrs import evolve
 
-from modelcheck.checking.too_large import LEAST_SECONDS_TO_TRY, allowance_after
+from modelcheck.checking.too_large import LEAST_SECONDS_TO_TRY
 from modelcheck.core.model.model import (
     Check,
     ExpectCount,
@@ -27,10 +30,12 @@ from modelcheck.explaining.grow import lack_of_capacity
 from modelcheck.language.loading.file import LoadedCheck
 from modelcheck.support.deadline import Clock, Deadline
 from modelcheck.support.diagnostics import SpecError
-from modelcheck.support.limits import INTERRUPTION, Limits
+from modelcheck.support.limits import INTERRUPTION, Limits, StopReason
 
 _MAX_TRIES = 5
 """Each instance that is tried has to be compiled anew, so there are only a few."""
+
+_ENOUGH_MEMBERS = 3
 
 
 def largest_that_fits(
@@ -39,27 +44,41 @@ def largest_that_fits(
     limits: Limits,
     search: Callable[[Settings, Limits], Proposal],
     clock: Clock = monotonic,
-) -> SmallerInstances:
+) -> tuple[SmallerInstances, Settings | None]:
     """Find the largest smaller instance of an unfinished check that fits the limits.
 
+    limits  those of each search, but with the seconds for all together
     search  called with the sizes that differ and the limits; may raise SpecError
 
     `first` is the outcome of the unfinished search. An instance fits only if it passes, and
-    exercises all that `first` did.
+    exercises all that `first` did. If the time ends before any is found, the second result has the
+    sizes to try next.
     """
     # Lowering the end of a range may cause a range error that the real instance does not have.
     without_ranges = check.sizes()
     untried = list(candidates(check.sizes(ranges=True)))
-    limits = allowance_after(first, limits)
     instances = SmallerInstances()
     deadline = Deadline(limits.seconds, clock=clock)
+
+    def in_share_of_time(share: float) -> Limits:
+        left = deadline.remaining()
+        return evolve(limits, seconds=None if left is None else round(share * left, 2))
+
+    has_many = max(check.members().numbers.values(), default=0) > _ENOUGH_MEMBERS
+    has_time = (deadline.remaining(inf) or 0) >= LEAST_SECONDS_TO_TRY
+    if has_many and has_time and (three := fewer_members(check)) is not None:
+        instances = evolve(instances, tried=1)
+        with suppress(SpecError):  # the file may name a member that this instance lacks
+            few = search(three, in_share_of_time(1 / 2))
+            if violates_safety(few.outcome) and not lack_of_capacity(few.outcome):
+                return evolve(instances, failed=few), None
+            if INTERRUPTION in few.outcome.limits:
+                return instances, None
+    late = None  # the last instance that has run out of time
     while untried and instances.tried < _MAX_TRIES:
-        if (seconds_left := deadline.remaining()) is not None:
-            if seconds_left < LEAST_SECONDS_TO_TRY:
-                break
-            limits = evolve(
-                limits, seconds=round(seconds_left * 2 / 3 if untried[1:] else seconds_left, 2)
-            )
+        if (deadline.remaining(inf) or 0) < LEAST_SECONDS_TO_TRY:
+            late = untried[len(untried) // 2]
+            break
         middle = len(untried) // 2
         sizes = untried[middle]
         smaller = untried[middle + 1 :]
@@ -68,7 +87,7 @@ def largest_that_fits(
         untried = untried[:middle]
         instances = evolve(instances, tried=instances.tried + 1)
         try:
-            tried = search(sizes, limits)
+            tried = search(sizes, in_share_of_time(2 / 3 if smaller or untried else 1))
         except SpecError:
             tried = None
         if tried is None or (not tried.outcome.as_expected and lack_of_capacity(tried.outcome)):
@@ -81,11 +100,12 @@ def largest_that_fits(
         elif tried.outcome.as_expected is None and not tried.outcome.complete:
             # Undecided, so it is still too large.
             untried = smaller
+            late = sizes if StopReason.SECONDS in tried.outcome.stop_reasons else None
         elif tried.outcome.as_expected and not _lacks_something(tried.outcome, first):
             instances = evolve(instances, fits=tried)
         elif instances.failed is None and violates_safety(tried.outcome):
             instances = evolve(instances, failed=tried)
-    return instances
+    return instances, None if instances.fits or instances.failed else late
 
 
 def candidates(given: Settings) -> Iterator[Settings]:
@@ -106,6 +126,16 @@ def candidates(given: Settings) -> Iterator[Settings]:
         name = max(high, key=lambda name: (spare(name), name.isupper() or name.islower()))
         sizes[name] -= max(1, sizes[name] // 6)
         yield given.changes_to(sizes)
+
+
+def fewer_members(check: LoadedCheck) -> Settings | None:
+    """Return the sizes that leave at most three members of a kind; None if none can be lowered."""
+    members = check.members()
+    sizes = members.numbers
+    most = min(_ENOUGH_MEMBERS, max(sizes.values(), default=0) - 1)
+    if most < 2:  # a single member interacts with nobody
+        return None
+    return members.changes_to({name: min(size, most) for name, size in sizes.items()})
 
 
 def at_any_size(check: Check) -> Check:

@@ -12,7 +12,7 @@ from modelcheck.core.results.check_result import CheckResult, Proposal, SmallerI
 from modelcheck.core.results.selection import unexpected_violations
 from modelcheck.engines.native.simulation.simulate import SimulationOptions
 from modelcheck.engines.native.simulation.walker import SERIES
-from modelcheck.explaining.fewer_members import fewer_members
+from modelcheck.explaining.smaller_instances import fewer_members
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import LoadedCheck
 from modelcheck.support.deadline import Deadline

@@ -7,8 +7,7 @@ loops obey one.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, contextmanager
+from collections.abc import Callable
 from copy import copy
 from math import inf
 from threading import Lock
@@ -36,29 +35,6 @@ def count_processor_time(seconds: float) -> None:
         _seconds_of_children += seconds
 
 
-class _Stopwatch:
-    """A clock that can be paused. All deadlines that are derived from one another share it."""
-
-    def __init__(self, clock: Clock) -> None:
-        self._clock = clock
-        self._paused_at: float | None = None
-        self._paused_seconds = 0.0
-
-    def now(self) -> float:
-        paused_at = self._paused_at
-        return self._clock() - self._paused_seconds if paused_at is None else paused_at
-
-    @contextmanager
-    def paused(self) -> Iterator[None]:
-        outer = self._paused_at
-        self._paused_at = began = self.now()
-        try:
-            yield
-        finally:
-            self._paused_seconds = self._clock() - began
-            self._paused_at = outer
-
-
 class Deadline:
     """A moment by which work must end.
 
@@ -76,7 +52,7 @@ class Deadline:
     """
 
     def __init__(self, seconds: float | None = None, *, clock: Clock = time.monotonic) -> None:
-        self._stopwatch = _Stopwatch(clock)
+        self._clock = clock
         self._limit = seconds  # as it was given, for `reason`
         self._end = inf if seconds is None else clock() + seconds
         self._processor_limit: float | None = None
@@ -97,7 +73,7 @@ class Deadline:
             return 0.0
         if self._limit is None:
             return at_most
-        seconds = max(0.0, self._end - self._stopwatch.now())
+        seconds = max(0.0, self._end - self._clock())
         return seconds if at_most is None else min(seconds, at_most)
 
     @property
@@ -109,8 +85,10 @@ class Deadline:
         """True if the work must end whatever the time: it was cancelled, or a callback says so."""
         if self._parent is not None and self._parent.is_interrupted():
             return True
-        if not self._cancelled and self._interrupt is not None and self._interrupt():
-            self.cancel()
+        if not self._cancelled and self._interrupt is not None and (why := self._interrupt()):
+            from modelcheck.support.limits import Stop
+
+            self.cancel(why if isinstance(why, Stop) else None)
         return self._cancelled
 
     def is_over(self) -> bool:
@@ -135,16 +113,12 @@ class Deadline:
         self._stop = self._stop or reason
         self._cancelled = True
 
-    def paused(self) -> AbstractContextManager[None]:
-        """Open a block whose wall time does not count, here or for any related deadline."""
-        return self._stopwatch.paused()
-
     # --- derived deadlines ---
 
     def within(self, seconds: float | None) -> Deadline:
         """The earlier of this deadline and `seconds` from now; None adds no limit."""
         derived = self.derived()
-        if seconds is not None and (end := self._stopwatch.now() + seconds) < self._end:
+        if seconds is not None and (end := self._clock() + seconds) < self._end:
             derived._end = end
             derived._limit = seconds
         return derived
@@ -164,7 +138,7 @@ class Deadline:
     def at_least(self, seconds: float) -> Deadline:
         """The later of this deadline and `seconds` from now. `reason` names the original limit."""
         derived = self.derived()
-        derived._end = max(self._end, self._stopwatch.now() + seconds)
+        derived._end = max(self._end, self._clock() + seconds)
         derived._processor_end = max(self._processor_end, processor_time() + seconds)
         return derived
 
@@ -172,6 +146,7 @@ class Deadline:
         """A deadline with the same end, which is also cancelled once `interrupt` returns true.
 
         `is_interrupted`, `is_over` and `reason` call `interrupt`, until it has returned true.
+        If it returns a `Stop`, that is the `reason`.
         """
         derived = self.derived()
         derived._interrupt = interrupt

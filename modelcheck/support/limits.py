@@ -21,6 +21,7 @@ class StopReason(Enum):
     MEMORY = auto()
     INTERRUPTED = auto()
     WORK = auto()  # only a search on the side has a budget of work
+    SKIPPED = auto()  # a phase of a check, by `--skip`
     MACHINE_LOST = auto()
     # A search that went on to disk has one of these after its MEMORY.
     DISK_FULL = auto()
@@ -35,11 +36,14 @@ class Stop:
     amount   the limit, in states, levels, seconds or bytes. For MACHINE_LOST the number of losses
              in a row, or None if the cluster as a whole was lost
     machine  the machine of a cluster whose memory is full; None for this one
+    total_seconds  the time limit of the whole command, if that has interrupted the search. Only the
+             words of a report differ from those for any other interruption
     """
 
     reason: StopReason
     amount: float | None = None
     machine: str | None = None
+    total_seconds: float | None = field(default=None, eq=False, repr=False)
 
 
 INTERRUPTION = Stop(StopReason.INTERRUPTED)

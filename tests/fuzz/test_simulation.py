@@ -7,7 +7,6 @@ from collections import Counter
 import pytest
 from attrs import evolve
 
-from modelcheck.checking.schedule import search_with_side_work
 from modelcheck.checking.simulation import run_simulation
 from modelcheck.core.model.model import ExpectHolds
 from modelcheck.core.results.outcome import VIOLATED, Verdict
@@ -22,7 +21,7 @@ from tests.fuzz.generate.loading import resolve_files
 from tests.fuzz.generate.population import FEW_STATES, model
 from tests.markers import nightly_after
 from tests.samples import Sample
-from tests.searching import plain_search
+from tests.searching import plain_search, search_with_runs
 
 
 def compare(seed: int) -> Counter[str]:
@@ -67,7 +66,7 @@ def compare_hunt(seed: int) -> int:
     options = SearchOptions(limits=Limits(states=1), hunt=Hunting(after=0, runs=50))
     try:
         right = plain_search(check, FEW_STATES, "reference", keep_going=True)
-        hunted = [each for each in search_with_side_work(check, options).results if each.origin]
+        hunted = [each for each in search_with_runs(check, options).results if each.origin]
     except SpecError:
         return 0
     for ours in hunted:

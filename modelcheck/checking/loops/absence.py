@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import partial
 from itertools import chain, islice
 from typing import NamedTuple
 
@@ -21,7 +22,7 @@ from modelcheck.core.model import terms as t
 from modelcheck.core.model.statements import Change
 from modelcheck.core.model.types import Int
 from modelcheck.core.model.visit import walk
-from modelcheck.core.results.without_limits import WithoutLimits
+from modelcheck.core.results.without_limits import OUT_OF_WORK, WithoutLimits
 from modelcheck.support.diagnostics import listing
 from modelcheck.support.source import Span
 
@@ -36,7 +37,11 @@ _DEEP_SHARE = 0.5
 _DEEP_WORK = 8_000
 """Only the first work includes random runs, which soon show what grows."""
 
-OUT_OF_WORK = WithoutLimits("the proof has used up its budget of work")
+_HASTY_WORK = 12_000
+_PATIENT_SHARE = 1 / 12
+_PATIENT_EXCESS = 2
+"""A graph is given up once it is expected to exceed the budget: in haste after so much work, and
+otherwise after this share of the budget, if it is expected to need this multiple of it."""
 
 
 def widest(design: Design, computed: Mapping[Span, int]) -> int:
@@ -71,9 +76,17 @@ class Absence:
     """The attempts at one design, which share a budget and what they learn.
 
     is_loop  is given proposals, and returns true to end the attempts
+    is_hasty  true to give up at the first sign that a graph is too large
+    spent    the work so far
+    has_given_up  true if such a sign has ended the attempts
     """
 
-    def __init__(self, design: Design, work: int, is_loop: Callable[[Proposal], bool]) -> None:
+    def __init__(
+        self, design: Design, work: int, is_loop: Callable[[Proposal], bool], *, is_hasty: bool
+    ) -> None:
+        self._is_hasty = is_hasty
+        self.spent = 0
+        self.has_given_up = False
         self._design = design
         self._work = work
         self._is_loop = is_loop
@@ -147,11 +160,22 @@ class Absence:
                     return _Attempt(WithoutLimits(refusal.reason, refusal.span), width > 1)
             finally:
                 self._work -= 0 if graph is None else graph.work
+                self.spent += 0 if graph is None else graph.work
         return _Attempt(OUT_OF_WORK, is_final=True)
+
+    def _gives_up(self, search: CycleSearch) -> bool:
+        least, most = _PATIENT_SHARE * self._work, _PATIENT_EXCESS * self._work
+        if self._is_hasty:
+            least, most = 0, self._work
+        has_seen_enough = search.graph.work >= max(least, _HASTY_WORK)
+        if has_seen_enough and search.explorer.expected_work > most:
+            self.has_given_up, self._work = True, 0
+        return self.has_given_up
 
     def _attempt(self, graph: ExactGraph) -> _Attempt:
         search = CycleSearch(graph, _DEEP_SHARE, _DEEP_WORK)
-        if (first := next(search.cycles(self._work), None)) is None:
+        cycles = search.cycles(self._work, partial(self._gives_up, search))
+        if (first := next(cycles, None)) is None:
             result = _unless_vacuous(graph) if search.explorer.is_complete() else OUT_OF_WORK
             return _Attempt(result, is_final=True)
         self.has_met_cycle = True

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from modelcheck.checking.loops.found import FoundLoop
 from modelcheck.checking.refined_goals import has_verdict_on_goals
+from modelcheck.checking.shared_budget import SharedBudget
 from modelcheck.core.analysis.fingerprint import Content
 from modelcheck.core.analysis.goals import liveness_of, with_only_goals_of
 from modelcheck.core.analysis.unlimited import without_limits
@@ -61,6 +62,8 @@ def may_loop(outcome: Outcome, result: PropertyResult) -> bool:
 class BeyondLimits:
     """The work on one open property: first `prove`, and if that fails, `find_loop`.
 
+    After a hasty proof that `has_given_up`, `find_proved_loop` may spare the one that is patient.
+
     Each costs a fixed budget of work in the interpreter, which is larger if the property does not
     hold within the limits. The deadline ends either as the budget would.
 
@@ -86,6 +89,7 @@ class BeyondLimits:
         self._folder = folder if isinstance(outcome.check, LoadedCheck) else None
         self._deadline = deadline
         self._known = self._loaded()
+        self.has_given_up = False
 
     @cached_property
     def _examination(self) -> Examination:
@@ -95,22 +99,30 @@ class BeyondLimits:
             self._check, self._name, self._holds, self._deadline, is_brief=self._is_brief
         )
 
-    def prove(self) -> WithoutLimits:
-        """Try to prove that the property holds without the limits."""
+    def prove(self, budget: SharedBudget | None = None, *, is_hasty: bool = False) -> WithoutLimits:
+        """Try to prove that the property holds without the limits: see `Examination.prove`."""
         if self._known is not None:
             return self._known
-        result = self._examination.prove()
+        result = self._examination.prove(budget, is_hasty=is_hasty)
+        self.has_given_up = is_hasty and self._examination.has_given_up
         if result.is_proved:
             self._store(result)
         return result
 
-    def find_loop(self, unproved: WithoutLimits) -> FoundLoop | WithoutLimits:
+    def find_proved_loop(self, budget: SharedBudget) -> FoundLoop | None:
+        """Return a loop that violates the property, if the search for one finds it."""
+        found = self._examination.find_loop(budget)
+        return found if found is not None and found.loop.is_proved else None
+
+    def find_loop(
+        self, unproved: WithoutLimits, budget: SharedBudget | None = None
+    ) -> FoundLoop | WithoutLimits:
         """Return a loop that violates the property or may do so, or else all that is known."""
         if self._known is not None:
             return self._known
         examination = self._examination
         if self._may_loop or examination.has_met_cycle:
-            if (found := examination.find_loop()) is not None:
+            if (found := examination.find_loop(budget)) is not None:
                 return found
             is_in_doubt = (self._may_loop or unproved.may_fail) and not self._has_run
             if is_in_doubt and (doubt := examination.doubt()) is not None:

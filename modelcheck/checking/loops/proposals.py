@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
 from modelcheck.checking.loops.following import Follower
@@ -14,6 +14,7 @@ from modelcheck.checking.loops.graph.possible import dead_ends
 from modelcheck.core.results.graph import Edge
 from modelcheck.core.results.lasso import FairInstance, Taken, fair_loop
 from modelcheck.core.results.trace import Trace
+from modelcheck.support.callbacks import never
 
 _FIRST_WORK = 1_000
 _TEST_ROUNDS = 3
@@ -50,8 +51,11 @@ class CycleSearch:
         self._useless: set[int] = set()
         self._detours: dict[int, Sequence[Edge]] = {}
 
-    def cycles(self, work: int) -> Iterator[Cycle]:
-        """Yield cycles until about so much work is done. Call `proposals` on each, or else stop."""
+    def cycles(self, work: int, is_hopeless: Callable[[], bool] = never) -> Iterator[Cycle]:
+        """Yield cycles until about so much work is done. Call `proposals` on each, or else stop.
+
+        is_hopeless  is asked after each round, and returns true to end earlier
+        """
         graph, explorer = self.graph, self.explorer
         while graph.work < work and not explorer.is_complete():
             more = min(max(_FIRST_WORK, graph.work), work - graph.work)
@@ -63,6 +67,9 @@ class CycleSearch:
                 yield cycle
                 if graph.work >= 2 * work:
                     return
+            explorer.look_ahead()
+            if not explorer.is_complete() and is_hopeless():
+                return
 
     def known_cycles(self) -> Iterator[Cycle]:
         """Yield cycles as `cycles` does, but expand no further shape."""

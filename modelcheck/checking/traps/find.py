@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from attrs import evolve
 
+from modelcheck.checking.shared_budget import SharedBudget, why_over
 from modelcheck.checking.traps.opening import CannotOpen, Opening, opened, require_design_of_file
 from modelcheck.checking.traps.settling import later_states, settled
 from modelcheck.core.analysis.dependencies import positions_read
@@ -30,6 +31,7 @@ from modelcheck.support.recursion import deep_recursion
 from modelcheck.support.stopping import OutOfTime, WorkLimit
 
 if TYPE_CHECKING:
+    from modelcheck.engines.solver.trap.budget import Budget
     from modelcheck.engines.solver.trap.closure import Closure
     from modelcheck.engines.solver.trap.prover import Start, TrapGoal
 
@@ -102,7 +104,11 @@ def frozen_guards(outcome: Outcome, result: PropertyResult, deadline: Deadline) 
 
 @deep_recursion()
 def find_trap(
-    outcome: Outcome, result: PropertyResult, deadline: Deadline, most_bytes: int | None = None
+    outcome: Outcome,
+    result: PropertyResult,
+    deadline: Deadline,
+    most_bytes: int | None = None,
+    shared: SharedBudget | None = None,
 ) -> FoundTrap | NoTrap:
     """Continue the trace of a hang at a limit, and prove that no higher limit can end it.
 
@@ -120,14 +126,14 @@ def find_trap(
             if (complaint := replay(check.model, run)) is not None:
                 return NoTrap(f"the trace is no run of the model: {complaint}")
             require_design_of_file(check, result.name)
-            return _proved(check, evolve(result, trace=run), deadline, most_bytes)
+            marked = evolve(result, trace=run)
+            return _within(shared or SharedBudget(), check, marked, deadline, most_bytes)
     except CannotOpen as error:
         return NoTrap(str(error))
     except MemoryError:
         return NoTrap("there is too little memory for the solver")
     except OutOfTime:
-        is_late = deadline.is_over()
-        return NoTrap("the time limit was reached" if is_late else "the model is too large")
+        return NoTrap(why_over(deadline).value if deadline.is_over() else "the model is too large")
 
 
 def _obstacle(model: Model, result: PropertyResult) -> str | None:
@@ -150,18 +156,33 @@ def _obstacle(model: Model, result: PropertyResult) -> str | None:
     return None if is_pending else "the goal is not pending at the end of the run"
 
 
-def _proved(
-    check: LoadedCheck, result: PropertyResult, deadline: Deadline, most_bytes: int | None
+def _within(
+    shared: SharedBudget,
+    check: LoadedCheck,
+    result: PropertyResult,
+    deadline: Deadline,
+    most_bytes: int | None,
 ) -> FoundTrap | NoTrap:
+    from modelcheck.engines.solver.trap.budget import Budget
+
+    budget = Budget(granted := shared.grant(_SOLVER_WORK), deadline, most_bytes)
+    found = None
+    try:
+        return (found := _proved(check, result, budget))
+    finally:
+        if not isinstance(found, FoundTrap):
+            shared.charge(granted - budget.work, _SOLVER_WORK)
+
+
+def _proved(check: LoadedCheck, result: PropertyResult, budget: Budget) -> FoundTrap | NoTrap:
     """Try a trap for all actions, and then one for the fair ones."""
-    from modelcheck.engines.solver.trap.budget import Budget, GaveUp, Unproved
+    from modelcheck.engines.solver.trap.budget import GaveUp, Unproved
     from modelcheck.engines.solver.trap.prover import Prover, TooNarrow, proving
 
     model = check.model
     is_goal = missed_goal(model, result)
     assert is_goal is not None and result.trace is not None
     read = positions_read(_goal(model, model, result).lines)
-    budget = Budget(_SOLVER_WORK, deadline, most_bytes)
 
     @cache
     def prover_for(opening: Opening) -> Prover:

@@ -109,17 +109,21 @@ class Variants:
         """Search a variant, and tell the hangs that rely on a `limit` from those that do not."""
         return self.with_hangs(with_limit_marks(self.search(check)))
 
-    def with_hangs(self, outcome: Outcome, *, proves: bool = True) -> Outcome:
+    def with_hangs(
+        self, outcome: Outcome, *, proves: bool = True, too_large: Collection[str] = ()
+    ) -> Outcome:
         """Look for the real hangs behind an outcome of `with_limit_marks`.
 
         proves  also look for traps and loops beyond the limits, which may take seconds
+        too_large  as in `with_hang_proofs`
         """
         if not outcome.reached_limits:
             return outcome
         real = with_real_hangs(outcome, self.options, self._next_control())
         if not proves:
             return real
-        return self._charged_for_loops(with_hang_proofs(real, self.options, self._next_deadline()))
+        examined = with_hang_proofs(real, self.options, self._next_deadline(), too_large)
+        return self._charged_for_loops(examined)
 
     def with_loops(self, outcome: Outcome, names: Collection[str]) -> tuple[Outcome, int]:
         """Seek the loops that a limit hides from these properties; also return the work done."""

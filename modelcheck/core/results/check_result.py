@@ -15,6 +15,7 @@ from modelcheck.core.model.statements import Change
 from modelcheck.core.results.caveats import Caveats, Gap
 from modelcheck.core.results.neighbour import Neighbour
 from modelcheck.core.results.outcome import Outcome
+from modelcheck.core.results.phase import PhaseDone
 from modelcheck.core.results.result import Status
 from modelcheck.core.results.sample import SimulationResult
 from modelcheck.core.results.symptom_causes import SymptomCause
@@ -37,6 +38,8 @@ class CheckResult(Outcome):
     stopped_faults     a gap for each fault budget that a `limit` keeps every run from using up
     untriggered        a gap for each property that holds, but that no check of the file triggers.
                        After random runs, for each that these have not triggered
+    phases             those that have run, in the order in which they began
+    skipped            a gap for each phase that was due, but that `--skip` names
     file_warnings      the warnings about the file, if `modelcheck.check` has run this check alone.
                        A vacuity error among them makes this result fail
     vacuity_gap        set if that call made vacuity an error, but a limit prevented its analysis
@@ -51,6 +54,8 @@ class CheckResult(Outcome):
     larger_instances: LargerInstances | None = None
     stopped_faults: tuple[Gap, ...] = ()
     untriggered: tuple[Gap, ...] = ()
+    phases: tuple[PhaseDone, ...] = field(default=(), eq=False)
+    skipped: tuple[Gap, ...] = ()
     file_warnings: tuple[Diagnostic, ...] = ()
     vacuity_gap: Gap | None = None
 
@@ -76,7 +81,8 @@ class CheckResult(Outcome):
     def caveats(self) -> Caveats:
         """The caveats of the outcome, and the gaps that are due to limits and vacuity."""
         vacuity = () if self.vacuity_gap is None else (self.vacuity_gap,)
-        return evolve(super().caveats, gaps=(*self.stopped_faults, *self.untriggered, *vacuity))
+        gaps = (*self.stopped_faults, *self.untriggered, *self.skipped, *vacuity)
+        return evolve(super().caveats, gaps=gaps)
 
     @property
     def reached_limits(self) -> list[str]:
@@ -187,11 +193,13 @@ class SmallerInstances:
     tried   the number of instances searched
     fits    the largest instance whose result was as expected
     failed  the first instance with a safety violation that the check does not expect
+    untried  if the time has ended before either was found, the command of an instance to try
     """
 
     tried: int = 0
     fits: Proposal | None = None
     failed: Proposal | None = None
+    untried: str | None = None
 
 
 @frozen

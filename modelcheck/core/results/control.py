@@ -22,8 +22,8 @@ Its `Control` ends it, and `Control.reason` says why:
 7. The deadline is interrupted: by Ctrl-C, SIGTERM, `--total-seconds`, a saved file under `--watch`,
    `Reporter.should_stop`, a proof's limit on memory, or a caller that no longer needs the result,
    as `browse` does when a page is closed, another is wanted first, or the file is saved.
-8. Someone has called `Control.stop`. `checking/schedule.py` does so when other work has decided the
-   check, and `WorkBudget` when a search on the side has used up its work.
+8. Someone has called `Control.stop`. Kept messages and random runs do so when they have decided
+   the check, and `WorkBudget` when a search on the side has used up its work.
 
 An exception ends it:
 
@@ -32,11 +32,11 @@ An exception ends it:
    apart from a violation that was found before a value kept growing. A KeyboardInterrupt propagates
    too, unless the deadline is interrupted: the outcome is then that of the latest progress report.
 
-It pauses, always within `Control.report`:
+It pauses, and its clock goes on:
 
-10. For side work: advice and kept messages (`checking/schedule.py`). Only advice stops its clock.
-11. For its observer: while the user's `Reporter` runs, or while a worker process that is ahead of
-    its turn leaves the cores or the memory to an earlier check.
+10. Between two levels, for another phase (`checking/decide.py`).
+11. In a report: while the user's `Reporter` runs, or while a worker process that is ahead of its
+    turn leaves the cores or the memory to an earlier check.
 
 It restarts. In 12 and 13, all tries share one time limit:
 
@@ -83,10 +83,11 @@ View: TypeAlias = Callable[[Snapshot], Snapshot]
 """Adds to a progress report, or leaves out what the observer must not take for the check's own."""
 
 SideWork: TypeAlias = Callable[[Snapshot, "Control"], None]
-"""Other work on the same check. It runs before each report, and it may `stop`."""
+"""Gets the counts of a search and its control, and may `stop` it."""
 
 
-def _unchanged(so_far: Snapshot) -> Snapshot:
+def unchanged(so_far: Snapshot) -> Snapshot:
+    """The view that shows a report as it is."""
     return so_far
 
 
@@ -99,7 +100,8 @@ class Control:
 
     deadline   derived from the given one, so `stop` does not end the caller's other work
     observer   gets the progress reports, and has no way to answer
-    side_work  only `checking/schedule.py` gives a search any
+    side_work  runs before each report. It steers the random runs of `checking/hunt.py`
+    after_level  runs between two levels. With it, `checking/resumable.py` makes the search return
     view       is applied to each report first
     latest     the report that the observer has got last
     decided    the `reason`, if it is that other work has decided the check
@@ -107,8 +109,9 @@ class Control:
 
     deadline: Deadline = Factory(Deadline)
     observer: Progress = ignore
-    side_work: Sequence[SideWork] = ()
-    view: View = _unchanged
+    side_work: SideWork | None = None
+    view: View = unchanged
+    after_level: SideWork | None = None
     latest: Snapshot = field(default=NOTHING, init=False)
     decided: UndecidedReason | None = field(default=None, init=False)
     _reported_at: float = field(default=-inf, init=False)
@@ -125,11 +128,15 @@ class Control:
         if self.deadline.is_interrupted():  # this also makes the deadline expire
             return
         self.latest = self.view(snapshot())
-        for work in self.side_work:
-            if self.reason is None:
-                work(self.latest, self)
+        if self.side_work is not None and self.reason is None:
+            self.side_work(self.latest, self)
         self.observer(self.latest)
         self.deadline.is_interrupted()  # the user may have reacted to this report
+
+    def pass_level(self, snapshot: Callable[[], Snapshot]) -> None:
+        """Note that a level is finished, and that the search is about to expand the next."""
+        if self.after_level is not None and self.reason is None:
+            self.after_level(self.view(snapshot()), self)
 
     def forward(self, so_far: Snapshot) -> None:
         """Pass the report of a `part` or `child` on to the observer."""
@@ -154,9 +161,10 @@ class Control:
         """Why the search must end; None if it may go on. This is cheap enough for every state."""
         return self.decided or (self.deadline.reason if self.deadline.has_expired else None)
 
-    def part(self, view: View = _unchanged, *, seconds: float | None = None) -> Control:
+    def part(self, view: View = unchanged, *, seconds: float | None = None) -> Control:
         """Return the control for a part of this search, which keeps its side work."""
-        return Control(self.deadline.within(seconds), self.forward, self.side_work, view)
+        deadline = self.deadline.within(seconds)
+        return Control(deadline, self.forward, self.side_work, view, self.after_level)
 
     def child(self, view: View = only_counts) -> Control:
         """Return the control for a further search, which ends with this one, without side work."""

@@ -25,6 +25,11 @@ class OneMore(Enum):
     OWN_BUDGET = "own budget"
     """A fault whose budget the user wrote. How many faults it tolerates is a part of a design."""
 
+    @property
+    def can_object(self) -> bool:
+        """False if a violation in such a neighbour only gives a note."""
+        return self not in (OneMore.OWN_BUDGET, OneMore.BOUND)
+
 
 class NeighbourVerdict(Enum):
     """What the search of a neighbour has found. The value is used in JSON."""
@@ -36,6 +41,8 @@ class NeighbourVerdict(Enum):
     TOO_LARGE = "too large"
     UNDECIDED = "undecided"
     """It exceeds a range or a capacity, or a `limit` stops its further fault or causes a hang."""
+    NOT_TRIED = "not tried"
+    """The other neighbours have used up the budget of work."""
     STOPPED = "stopped"
     """A limit on time or memory, or an interruption, has ended its search."""
 
@@ -73,4 +80,4 @@ class Neighbour:
         """True if the check is UNDECIDED because of this neighbour."""
         # Without STOPPED here, a slow machine would pass what a fast one does not.
         is_open = self.verdict in (NeighbourVerdict.VIOLATED, NeighbourVerdict.STOPPED)
-        return is_open and self.raised not in (OneMore.OWN_BUDGET, OneMore.BOUND)
+        return is_open and self.raised.can_object

@@ -52,6 +52,7 @@ class Snapshot:
     goals     the names of the `reachable` properties that the finished levels have not reached
     decided   what a search with kept messages has shown meanwhile; None if nothing
     runs      for a check that asks for random runs: how many are made, and how many are wanted
+    phase     the phase of the check, unless this is its own search or its sampling
     """
 
     distinct: int
@@ -73,6 +74,7 @@ class Snapshot:
     goals: tuple[str, ...] = ()
     decided: Decided | None = None
     runs: tuple[int, int] | None = None
+    phase: str | None = None
 
     @property
     def is_long(self) -> bool:

@@ -36,3 +36,6 @@ class WithoutLimits:
         if (span := self.span) is None:
             return self.reason or ""
         return f"{self.reason} (line {span.line} of {PurePath(span.source.path).name})"
+
+
+OUT_OF_WORK = WithoutLimits("the proof needs more than its budget of work")

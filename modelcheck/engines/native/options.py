@@ -80,7 +80,7 @@ class SearchOptions:
                      true for a temporary folder, false to stop instead
     cluster          the address of a Ray cluster, or an exchange, that takes over a large search
     hand_over        the number of states in a level at which the cluster takes over
-    hunt             if given, `checking/schedule.py` makes random runs beside a long search
+    hunt             if given, `checking/hunt.py` makes random runs beside a long search
 
     `checkpoint` and `cluster` need a model whose histories have no numbers yet: see
     `with_new_history`.

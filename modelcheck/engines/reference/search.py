@@ -148,7 +148,10 @@ class _ReferenceSearch:
             if self.decided(self.found):
                 return
             self._stop_between_levels(steps + 1)
-            if self.found.limits or not self._expand_level(level, steps):
+            if self.found.limits:
+                return
+            self.control.pass_level(self._snapshot)
+            if not self._expand_level(level, steps):
                 return
             steps += 1
             level = range(level.stop, len(self.found.graph.states))

@@ -10,7 +10,7 @@ from attrs import evolve
 
 from modelcheck.checking.kept_messages import may_be_decided
 from modelcheck.checking.options import CheckOptions
-from modelcheck.core.results.check_result import CheckResult, Proposal
+from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.result import Status
@@ -18,7 +18,7 @@ from modelcheck.core.results.runs.wanted import Wanted
 from modelcheck.frontends.commands.console import Console
 from modelcheck.frontends.commands.events import Counted, Listed, Noted, Remark
 from modelcheck.frontends.commands.interruption import interruption
-from modelcheck.frontends.commands.terminal import NOT_AS_EXPECTED, complain, line_width, stages
+from modelcheck.frontends.commands.terminal import NOT_AS_EXPECTED, line_width, stages
 from modelcheck.frontends.running.reporter import RunReporter
 from modelcheck.frontends.running.reports import (
     failed_larger_instance,
@@ -29,12 +29,11 @@ from modelcheck.frontends.running.reports import (
 from modelcheck.frontends.running.result import FileResult
 from modelcheck.frontends.running.runner import Runner
 from modelcheck.language.loading import shipped
-from modelcheck.language.loading.file import File, LoadedCheck
+from modelcheck.language.loading.file import File
 from modelcheck.report.caveats import file_notes
 from modelcheck.report.checks.other_runs import other_causes
-from modelcheck.report.checks.report import leading_paragraphs
 from modelcheck.report.checks.result_notes import further_searches_lines
-from modelcheck.report.checks.unfinished import early_failure_line, interruption_line
+from modelcheck.report.checks.unfinished import interruption_line
 from modelcheck.report.reports import Report, ReportOptions, as_error
 from modelcheck.report.status import INDENT, UNALIGNED, Columns
 from modelcheck.support.deadline import Deadline
@@ -71,14 +70,7 @@ class TerminalReporter(RunReporter):
     def searching(self, label: str, seconds: float | None, deadline: Deadline) -> Iterator[Control]:
         interruption.start_item(seconds, deadline)  # the report shares the time limit of its search
         with self.out.progress(label) as advance:
-            yield Control(deadline.interrupted_by(interruption.acknowledge), advance)
-
-    def smaller_instance_failed(self, check: LoadedCheck, smaller: Proposal) -> None:
-        options = self.options.with_settings(smaller.sizes)
-        command = partial(options.command_for, shipped.called(check.file.path), smaller.outcome)
-        paragraphs = leading_paragraphs(smaller.outcome, command, self.out.report_options.width)
-        # Whether a search is long enough for this can depend on the machine. The report must not.
-        complain("\n" + "\n\n".join([early_failure_line(check, smaller), *paragraphs]) + "\n")
+            yield Control(deadline.interrupted_by(interruption.acknowledged_stop), advance)
 
     def searched(self, outcome: Outcome) -> None:
         self.out.count(outcome)
@@ -148,9 +140,6 @@ class TerminalReporter(RunReporter):
 
     def wanted(self) -> Wanted:
         return self.out.report_options.wanted
-
-    def has_total_limit(self) -> bool:
-        return interruption.is_limited
 
     def should_stop(self) -> bool:
         return interruption.is_requested()

@@ -15,11 +15,14 @@ import traceback
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from types import FrameType
-from typing import NoReturn
+from typing import TYPE_CHECKING, NoReturn
 
 from modelcheck.support.callbacks import never
 from modelcheck.support.deadline import Clock, Deadline
 from modelcheck.support.stopping import renew_condition
+
+if TYPE_CHECKING:
+    from modelcheck.support.limits import Stop
 
 _PATIENCE_SECONDS = 0.5
 
@@ -44,15 +47,14 @@ class _SignalledKeyboardInterrupt(KeyboardInterrupt):
 class StopSignals:
     """The signals that this process was sent, and the time limits of the command.
 
-    deadline    of the whole command, from `--total-seconds`
-    is_limited  whether the command has that limit. A worker knows this, but has no `deadline`
+    deadline  of the whole command, from `--total-seconds`
     """
 
     def __init__(self, clock: Clock = time.monotonic) -> None:
         self._clock = clock
         self._first: int | None = None
         self.deadline = Deadline()
-        self.is_limited = False
+        self._total = Deadline()  # the same, but a worker keeps it to tell why it was stopped
         self._item_deadline = Deadline()
         self._held = False
         self._has_raised = False
@@ -70,12 +72,21 @@ class StopSignals:
         _wake_after(0.0)
         return True
 
+    def acknowledged_stop(self) -> Stop | None:
+        """Do as `acknowledge` does, but return the cause. This is for `interrupted_by`."""
+        if not self.acknowledge():
+            return None
+        from modelcheck.support.limits import Stop, StopReason  # `--help` must not wait for attrs
+
+        total = self._total.reason.amount if self._total.has_expired else None
+        return Stop(StopReason.INTERRUPTED, total_seconds=total)
+
     def start_item(self, seconds: float | None, within: Deadline | None = None) -> None:
         """Begin a piece of work that `--seconds` limits: loading a file, an instance, a search.
 
         Searches watch the limit by themselves. This is for all that is evaluated around them.
 
-        within  a deadline whose end and pauses apply to the work too
+        within  a deadline whose end applies to the work too
         """
         self._item_deadline = (within or Deadline(clock=self._clock)).within(seconds)
         if not self.item_is_over():  # or each item would extend the grace of a stopped command
@@ -167,9 +178,8 @@ class StopSignals:
     @contextmanager
     def within(self, seconds: float | None) -> Iterator[None]:
         """Interrupt the `with` block after `seconds` as a signal would, then raise TimeUp."""
-        self.is_limited = seconds is not None
         if seconds is not None:
-            self.deadline = Deadline(seconds, clock=self._clock)
+            self.deadline = self._total = Deadline(seconds, clock=self._clock)
             if hasattr(signal, "SIGALRM") and signal.getsignal(signal.SIGALRM) == self._wake:
                 _wake_after(min(seconds + _PATIENCE_SECONDS, 1e8))
         try:
@@ -182,8 +192,7 @@ class StopSignals:
             self._first = None
             raise TimeUp(name) from None
         finally:
-            self.deadline = Deadline()
-            self.is_limited = False
+            self.deadline = self._total = Deadline()
             self._item_deadline = Deadline()
 
     @contextmanager

@@ -36,6 +36,9 @@ def progress_line(label: str, so_far: Snapshot, width: int) -> str:
 def _fields(so_far: Snapshot) -> list[str]:
     if so_far.runs is not None:
         return [f"{' of '.join(map(_count, so_far.runs))} runs"]
+    if so_far.phase is not None:
+        counted = f"{_count(so_far.distinct)} states"
+        return [so_far.phase, counted if so_far.distinct else _duration(so_far.seconds)]
     fields = [f"{_count(so_far.distinct)} states", f"depth {so_far.depth:,}"]
     if so_far.checking is not None:
         done = so_far.expanded / max(1, so_far.frontier)

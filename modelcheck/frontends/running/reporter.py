@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from modelcheck.core.results.check_result import CheckResult, Proposal
+from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.runs.wanted import Wanted
 from modelcheck.explaining.adviser_loop import AdviceMonitor
 from modelcheck.frontends.running.result import FileResult
-from modelcheck.language.loading.file import File, LoadedCheck
+from modelcheck.language.loading.file import File
 from modelcheck.support.diagnostics import Diagnostic
 
 
@@ -21,9 +21,6 @@ class RunReporter(AdviceMonitor):
 
     def warning(self, warning: Diagnostic) -> None:
         """The check has a warning that is known before its search, which may never end."""
-
-    def smaller_instance_failed(self, check: LoadedCheck, smaller: Proposal) -> None:
-        """The check fails with fewer members. Its own search goes on."""
 
     def searched(self, outcome: Outcome) -> None:
         """The check's own search has ended."""
@@ -42,7 +39,3 @@ class RunReporter(AdviceMonitor):
     def wanted(self) -> Wanted:
         """Return which runs of a check must be explained before its `verdict`."""
         return Wanted.UNEXPECTED
-
-    def has_total_limit(self) -> bool:
-        """Return true if all checks share a time limit, which does not pause for advice."""
-        return False

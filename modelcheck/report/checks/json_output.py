@@ -204,6 +204,14 @@ def _stats(outcome: Outcome) -> dict[str, Any]:
         "fairness_instances": _fairness_instances(outcome.check.model),
         "machines": None if cost is None or cost.machines is None else asdict(cost.machines),
         "effort": stats.effort and {k: round(n, 6) for k, n in stats.effort._asdict().items()},
+        "phases": [
+            {
+                "name": done.phase.value,
+                "seconds": round(done.seconds, 6),
+                "decided": [*done.decided],
+            }
+            for done in CheckResult.of(outcome).phases
+        ],
         "disk": None if cost is None or cost.disk is None else asdict(cost.disk),
     }
 
@@ -364,4 +372,5 @@ def _smaller(smaller: SmallerInstances) -> dict[str, Any]:
         "tried": smaller.tried,
         "fits": proposed(smaller.fits),
         "fails": proposed(smaller.failed),
+        "untried": smaller.untried,
     }

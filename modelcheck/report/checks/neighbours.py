@@ -11,10 +11,14 @@ from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.neighbour import Neighbour, NeighbourVerdict, OneMore
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.report.checks.words import clause
+from modelcheck.support.text import first_of
+
+_MOST_NAMED = 8
 
 _WHY_UNTRIED = {
     NeighbourVerdict.TOO_LARGE: "too large",
     NeighbourVerdict.UNDECIDED: "a limit or a type is too small",
+    NeighbourVerdict.NOT_TRIED: "the others have used up the budget; `-D` or `--grow` tries them",
     NeighbourVerdict.STOPPED: "stopped",
 }
 
@@ -48,7 +52,7 @@ def neighbour_notes(outcome: Outcome) -> Iterator[str]:
             yield f"{_finding(neighbour)}; see `{neighbour.command}`"
     listed = [n for n in neighbours if not (n.withholds_pass or n.raised is OneMore.BOUND)]
     untried = [
-        f"{', '.join(map(_with, alike))} ({why})"
+        f"{first_of(list(map(_with, alike)), _MOST_NAMED)} ({why})"
         for verdict, why in _WHY_UNTRIED.items()
         if (alike := [neighbour for neighbour in listed if neighbour.verdict is verdict])
     ]

@@ -165,13 +165,6 @@ def _sampled_expectation(outcome: Outcome) -> Expectation | None:
     return None
 
 
-def early_failure_line(check: Check, smaller: Proposal) -> str:
-    """Announce the failure of a smaller instance while the search of the check goes on."""
-    failure = _proposed(smaller, "fails", _violations(smaller))[0]
-    line = visible(f"note: the search of `{check.name}` goes on, but {failure}")
-    return f"{line}\n{_MAY_NEED_LARGER_SIZE}"
-
-
 def interruption_line(*, can_keep_messages: bool) -> str:
     """Return the next step for a user who has interrupted a search."""
     steps = "try `modelcheck prove`, run with `--seconds 60` to look for a smaller instance"
@@ -309,6 +302,11 @@ def _smaller_instances_lines(first: Outcome, smaller: SmallerInstances) -> list[
         lines += (f"  note: {note}" for note in _notes(fits.outcome, first))
     if failed := smaller.failed:
         lines += [*_proposed(failed, "fails", _violations(failed)), _MAY_NEED_LARGER_SIZE]
+    if smaller.untried is not None:
+        lines += [
+            "no smaller instance was decided in the time for advice; try",
+            f"  {smaller.untried}",
+        ]
     if smaller.tried and not lines:
         lines.append(
             f"no smaller instance to propose: {smaller.tried} tried, each too large or too small"

@@ -65,4 +65,4 @@ def _kind(picture: Picture, row: Row) -> Hashable:
     """Return a step's action, the kinds of lane that it changes, and the conditions that failed."""
     changed = {(lane.kind, lane.variables) for lane in picture.lanes if lane.name in row.cells}
     conditions = (re.sub(r" \(`.*", "", reason) for reason in row.reasons)  # without the values
-    return _action(row), frozenset(changed), *conditions
+    return _action(row), frozenset(changed), tuple(conditions)

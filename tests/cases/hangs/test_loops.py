@@ -122,9 +122,9 @@ def test_no_property_holds_if_the_search_for_its_loop_is_interrupted(monkeypatch
     deadline = Deadline()
     prove = hang_proofs.BeyondLimits.prove
 
-    def interrupted(*arguments):
+    def interrupted(*arguments, **named):
         deadline.cancel()
-        return prove(*arguments)
+        return prove(*arguments, **named)
 
     monkeypatch.setattr(hang_proofs.BeyondLimits, "prove", interrupted)
     outcome = search(load(text_of("endless_retry"))["bug"], REFERENCE, Control(deadline))

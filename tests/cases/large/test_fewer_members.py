@@ -1,21 +1,15 @@
-"""The trial with fewer members is advice: it has its own time, and no report depends on a clock."""
+"""A smaller instance is advice: it follows the verdict, and has little time."""
 
 from __future__ import annotations
 
 import json
 import re
-import time
-from math import inf
+import shlex
 from pathlib import Path
 
 import pytest
-from attrs import evolve
 
-import modelcheck
-from modelcheck.core.results import control
-from modelcheck.explaining import advisers, fewer_members
-from modelcheck.support.deadline import Deadline
-from modelcheck.support.stopping import poll
+from modelcheck.checking import too_large
 from tests.command import Ran, run
 
 pytestmark = pytest.mark.usefixtures("here")
@@ -67,77 +61,21 @@ check five
 """Three nodes never reach the quorum, which is a deadlock."""
 
 
-@pytest.fixture(autouse=True)
-def every_search_is_long(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(fewer_members, "WORK_BEFORE_TRIAL", 1)
-    monkeypatch.setattr(control, "_BETWEEN_REPORTS_SECONDS", -1)
-
-
-def check(text: str, *options: str, engine: str = "reference") -> Ran:
+def check(text: str, *options: str) -> Ran:
     Path("m.model").write_text(text)
-    return run("check", "m.model", "-j1", "--engine", engine, *options)
+    return run("check", "m.model", "-j1", "--engine", "reference", *options)
 
 
-@pytest.fixture
-def greedy_adviser(monkeypatch: pytest.MonkeyPatch) -> list[float]:
-    """Let the trial move the clock until it is stopped; the list has the seconds that it took."""
-    taken: list[float] = []
-    real = time.monotonic
-
-    def clock() -> float:
-        return real() + sum(taken)
-
-    def advise(_: object, deadline: Deadline) -> None:
-        while sum(taken) < 100_000:
-            taken.append(100)
-            poll()
-
-    (adviser,) = advisers.OF_A_LONG_SEARCH
-    monkeypatch.setattr(advisers, "OF_A_LONG_SEARCH", (evolve(adviser, advise=advise),))
-    monkeypatch.setattr(time, "monotonic", clock)
-    monkeypatch.setattr(Deadline.__init__, "__kwdefaults__", {"clock": clock})
-    monkeypatch.setattr("modelcheck.frontends.commands.interruption.interruption._clock", clock)
-    return taken
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("engine", ["reference", "native"])
-def test_an_adviser_that_takes_all_the_time_it_can_get_changes_no_verdict(
-    engine: str, greedy_adviser: list[float]
-) -> None:
-    ran = check(TWO_CRASHES, "--seconds", "1000", "--hunt", "off", engine=engine)
-    assert 1000 <= sum(greedy_adviser) < 2000  # it has a time limit of its own
+def test_a_check_that_finishes_tries_no_smaller_instance() -> None:
+    ran = check(TWO_CRASHES)
     assert ran.code == 0 and "holds: 512 states" in ran.out  # 16 sets of crashes, 32 logs
+    assert MAY_NEED not in ran.both
 
 
-def test_the_same_in_the_api(greedy_adviser: list[float]) -> None:
-    Path("m.model").write_text(TWO_CRASHES)
-    assert modelcheck.check("m.model", "five", seconds=1000, engine="reference")
-    assert sum(greedy_adviser) >= 1000
-
-
-@pytest.mark.parametrize(("limit", "code"), [((), 0), (("--states", "100"), 3)], ids=str)
-def test_the_trial_takes_nothing_from_the_time_limit_of_the_command(
-    limit: tuple[str, ...], code: int, greedy_adviser: list[float]
-) -> None:
-    later = "check later\n  Node = 2\n  expect Majority fails\n"
-    ran = check(TWO_CRASHES + later, "--total-seconds", "1000", *limit)
-    assert ran.code == code and "XFAIL" in ran.out and not greedy_adviser
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(("limit", "code"), [((), 0), (("--states", "100"), 3)], ids=str)
-@pytest.mark.parametrize("format_", ["text", "json"])
-def test_a_slow_and_a_fast_machine_give_the_same_report(
-    limit: tuple[str, ...], code: int, format_: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    slow = check(TWO_CRASHES, "--format", format_, *limit)
-    monkeypatch.setattr(control, "_BETWEEN_REPORTS_SECONDS", inf)
-    fast = check(TWO_CRASHES, "--format", format_, *limit)
-    timing = re.compile(r'[\d.]+e-\d+|\d+\.\d+|(per_second|searches)": \d+')  # all in `stats`
-    assert slow.code == fast.code == code and timing.sub("", slow.out) == timing.sub("", fast.out)
-    assert (MAY_NEED in slow.out or '"fails": {' in slow.out) is bool(limit)
-    assert MAY_NEED in slow.err and "smaller instance" not in fast.err
+def test_three_members_are_tried_first_and_with_all_faults() -> None:
+    ran = check(TWO_CRASHES, "--states", "100", "--format", "json")
+    smaller = json.loads(ran.out)["files"][0]["checks"][0]["smaller_instances"]
+    assert ran.code == 3 and (smaller["tried"], smaller["fails"]["sizes"]) == (1, {"Node": 3})
 
 
 @pytest.mark.parametrize("limit", [(), ("--states", "20")], ids=str)
@@ -147,28 +85,10 @@ def test_fewer_members_than_the_quorum_are_no_failure(limit: tuple[str, ...]) ->
     assert ran.code == (3 if limit else 0) and "instance fails" not in ran.both
 
 
-@pytest.mark.slow
-def test_the_trial_takes_nothing_from_a_limit_on_memory() -> None:
-    assert MAY_NEED in check(TWO_CRASHES).err
-    ran = check(TWO_CRASHES, "--memory", "1G")
-    assert ran.code == 0 and MAY_NEED not in ran.both
-    assert MAY_NEED in check(TWO_CRASHES, "--memory", "1G", "--states", "100").out
-
-
-def test_a_deadlock_does_not_hide_a_violation_and_is_not_said_to_be_absent() -> None:
-    text = TWO_CRASHES.replace("when n.up\n  n.log", "when n.up and size(Node) > 3\n  n.log")
-    (said,) = json.loads(check(text, "--states", "100", "--format", "json").out)["files"]
-    smaller = said["checks"][0]["smaller_instances"]["fails"]
-    verdicts = {each["name"]: each["verdict"] for each in smaller["check"]["properties"]}
-    assert smaller["sizes"] == {"Node": 3}
-    assert (verdicts["Majority"], verdicts["deadlock"]) == ("fails", "undecided")
-
-
-def test_a_violation_beyond_the_budget_is_not_shown_on_a_fast_machine(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    monkeypatch.setattr(fewer_members, "WORK_OF_TRIAL", 1)
-    monkeypatch.setattr(control, "_BETWEEN_REPORTS_SECONDS", inf)
-    assert "instance fails" not in check(TWO_CRASHES, "--depth", "3").both
-    monkeypatch.setattr(fewer_members, "WORK_OF_TRIAL", inf)
-    assert MAY_NEED in check(TWO_CRASHES, "--depth", "3").out
+def test_without_time_for_advice_the_instance_is_offered(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(too_large, "LEAST_SECONDS_OF_ADVICE", 0)
+    monkeypatch.setattr(too_large, "_SHARE_OF_ADVICE", 0)
+    ran = check(TWO_CRASHES, "--states", "100")
+    (command,) = re.findall(r"time for advice; try\n +modelcheck (.*)", ran.out)
+    assert ran.code == 3 and MAY_NEED not in ran.out
+    assert "-D Node=" in command and run(*shlex.split(command), "--engine", "reference").code < 2

@@ -13,7 +13,7 @@ from modelcheck.engines.native import engine
 from modelcheck.engines.native.search import breadth_first, searcher, trace
 from modelcheck.engines.native.shape import Tuning
 from modelcheck.engines.reference.confirm import confirmed
-from modelcheck.explaining import fewer_members
+from modelcheck.explaining.smaller_instances import fewer_members
 from modelcheck.support.limits import Limits
 from tests.command import run
 from tests.loading import load, load_once
@@ -99,15 +99,10 @@ def test_the_quick_trace_of_a_large_search_is_a_shortest_one(place, monkeypatch)
 
 
 @pytest.mark.slow
-def test_a_long_search_shows_the_failure_of_fewer_members_and_goes_on(monkeypatch):
-    monkeypatch.setattr(fewer_members, "is_due", lambda *_: True)
-    ran = run(
-        "check", str(ELECTION), "-D", "MAX=1", "-D", "Node=7", "--depth", "10", "--hunt", "off"
-    )
-    early = ran.err
-    assert ran.code == 3 and "goes on, but a smaller instance fails, with Node = 3" in early
-    assert "crash(" in early and "violated[invariant]: OneLeader" in early
-    assert ran.out.startswith("UNDECIDED") and "Node = 7" in ran.out
+def test_a_stopped_search_shows_a_deep_failure_that_only_three_members_reach():
+    ran = run("check", str(ELECTION), "-D", "MAX=1", "-D", "Node=7", "--states", "100000")
+    assert ran.code == 3 and ran.out.startswith("UNDECIDED") and "Node = 7" in ran.out
+    assert "a smaller instance fails, with Node = 3: OneLeader fails" in ran.out
 
 
 @pytest.mark.parametrize(
@@ -126,7 +121,7 @@ def test_only_the_members_are_lowered(sizes, lowered):
         "fault f(d in Disk) at most 5\n  d.up := false\n"
         f"check c\n  {sizes}\n  expect holds\n"
     )
-    settings = fewer_members.fewer_members(file["c"])
+    settings = fewer_members(file["c"])
     assert (settings and settings.numbers) == lowered
 
 

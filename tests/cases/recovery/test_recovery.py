@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.checking.schedule import search_with_side_work
 from modelcheck.core.results.result import Status
 from modelcheck.engines.native.options import Hunting, SearchOptions
 from modelcheck.support.limits import Limits
 from tests.command import run
 from tests.loading import load
+from tests.searching import search_with_runs
 
 pytestmark = pytest.mark.slow
 
@@ -223,7 +223,7 @@ def test_a_run_that_ends_at_a_limit_hides_no_violation():
 def test_nor_does_it_hide_a_hang_from_the_runs_beside_a_search():
     check = modelcheck.load(HERE / "hang_behind_one_at_a_limit.model")["hangs"]
     options = SearchOptions(limits=Limits(states=1), hunt=Hunting(after=0, runs=20_000))
-    found = search_with_side_work(check, options)["Done"]
+    found = search_with_runs(check, options)["Done"]
     assert found.is_refuted and "wedge" in found.faults
 
 
@@ -232,7 +232,7 @@ def test_nor_does_it_hide_a_hang_from_the_runs_beside_a_search():
 def test_the_runs_beside_a_search_test_recovery(name):
     check = load(CLOCKED.replace("expect no failure in 200 runs", "expect holds"))[name]
     options = SearchOptions(limits=Limits(states=1), hunt=Hunting(after=0, runs=200))
-    outcome = search_with_side_work(check, options)
+    outcome = search_with_runs(check, options)
     assert outcome.as_expected is (False if name == "bug" else None)
     if name == "bug":
         origin = outcome["Done"].origin

@@ -262,7 +262,6 @@ def test_a_bug_in_the_attempt_does_not_change_the_result(
     [
         pytest.param(LONG, Limits(), ("Few",), id="long"),
         pytest.param(evolve(LONG, generated=10**5, seconds=600.0), Limits(), (), id="short"),
-        pytest.param(evolve(LONG, frontier=0), Limits(), (), id="ended"),
         pytest.param(evolve(LONG, violated=FEW_FAILS), Limits(), (), id="violated"),
         pytest.param(evolve(LONG, sampled=FEW_FAILS), Limits(), (), id="violated in a random run"),
         pytest.param(LONG, Limits(seconds=600), ("Few",), id="with --seconds"),
@@ -279,20 +278,19 @@ def test_when_the_attempt_is_made(
     )
     assert attempt.with_findings(so_far) == so_far
     assert attempt.result is None  # reporting starts no search
-    attempt.make_if_due(so_far)
+    if attempt.is_due(so_far):
+        attempt.make(so_far)
     assert attempt.with_findings(so_far).decided == (Decided(holding, ()) if holding else None)
     # The progress line goes on during the attempt, and there is no second one.
     assert {report.checking for report in reports} == (
         {"with messages that stay"} if holding else set()
     )
-    reports.clear()
-    attempt.make_if_due(so_far)
-    assert not reports
+    assert not attempt.is_due(so_far)
 
 
 def test_a_search_from_the_cache_has_the_same_report(monkeypatch: pytest.MonkeyPatch) -> None:
     make_long(monkeypatch)
-    monkeypatch.setattr(control, "_BETWEEN_REPORTS_SECONDS", inf)  # the search gets to its end
+    monkeypatch.setattr(KeptMessagesAttempt, "is_due", lambda *_: False)  # as in its last level
     first, second = (
         check(SMALL, "main", "--engine", "reference", "--cache", "cache") for _ in range(2)
     )

@@ -9,7 +9,8 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck.checking.too_large import is_too_large
+from modelcheck.checking import too_large
+from modelcheck.checking.too_large import LEAST_SECONDS_OF_ADVICE, is_too_large
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.check_result import Proposal
 from modelcheck.core.results.outcome import Outcome
@@ -68,7 +69,7 @@ def test_json_has_the_same() -> None:
 
 def test_a_violation_in_a_smaller_instance_is_told_and_leaves_the_exit_code() -> None:
     out = check("--states", "100", more="invariant SomeOff\n  exists n in Node: not n.on")
-    assert "a smaller instance fails, with Node = 4: SomeOff fails after 4 steps" in out
+    assert "a smaller instance fails, with Node = 3: SomeOff fails after 3 steps" in out
     assert "the design may need the larger size" in out
     assert "instance holds" not in out
 
@@ -148,12 +149,12 @@ def test_an_interruption_is_no_reason_to_shrink(stopped: Outcome) -> None:
     assert not is_too_large(evolve(stopped, limits=(INTERRUPTION,)))
 
 
-@pytest.mark.parametrize(
-    ("limits", "took", "most"),
-    [(Limits(seconds=2), 2, 2), (Limits(memory=99), 2, 10), (Limits(memory=99), 9999, 60)],
-)
-def test_the_extra_time_is_bounded(stopped: Outcome, limits: Limits, took: int, most: int) -> None:
+@pytest.mark.parametrize(("took", "most"), [(2, 3), (100, 20)])
+def test_the_extra_time_is_bounded(
+    stopped: Outcome, took: int, most: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """By a clock that each try moves as far as it may."""
+    monkeypatch.setattr(too_large, "LEAST_SECONDS_OF_ADVICE", LEAST_SECONDS_OF_ADVICE)
     spent: list[float] = []
 
     def search(sizes: Settings, given: Limits) -> Proposal:
@@ -161,8 +162,9 @@ def test_the_extra_time_is_bounded(stopped: Outcome, limits: Limits, took: int, 
         spent.append(given.seconds)
         return Proposal(sizes, "", stopped)
 
-    first = evolve(stopped, stats=evolve(stopped.stats, seconds=took))
-    smaller = smaller_instances.largest_that_fits(
+    first = evolve(stopped, stats=evolve(stopped.stats, seconds=took, effort=None))
+    limits = Limits(memory=99, seconds=too_large.seconds_of_advice(first))
+    smaller, _ = smaller_instances.largest_that_fits(
         first, first.check, limits, search, clock=lambda: sum(spent)
     )
     assert smaller.fits is None

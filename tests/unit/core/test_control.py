@@ -54,23 +54,8 @@ def test_an_interruption_is_noticed_at_a_report() -> None:
 
 
 def test_only_the_parts_of_a_search_have_its_side_work() -> None:
-    control = Control(side_work=[lambda _, running: running.stop(DECIDED)])
+    control = Control(side_work=lambda _, running: running.stop(DECIDED))
     part, child = control.part(), control.child()
     part.report(lambda: NOTHING)
     child.report(lambda: NOTHING)
     assert (part.reason, child.reason, control.reason) == (DECIDED, None, None)
-
-
-def test_a_pause_does_not_count_for_related_deadlines() -> None:
-    now = 0.0
-    root = Deadline(clock=lambda: now)
-    own, sibling, unrelated = root.within(10), root.within(20), Deadline(10, clock=lambda: now)
-    now += 1
-    with own.paused():
-        now += 100
-        with sibling.paused():
-            now += 100
-        now += 100
-        assert own.remaining() == 9
-    now += 2
-    assert (own.remaining(), sibling.remaining(), unrelated.remaining()) == (7, 17, 0)

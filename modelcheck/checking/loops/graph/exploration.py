@@ -7,6 +7,7 @@ grows is usually deep, and is found sooner by seeded runs that avoid the goal (`
 from __future__ import annotations
 
 from collections import Counter, deque
+from math import inf
 from random import Random
 
 from modelcheck.checking.loops.graph.graph import ShapeGraph
@@ -18,7 +19,10 @@ _MOST_VISITS = 3
 
 
 class Explorer:
-    """Expands more and more of a graph."""
+    """Expands more and more of a graph.
+
+    expected_work  the estimate of `look_ahead` for the whole graph
+    """
 
     def __init__(self, graph: ShapeGraph) -> None:
         self._graph = graph
@@ -26,6 +30,8 @@ class Explorer:
         self._seen = set(graph.initial)
         self._random = Random(0)
         self._runs = 0
+        self._earlier = (0, 0.0)
+        self.expected_work = 0.0
 
     def is_complete(self) -> bool:
         """Return true if every shape is expanded from which a goal may still be missed.
@@ -35,6 +41,19 @@ class Explorer:
         if not self._waiting and self._graph.refresh():
             self._waiting, self._seen = deque(self._graph.initial), set(self._graph.initial)
         return not self._waiting
+
+    def look_ahead(self) -> None:
+        """Estimate the work for the whole graph, from its growth since the previous call.
+
+        The waiting shapes, as a share of the expanded ones, fall to 0 about linearly. In a large
+        graph they fall ever more slowly, so the estimate is rather too low than too high.
+        """
+        expanded = max(1, len(self._graph.arrows))
+        share = len(self._waiting) / expanded
+        (expanded_then, share_then), self._earlier = self._earlier, (expanded, share)
+        fall = (share_then - share) / max(1, expanded - expanded_then)
+        to_come = share / fall if fall > 0 else inf
+        self.expected_work = self._graph.work * (1 + to_come / expanded)
 
     def revisit(self, node: int) -> None:
         """Go on from a shape that has gained steps."""

@@ -176,6 +176,9 @@ class BreadthFirstSearch:
                 most_states = min(most_states, STATES_OF_A_FAILED_CHECK)
             if stops := self._limits_reached():
                 return Stopped(stops)
+            self._control.pass_level(self._snapshot)
+            if self._control.decided is not None:
+                return _ENDED_EARLY
             if (distinct := self._tally.exact.distinct) >= most_states:  # it has work left
                 most_states = min(distinct + distinct // 4, NO_LIMIT - 1)
             result = self._store.advance(most_states)
@@ -198,9 +201,12 @@ class BreadthFirstSearch:
             stops.append(Stop(StopReason.DEPTH, self._limits.depth))
         return tuple(stops)
 
+    def _snapshot(self) -> Snapshot:
+        return evolve(self._store.snapshot(), words=self._shape.words)
+
     def _ending(self) -> Stop | None:
         """Report progress; return the reason to stop within a level, if there is one."""
-        self._control.report(lambda: evolve(self._store.snapshot(), words=self._shape.words))
+        self._control.report(self._snapshot)
         if (reason := self._control.reason) is not None:
             return NOT_NEEDED if isinstance(reason, UndecidedReason) else reason
         self._has_found_enough = self._has_found_enough or self._is_level_needless()

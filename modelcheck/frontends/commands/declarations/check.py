@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Literal
 
 import click
 
+from modelcheck.core.results.phase import SKIPPABLE
 from modelcheck.frontends.commands.help import GroupedCommand
 from modelcheck.frontends.commands.options import (
     COLOR,
@@ -32,10 +33,17 @@ if TYPE_CHECKING:
     from modelcheck.frontends.commands.loader import Selection
 
 
+_SKIPPABLE = {phase.replace(" ", "-"): phase for phase in SKIPPABLE}
+
+
 @click.command("check", cls=GroupedCommand)
 @click.option(
     "--emit", type=click.Choice(["ir", "layout"]), hidden=True,
     help="Instead of searching, print the LLVM IR of each search, or the memory layout of a state.",
+)  # fmt: skip
+@click.option(
+    "--skip", type=click.Choice(list(_SKIPPABLE)), multiple=True, hidden=True,
+    help="For debugging, leave out a phase. A check in which it was due does not pass.",
 )  # fmt: skip
 @click.option(
     "--vacuity", type=click.Choice(["error", "warn", "off"]),
@@ -82,6 +90,7 @@ def run(
     out: Console,
     selected: Selection,
     emit: Literal["ir", "layout"] | None,
+    skip: tuple[str, ...],
     vacuity: Vacuity | None,
     grow: float | None,
     cache: Path | None,
@@ -109,6 +118,7 @@ def run(
 
     search = evolve(options.search, cache=cache, hunt=Hunting() if hunt == "on" else None)
     options = evolve(options, search=search, vacuity=vacuity, grow=grow, base=base, seed=seed)
+    options = evolve(options, skipped=frozenset(_SKIPPABLE[name] for name in skip))
     if (emit or watch) and out.wants_ci:
         raise click.UsageError("`--emit` and `--watch` cannot be combined with reports")
     if emit and tla is not None:

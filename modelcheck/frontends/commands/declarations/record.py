@@ -42,10 +42,12 @@ def run(options: CheckOptions, out: Console, selected: Selection, into: Path) ->
     and a Markdown page into a directory named after the file. For the first check that holds, it
     saves a trace to each `reachable` property. DIR/README.md lists all traces.
     """
+    from attrs import evolve
+
     from modelcheck.frontends.commands.loader import Loader
     from modelcheck.frontends.commands.record import Recording
 
-    recording = Recording(options, out, into)
+    recording = Recording(evolve(options, notes_neighbours=False), out, into)
     source = click.get_current_context().get_parameter_source("into")
     if recording.prepare(is_named=source is not click.core.ParameterSource.DEFAULT):
         try:

@@ -17,7 +17,6 @@ import pytest
 from attrs import evolve
 
 from modelcheck.checking import hunt
-from modelcheck.checking.schedule import search_with_side_work
 from modelcheck.checking.simulation import run_simulation
 from modelcheck.core.linearizability import numbering
 from modelcheck.core.model.model import Claim, History
@@ -36,7 +35,7 @@ from modelcheck.support.limits import INTERRUPTION, Limits
 from tests import command
 from tests.differential.solver.cross_check import Agreement, cross_check
 from tests.in_process import InProcess
-from tests.searching import plain_search, stopped_when
+from tests.searching import plain_search, search_with_runs, stopped_when
 
 from . import texts
 
@@ -97,7 +96,7 @@ def hunted(
     hunting: Hunting = AT_ONCE,
     stop_when: Callable[[Snapshot], bool] | None = None,
 ) -> Outcome:
-    return search_with_side_work(
+    return search_with_runs(
         texts.check_of(text), SearchOptions(limits=limits, hunt=hunting), stopped_when(stop_when)
     )
 
@@ -218,11 +217,11 @@ def test_a_violation_is_reported_although_a_value_keeps_growing() -> None:
 def test_a_search_on_a_cluster_has_the_violations_of_the_runs() -> None:
     on_cluster = SearchOptions(cluster=InProcess(2), hand_over=1, hunt=AT_ONCE)
     check = texts.check_of(deep())
-    stopped = search_with_side_work(check, evolve(on_cluster, limits=Limits(states=10)))
+    stopped = search_with_runs(check, evolve(on_cluster, limits=Limits(states=10)))
     assert stopped.stats.measured is not None and stopped.stats.measured.machines is not None
     assert (stopped.verdict, stopped["Low"].shortest) == ("violated", False)
-    assert search_with_side_work(check, on_cluster)["Low"].shortest
-    ended = search_with_side_work(texts.check_of(deep("Low fails")), on_cluster)
+    assert search_with_runs(check, on_cluster)["Low"].shortest
+    ended = search_with_runs(texts.check_of(deep("Low fails")), on_cluster)
     assert (ended.as_expected, ended.limits) == (True, ())
 
 
@@ -273,7 +272,7 @@ def test_the_search_goes_on_for_what_runs_cannot_decide(
     expect: str, settings: dict[str, object]
 ) -> None:
     check = texts.check_of(deep(expect))
-    outcome = search_with_side_work(check, SearchOptions(hunt=AT_ONCE, **settings))
+    outcome = search_with_runs(check, SearchOptions(hunt=AT_ONCE, **settings))
     assert outcome.results == plain_search(check, **settings).results
 
 
@@ -281,7 +280,7 @@ def test_the_search_goes_on_for_what_runs_cannot_decide(
 def test_a_large_search_ends_soon_after_a_run_has_made_the_check_fail() -> None:
     check = texts.check_of(deep("holds", more=STIR))
     how = SearchOptions(limits=Limits(memory=1 << 28), hunt=evolve(AT_ONCE, grace=0))
-    outcome = search_with_side_work(check, how)
+    outcome = search_with_runs(check, how)
     assert (outcome.as_expected, outcome.limits, outcome["Low"].steps) == (False, (), 20)
     assert outcome["Steady"].reason is UndecidedReason.DECIDED_BY_RUNS
 
@@ -304,7 +303,7 @@ def test_a_violation_of_a_run_does_not_end_these_searches(
     monkeypatch.setattr("modelcheck.core.results.control._BETWEEN_REPORTS_SECONDS", -1)
     hunting, limits = evolve(AT_ONCE, grace=0), Limits(states=200_000)
     how = SearchOptions(limits=limits, hunt=hunting, **settings)
-    outcome = search_with_side_work(texts.check_of(deep(expect, more)), how)
+    outcome = search_with_runs(texts.check_of(deep(expect, more)), how)
     assert outcome.complete or outcome.limits
 
 
@@ -349,17 +348,13 @@ def test_only_an_undecided_search_offers_to_resume_from_its_checkpoint(
     plain_search(check, Limits(depth=3), checkpoint=tmp_path)
     with caplog.at_level("INFO"):
         caplog.clear()
-        search_with_side_work(
-            check, SearchOptions(limits=limits, hunt=AT_ONCE, checkpoint=tmp_path)
-        )
+        search_with_runs(check, SearchOptions(limits=limits, hunt=AT_ONCE, checkpoint=tmp_path))
     assert ("again to resume" in caplog.text) == resumes
 
 
 def test_a_search_that_runs_have_ended_is_not_cached(tmp_path: Path) -> None:
     check = texts.check_of(deep("Low fails"))
-    assert not search_with_side_work(check, SearchOptions(hunt=AT_ONCE, cache=tmp_path))[
-        "Low"
-    ].shortest
+    assert not search_with_runs(check, SearchOptions(hunt=AT_ONCE, cache=tmp_path))["Low"].shortest
     assert plain_search(check, cache=tmp_path)["Low"].trace is not None
 
 

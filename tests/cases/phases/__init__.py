@@ -1,0 +1,1 @@
+"""Random runs that test recovery after faults. The models are model-written."""
