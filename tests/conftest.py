@@ -192,7 +192,7 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 @pytest.fixture
 def no_proof_without_limits(monkeypatch: pytest.MonkeyPatch) -> None:
     """A small design is treated like one that is too large to be proved without its limits."""
-    monkeypatch.setattr("modelcheck.checking.loops.search.PROOF_WORK", 0)
+    monkeypatch.setattr("modelcheck.checking.hangs.loops.search.PROOF_WORK", 0)
 
 
 @pytest.fixture

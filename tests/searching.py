@@ -10,7 +10,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from modelcheck.checking.real_hangs import with_real_hangs
+from modelcheck.checking.hangs.limit_marks import with_limit_marks
+from modelcheck.checking.hangs.real_hangs import with_real_hangs
 from modelcheck.checking.search import search
 from modelcheck.core.model.model import Check
 from modelcheck.core.results.control import Control
@@ -19,7 +20,6 @@ from modelcheck.core.results.progress import Snapshot
 from modelcheck.engines.native.control_groups import processors
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.search import dispatch
-from modelcheck.engines.search.limit_marks import with_limit_marks
 from modelcheck.explaining.explanations import explained
 from modelcheck.support.limits import INTERRUPTION, Limits
 

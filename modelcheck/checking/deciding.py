@@ -8,12 +8,12 @@ from contextlib import ExitStack
 
 from attrs import evolve
 
-from modelcheck.checking.hang_proofs import HangProofs
+from modelcheck.checking.hangs.hang_proofs import HangProofs
+from modelcheck.checking.hangs.real_hangs import hangs_at_limits
 from modelcheck.checking.long_search import KeptMessagesAttempt
 from modelcheck.checking.monitor import CountsOnly, PhaseProgress, SearchMonitor
 from modelcheck.checking.neighbours import has_neighbours, neighbours_of
 from modelcheck.checking.options import CheckOptions
-from modelcheck.checking.real_hangs import hangs_at_limits
 from modelcheck.checking.resumable import Resumable
 from modelcheck.checking.search import Search
 from modelcheck.checking.sibling_sizes import note_sizes, with_sizes_of_siblings

@@ -25,6 +25,7 @@ from typing import TYPE_CHECKING
 
 from attrs import evolve
 
+from modelcheck.checking.hangs.limit_marks import marked_run
 from modelcheck.core.linearizability.numbering import tracker_of, with_new_history
 from modelcheck.core.model.model import Check, Reachable
 from modelcheck.core.results.control import STATES_OF_A_FAILED_CHECK, Control
@@ -45,7 +46,6 @@ from modelcheck.engines.native.memory import available_memory
 from modelcheck.engines.native.options import Hunting, SearchOptions
 from modelcheck.engines.reference.confirm import NotConfirmed
 from modelcheck.engines.search.capacities import KeepsGrowing
-from modelcheck.engines.search.limit_marks import marked_run
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.recursion import deep_recursion
@@ -264,7 +264,7 @@ class Hunt:
         stop_optimising()
 
     def _simulate(self) -> None:
-        from modelcheck.checking.recovery.runs import tested_goals
+        from modelcheck.checking.hangs.recovery.runs import tested_goals
         from modelcheck.engines.native.simulation.simulate import ENDLESS, SimulationOptions
         from modelcheck.engines.search.simulate import Sampler
 
@@ -296,7 +296,7 @@ class Hunt:
 
     def _make_rounds(self, check: Check, goals: Sequence[str], sampler: Sampler) -> None:
         """Alternate the two kinds of run, until one violates something or recovery is in doubt."""
-        from modelcheck.checking.recovery.runs import with_recovery
+        from modelcheck.checking.hangs.recovery.runs import with_recovery
 
         runs = self._hunting.runs or _FIRST_ROUND
         while runs <= (self._hunting.runs or inf):

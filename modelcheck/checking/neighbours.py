@@ -11,7 +11,8 @@ from collections.abc import Iterator, Sequence
 from attrs import Factory, evolve
 
 from modelcheck.checking.allowance import Allowance, stored_states
-from modelcheck.checking.hang_proofs import seeks_loop
+from modelcheck.checking.hangs.hang_proofs import seeks_loop
+from modelcheck.checking.hangs.limit_marks import with_limit_marks
 from modelcheck.checking.neighbour_choice import (
     Candidate,
     candidates,
@@ -39,7 +40,6 @@ from modelcheck.core.results.expectations import expected_failures, wanted, with
 from modelcheck.core.results.neighbour import Neighbour, NeighbourVerdict, OneMore
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, by_cause
 from modelcheck.core.results.without_limits import OUT_OF_WORK
-from modelcheck.engines.search.limit_marks import with_limit_marks
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import LoadedCheck
 from modelcheck.support.acceptances import acceptance_of

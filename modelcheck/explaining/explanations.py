@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import cast
 
-from modelcheck.checking.traps.find import frozen_guards
+from modelcheck.checking.hangs.limit_marks import stopped_actions
+from modelcheck.checking.hangs.traps.find import frozen_guards
 from modelcheck.checking.variants.variants import Variants
 from modelcheck.core.model.model import Check
 from modelcheck.core.results.advice import Advice, with_advice
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
-from modelcheck.engines.search.limit_marks import stopped_actions
 from modelcheck.explaining.adviser_loop import AdviceContext, Adviser, run_advisers
 from modelcheck.explaining.diagnose.after_error import after_error_notes
 from modelcheck.explaining.diagnose.fair_loop import fairness_of_loops

@@ -14,8 +14,8 @@ from typing import NamedTuple
 
 import pytest
 
-from modelcheck.checking.traps.find import FoundTrap, find_trap
-from modelcheck.checking.traps.other_hangs import unrelated_hang
+from modelcheck.checking.hangs.traps.find import FoundTrap, find_trap
+from modelcheck.checking.hangs.traps.other_hangs import unrelated_hang
 from modelcheck.core.model.model import Model
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.model.values import State

@@ -19,7 +19,7 @@ from random import Random
 
 import pytest
 
-from modelcheck.checking.loops.search import Examination
+from modelcheck.checking.hangs.loops.search import Examination
 from modelcheck.checking.search import search
 from modelcheck.core.results.outcome import VIOLATED
 from modelcheck.engines.native.options import SearchOptions

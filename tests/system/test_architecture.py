@@ -97,16 +97,16 @@ def test_only_known_modules_say_that_a_check_is_as_expected() -> None:
         "engines.search.capacities",
         # What `checking/search.py` adds
         "checking.hunt",
-        "engines.search.limit_marks",
+        "checking.hangs.limit_marks",
         "checking.from_a_run",
-        "checking.real_hangs",
-        "checking.hang_proofs",
-        "checking.refined_goals",
+        "checking.hangs.real_hangs",
+        "checking.hangs.hang_proofs",
+        "checking.hangs.refined_goals",
         "checking.scenarios",
         "checking.kept_messages",
         # Random runs: those that a check asks for, and `simulate`
         "checking.sampled",
-        "checking.recovery.runs",
+        "checking.hangs.recovery.runs",
         "engines.native.simulation.verdicts",
         # No result of `check`: a neighbour, a bounded search by the solver, vacuity under pytest
         "checking.neighbours",

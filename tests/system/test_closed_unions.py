@@ -82,9 +82,9 @@ ANALYSES = {
     "core.analysis.definedness:is_defined": "binds no name",
     "core.analysis.dependencies:variables_read": "reads no variable itself",
     "core.analysis.monotonicity:Monotonicity.of": "reads no set of messages itself",
-    "core.analysis.unlimited:Widener._copy": "does not depend on the bounds of a type",
+    "checking.hangs.unlimited:Widener._copy": "does not depend on the bounds of a type",
     "core.interpreter.memo:MemoizingEvaluators._read_by": "has one value for equal variables",
-    "checking.loops.flow:Flow._of": "passes on no number that a limit bounds",
+    "checking.hangs.loops.flow:Flow._of": "passes on no number that a limit bounds",
 }
 """The analyses in which a default case would be unsound, with what it would assume of a new kind.
 

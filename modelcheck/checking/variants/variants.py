@@ -9,8 +9,9 @@ from typing import Any
 from attrs import Factory, evolve, field
 
 from modelcheck.checking.allowance import COMPILING, SEEKING_A_LOOP, Allowance, work_of
-from modelcheck.checking.hang_proofs import seeks_loop, with_hang_proofs
-from modelcheck.checking.real_hangs import with_real_hangs
+from modelcheck.checking.hangs.hang_proofs import seeks_loop, with_hang_proofs
+from modelcheck.checking.hangs.limit_marks import with_limit_marks
+from modelcheck.checking.hangs.real_hangs import with_real_hangs
 from modelcheck.checking.search import search
 from modelcheck.core.model.model import Check, Claim, ExpectHolds, Model
 from modelcheck.core.model.terms import Truth
@@ -20,7 +21,6 @@ from modelcheck.core.results.progress import Progress, only_counts
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.search import dispatch
-from modelcheck.engines.search.limit_marks import with_limit_marks
 from modelcheck.engines.search.small_searches import MOST_INTERPRETED, interpreted_if_small
 from modelcheck.support.callbacks import ignore
 from modelcheck.support.deadline import Deadline

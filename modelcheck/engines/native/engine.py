@@ -466,7 +466,7 @@ class NativeRun:
 
     def is_unseen(self, name: str, steps: int | None, verdict: Verdict) -> bool:
         """Return true if nothing needs the trace to a state or loop that misses a goal."""
-        # The trace shows whether a `limit` may be the cause: see `engines/search/limit_marks.py`.
+        # The trace shows whether a `limit` may be the cause: see `checking/hangs/limit_marks.py`.
         if any(self.stats.at_limits) and matters(self.check, name):
             return False
         # The length of a livelock is known only from its shortest trace.

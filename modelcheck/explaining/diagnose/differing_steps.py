@@ -16,7 +16,7 @@ from typing import Any, NamedTuple, TypeAlias
 
 from attrs import evolve
 
-from modelcheck.checking.loops.find import model_of_loop
+from modelcheck.checking.hangs.loops.find import model_of_loop
 from modelcheck.core.analysis.dependencies import variables_read
 from modelcheck.core.analysis.exceeded import too_small
 from modelcheck.core.interpreter.frame import Failed, Frame

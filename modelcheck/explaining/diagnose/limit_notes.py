@@ -2,7 +2,7 @@
 
 A `limit` is a guard that only keeps the model finite, such as `limit term < 3`. The real system
 could go on where one blocks a step. So a limit can end retries that would go on forever, and make a
-liveness property hold. For a goal that is missed at a limit, see `engines/search/limit_marks.py`.
+liveness property hold. For a goal that is missed at a limit, see `checking/hangs/limit_marks.py`.
 """
 
 from __future__ import annotations

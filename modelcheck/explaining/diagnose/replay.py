@@ -13,7 +13,7 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.checking.loops.find import model_of_loop
+from modelcheck.checking.hangs.loops.find import model_of_loop
 from modelcheck.core.analysis.exceeded import too_small
 from modelcheck.core.interpreter.frame import Failed
 from modelcheck.core.model.capacities import AMPLE, Inferred

@@ -9,7 +9,7 @@ from itertools import islice
 
 from attrs import evolve
 
-from modelcheck.checking.loops.find import model_of_loop
+from modelcheck.checking.hangs.loops.find import model_of_loop
 from modelcheck.core.model.capacities import AMPLE
 from modelcheck.core.model.model import Check
 from modelcheck.core.model.settings import Settings

@@ -6,7 +6,7 @@ import os
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
-from modelcheck.checking.loops.find import confirm_loop
+from modelcheck.checking.hangs.loops.find import confirm_loop
 from modelcheck.core.model.model import Check
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.recorded import Recorded, RecordedRun

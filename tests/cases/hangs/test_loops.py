@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.checking import hang_proofs
+from modelcheck.checking.hangs import hang_proofs
 from modelcheck.checking.search import ENGINES, search
 from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Verdict

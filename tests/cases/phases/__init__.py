@@ -1,1 +1,1 @@
-"""Random runs that test recovery after faults. The models are model-written."""
+"""The order, budgets and stops of the phases of a check. The models are model-written."""

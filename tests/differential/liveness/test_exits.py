@@ -14,8 +14,8 @@ from random import Random
 import pytest
 from attrs import evolve
 
+from modelcheck.checking.hangs.traps.unrelated_actions import unrelated_actions
 from modelcheck.checking.search import search
-from modelcheck.checking.traps.unrelated_actions import unrelated_actions
 from modelcheck.core.model.model import AlwaysPossible, Check, Liveness, Model
 from modelcheck.core.results.graph import Edge
 from modelcheck.core.results.outcome import VIOLATED

@@ -13,7 +13,8 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck.checking import long_search, real_hangs
+from modelcheck.checking import long_search
+from modelcheck.checking.hangs import real_hangs
 from modelcheck.checking.kept_messages import search_with_kept_messages, whole_verdict
 from modelcheck.checking.long_search import KeptMessagesAttempt
 from modelcheck.checking.options import CheckOptions

@@ -170,7 +170,7 @@ def test_a_second_search_that_does_not_finish_decides_nothing() -> None:
 def test_a_mark_stays_if_no_time_is_left_to_examine_the_run(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr("modelcheck.engines.search.limit_marks.if_time_allows", lambda _: None)
+    monkeypatch.setattr("modelcheck.checking.hangs.limit_marks.if_time_allows", lambda _: None)
     check = load(model("failover", THREE_CRASHES))["correct"]
     assert plain_search(check, engine="reference").as_expected is None
 

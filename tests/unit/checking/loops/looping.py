@@ -1,8 +1,8 @@
 """Helpers that search for the loop of a check."""
 
-from modelcheck.checking.loops.find import BeyondLimits, may_loop
-from modelcheck.checking.loops.found import FoundLoop
-from modelcheck.checking.loops.search import Examination
+from modelcheck.checking.hangs.loops.find import BeyondLimits, may_loop
+from modelcheck.checking.hangs.loops.found import FoundLoop
+from modelcheck.checking.hangs.loops.search import Examination
 from modelcheck.checking.search import search
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.support.deadline import Deadline

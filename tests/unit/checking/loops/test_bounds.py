@@ -2,8 +2,8 @@
 
 import pytest
 
-from modelcheck.checking.loops.bounds import NAMES_THE_BOUND
-from modelcheck.checking.loops.graph.numbers import TOO_MANY_NUMBERS
+from modelcheck.checking.hangs.loops.bounds import NAMES_THE_BOUND
+from modelcheck.checking.hangs.loops.graph.numbers import TOO_MANY_NUMBERS
 from tests.command import run
 from tests.loading import load
 

@@ -7,13 +7,13 @@ from typing import NamedTuple
 
 import pytest
 
-from modelcheck.checking.loops import opening
-from modelcheck.checking.loops.design import Design
-from modelcheck.checking.loops.graph import cycles
-from modelcheck.checking.loops.graph.evaluators import FarEvaluators
-from modelcheck.checking.loops.graph.exact import ExactGraph
-from modelcheck.checking.loops.graph.numbers import Cases
-from modelcheck.checking.loops.graph.summaries import Partial, Summary
+from modelcheck.checking.hangs.loops import opening
+from modelcheck.checking.hangs.loops.design import Design
+from modelcheck.checking.hangs.loops.graph import cycles
+from modelcheck.checking.hangs.loops.graph.evaluators import FarEvaluators
+from modelcheck.checking.hangs.loops.graph.exact import ExactGraph
+from modelcheck.checking.hangs.loops.graph.numbers import Cases
+from modelcheck.checking.hangs.loops.graph.summaries import Partial, Summary
 from tests.loading import load
 
 from .looping import proof_of

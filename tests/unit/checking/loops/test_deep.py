@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.checking.loops.search import Examination
+from modelcheck.checking.hangs.loops.search import Examination
 from modelcheck.support.deadline import Deadline
 from tests.loading import load_once
 

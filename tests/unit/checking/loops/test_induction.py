@@ -8,13 +8,13 @@ from textwrap import dedent
 import pytest
 from attrs import evolve
 
-from modelcheck.checking.loops.design import Design
-from modelcheck.checking.loops.goals import goals_of
-from modelcheck.checking.loops.guesses import extrapolated
-from modelcheck.checking.loops.proof.collections import Log, Many, Stream
-from modelcheck.checking.loops.proof.induction import Claim, prove
-from modelcheck.checking.loops.proof.numbers import NotProved, affine, spanning
-from modelcheck.checking.loops.proof.symbolic import SymbolicSemantics
+from modelcheck.checking.hangs.loops.design import Design
+from modelcheck.checking.hangs.loops.goals import goals_of
+from modelcheck.checking.hangs.loops.guesses import extrapolated
+from modelcheck.checking.hangs.loops.proof.collections import Log, Many, Stream
+from modelcheck.checking.hangs.loops.proof.induction import Claim, prove
+from modelcheck.checking.hangs.loops.proof.numbers import NotProved, affine, spanning
+from modelcheck.checking.hangs.loops.proof.symbolic import SymbolicSemantics
 from modelcheck.core.results.trace import Trace
 from tests.loading import load
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.checking.loops.find import confirm_loop
+from modelcheck.checking.hangs.loops.find import confirm_loop
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.outcome import VIOLATED, Verdict
 from tests.loading import load_once

@@ -7,8 +7,8 @@ from textwrap import dedent
 
 import pytest
 
-from modelcheck.checking.loops import search
-from modelcheck.checking.loops.find import may_loop
+from modelcheck.checking.hangs.loops import search
+from modelcheck.checking.hangs.loops.find import may_loop
 from modelcheck.core.model.settings import Settings
 from tests.loading import load
 
@@ -213,7 +213,7 @@ def test_a_check_that_reaches_no_limit_does_not_import_the_search(tmp_path):
     script = (
         "import sys, modelcheck.frontends.cli as cli\n"
         "code = cli._run(['check', sys.argv[1], '--engine', 'reference'])\n"
-        "sys.exit(code or 'modelcheck.checking.loops.search' in sys.modules)"
+        "sys.exit(code or 'modelcheck.checking.hangs.loops.search' in sys.modules)"
     )
     environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
     subprocess.run([sys.executable, "-c", script, path], check=True, env=environment)

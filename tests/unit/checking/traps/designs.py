@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from modelcheck.checking.traps.find import FoundTrap, NoTrap, find_trap
+from modelcheck.checking.hangs.traps.find import FoundTrap, NoTrap, find_trap
 from modelcheck.support.deadline import Deadline
 from tests.loading import load
 from tests.searching import search_without_proofs

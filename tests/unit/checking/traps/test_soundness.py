@@ -1,4 +1,4 @@
-"""Each condition in `checking/traps/__init__.py` has a design that would get a trap without it."""
+"""Each condition in `hangs/traps` has a design that would get a trap without it."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ import pytest
 import z3
 from attrs import evolve
 
-from modelcheck.checking.traps import find
-from modelcheck.checking.traps.find import FoundTrap, NoTrap, find_trap
+from modelcheck.checking.hangs.traps import find
+from modelcheck.checking.hangs.traps.find import FoundTrap, NoTrap, find_trap
 from modelcheck.core.results.proof_stop import Cutoff
 from modelcheck.core.results.trace import Trace
 from modelcheck.engines.solver.incremental import Incremental

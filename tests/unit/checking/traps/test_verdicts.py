@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.checking.traps.unrelated_actions import unrelated_actions
+from modelcheck.checking.hangs.traps.unrelated_actions import unrelated_actions
 from modelcheck.core.results.outcome import PropertyResult, Verdict
 from modelcheck.engines.reference.replay import replay
 from modelcheck.explaining.explanations import for_readers

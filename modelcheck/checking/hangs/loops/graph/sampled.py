@@ -1,0 +1,255 @@
+"""The graph in which each shape has the steps of the first real state that had it.
+
+Its shapes are coarser than the exact ones. A long sequence keeps only its ends. In a set, bag or
+table, old elements that differ only in numbers which nothing else holds any more are counted up to
+two. So two states of one shape may behave differently, which costs a proposal, but no verdict.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections import Counter
+from collections.abc import Callable, Hashable, Iterable
+from itertools import islice
+from typing import Any, NamedTuple
+
+from modelcheck.checking.hangs.loops.bounds import NAMES_THE_BOUND
+from modelcheck.checking.hangs.loops.design import Design
+from modelcheck.checking.hangs.loops.flow import Slot
+from modelcheck.checking.hangs.loops.goals import Goals, LoopGoal
+from modelcheck.checking.hangs.loops.graph.classes import Classes, Precision
+from modelcheck.checking.hangs.loops.graph.graph import Arrow, Instance, Marks, ShapeGraph
+from modelcheck.checking.hangs.loops.graph.numbers import Kind
+from modelcheck.checking.hangs.loops.graph.shapes import Shape, narrowed, visits_of
+from modelcheck.checking.hangs.loops.graph.visits import Holder, Noting, Visitor, Visits
+from modelcheck.core.interpreter.frame import Failed
+from modelcheck.core.model.failure import Failure
+from modelcheck.core.model.stuttering import counts_for_fairness
+from modelcheck.core.model.types import Bag, Map, Range
+from modelcheck.core.model.values import State
+
+_WORK_OF_A_STEP = 4
+_MOST_INITIAL = 500
+
+_WHOLE_QUEUE = 3
+"""The length up to which a sequence that can get shorter keeps all its items."""
+
+_OLD = -(1 << 62)
+"""Numbers from here upwards stand for those that only old elements have, one for each gap."""
+
+
+class _Use(NamedTuple):
+    """A number above the floor of its class. It is `live` unless it is in a set, bag or table."""
+
+    kind: Kind
+    number: int
+    is_live: bool
+
+
+class SampledGraph(ShapeGraph):
+    """The shapes of the design, each expanded for one state.
+
+    failure  the first runtime error of a real step or goal
+    """
+
+    def __init__(self, classes: Classes, goals: Goals) -> None:
+        super().__init__(design := classes.design, goals)
+        self.failure: Failure | None = None
+        self._classes = classes
+        visits = Visits(classes)
+        self._visits = visits_of(visits, classes, [variable.slot for variable in self.frozen])
+        actions = design.searched.actions
+        self._arguments = [[visits.of_argument(b.type) for b in a.binders] for a in actions]
+        self._indexes = {action.name: number for number, action in enumerate(actions)}
+        self._states: list[State] = []
+        self._known: dict[State, int | None] = {}
+        self._uses: dict[tuple[int, Any], frozenset[_Use] | None] = {}
+        self._renumberings: dict[frozenset[_Use], _Coarsening] = {}
+        self._shaped: dict[tuple[int, Any, _Coarsening | None], int] = {}
+        self._parts: dict[Hashable, int] = {}  # a shape has these, which are quick to hash
+        for state in islice(self._with_frozen(design.initial_states(), 0), _MOST_INITIAL):
+            if (node := self._node_of(state)) is not None:
+                self.initial.setdefault(node, state)
+
+    def shape_of(self, state: State) -> Shape | None:
+        """Return the shape of a state; None outside the constraint, or below a type's range."""
+        rename = self._renumbering(state)
+        if rename is None or not self.design.semantics.is_within_constraint(state):
+            return None
+        shape: list[Hashable] = list(state)
+        for position, visit in self._visits.items():
+            value = state[position]
+            known = (position, value, rename if self._uses[position, value] else None)
+            if known not in self._shaped:
+                self._shaped[known] = self._parts.setdefault(visit(value, rename), len(self._parts))
+            shape[position] = self._shaped[known]
+        return tuple(shape)
+
+    def _renumbering(self, state: State) -> _Coarsening | None:
+        found = []
+        for position in self._visits:
+            if (known := (position, state[position])) not in self._uses:
+                self._uses[known] = self._uses_of(*known)
+            if (uses := self._uses[known]) is None:
+                return None
+            found.append(uses)
+        if (uses := frozenset().union(*found)) not in self._renumberings:
+            rename = _closing_gaps(self._classes, uses)
+            self._renumberings[uses] = _Coarsening(self._classes, rename)
+        return self._renumberings[uses]
+
+    def _uses_of(self, position: int, value: Any) -> frozenset[_Use] | None:
+        uses: set[_Use] = set()
+
+        def record(use: _Use) -> int:
+            uses.add(use)
+            return use.number
+
+        try:
+            self._visits[position](value, _Coarsening(self._classes, record))
+        except _BelowRange:
+            return None
+        return frozenset(uses)
+
+    def _node_of(self, state: State) -> int | None:
+        if state not in self._known:
+            shape = self.shape_of(state)
+            self._known[state] = node = None if shape is None else self._node(shape)
+            if node == len(self._states):
+                self._states.append(state)
+        return self._known[state]
+
+    def _note(self, failure: Failure | None) -> None:
+        if self.failure is None and failure is not None and failure.reason != NAMES_THE_BOUND:
+            self.failure = failure
+
+    def _evaluate(self, node: int, goal: LoopGoal) -> Marks:
+        """Where a goal is undefined, it counts as met."""
+        state, semantics = self._states[node], self.design.semantics
+        own = goal._replace(names=self.names(goal, state))
+        try:
+            conditions = tuple(
+                bool(semantics.evaluate(line.goal, state, own.names | names))
+                for line, names in own.on_loop
+            )
+            return Marks(
+                own.is_triggered(semantics, state), own.is_met(semantics, state), conditions
+            )
+        except Failed as failed:
+            self._note(failed.failure)
+            return Marks(is_triggered=False, is_met=True, conditions=(False,) * len(own.on_loop))
+
+    def _expand(self, node: int) -> None:
+        self.arrows[node], self.enabled[node] = self._steps_from(self._states[node])
+
+    def add_steps(self, node: int, state: State) -> None:
+        """Give an expanded shape the steps of a further state that has it."""
+        arrows, enabled = self._steps_from(state)
+        known = {(arrow.edge.action, arrow.target) for arrow in self.arrows[node]}
+        self.arrows[node] += [a for a in arrows if (a.edge.action, a.target) not in known]
+        self.enabled[node] &= enabled
+
+    def _steps_from(self, whole: State) -> tuple[list[Arrow], frozenset[Instance]]:
+        model = self.design.model
+        state, rename = whole[: self.size], self._renumbering(whole)
+        assert rename is not None
+        arrows, enabled = [], set()
+        self.work += len(model.actions)
+        for step in self.design.semantics.successors(state):
+            self.work += _WORK_OF_A_STEP
+            self._note(step.failure)
+            action, number = step.action, self._indexes[step.action.name]
+            own = None
+            if action.fairness and (
+                step.after is None or counts_for_fairness(model, action, state, step.after)
+            ):
+                per, visits = action.fairness.per if step.after else (), self._arguments[number]
+                arguments = tuple(visits[at](step.arguments[at], rename) for at in per)
+                enabled.add(own := Instance(self.groups[number], arguments))
+            if step.after is None or (own is None and step.after == state):
+                continue
+            if (target := self._node_of(step.after + whole[self.size :])) is not None:
+                arrows.append(Arrow(target, step.edge(number, target), own))
+        return arrows, frozenset(enabled)
+
+
+def numbers_in(
+    design: Design, states: Iterable[State]
+) -> tuple[Callable[[Slot], Kind], list[tuple[Kind, int]]]:
+    """Return a function that gives the class of a slot, and the states' numbers with theirs."""
+    classes = Classes(design, 1, Precision(), is_exact=False)
+    visits, noting = visits_of(Visits(classes), classes, ()), Noting()
+    for state in states:
+        for position, visit in visits.items():
+            visit(state[position], noting)
+    return classes.kind, noting.found
+
+
+def _closing_gaps(classes: Classes, uses: frozenset[_Use]) -> Callable[[_Use], int]:
+    """Return the renaming that keeps only the numbers near a live one or near the highest."""
+    new: dict[tuple[Kind, int], int] = {}
+    kept: dict[Kind, list[int]] = {}
+    near = range(-classes.width, classes.width + 1)
+    for kind in {use.kind for use in uses}:
+        numbers = sorted({use.number for use in uses if use.kind == kind})
+        live = {use.number for use in uses if use.kind == kind and use.is_live} | {numbers[-1]}
+        kept[kind] = [n for n in numbers if any(n + distance in live for distance in near)]
+        new |= {(kind, n): least for n, least, _ in narrowed(classes.scale(kind), kept[kind])}
+
+    def rename(use: _Use) -> int:
+        found = new.get((use.kind, use.number))
+        return _OLD + bisect_left(kept.get(use.kind, ()), use.number) if found is None else found
+
+    return rename
+
+
+class _BelowRange(Exception):
+    """A number has fallen below the range of its type, which no higher limit would allow."""
+
+
+class _Coarsening(Visitor):
+    """Renames the numbers above their floors, and shortens the collections."""
+
+    def __init__(self, classes: Classes, rename: Callable[[_Use], int]) -> None:
+        self._classes = classes
+        self._rename = rename
+        self._depth = 0  # of sets, bags and tables
+        self._old = 0  # how many old numbers it has met
+
+    def stored(self, slot: Slot, type_: Range, kind: Kind, number: Any) -> Any:
+        if number < type_.low:
+            flow = self._classes.design.flow
+            if flow.is_limited(slot) and not flow.is_tested(slot):  # as in `limit left > 0`
+                return type_.low
+            if type_.inferred is None:
+                raise _BelowRange
+        return self.number(kind, number)
+
+    def number(self, kind: Kind, number: Any) -> Any:
+        if number <= self._classes.scale(kind).floor:
+            return number
+        new = self._rename(_Use(kind, number, not self._depth))
+        self._old += new < _OLD // 2
+        return new
+
+    def collection(self, holder: Holder, value: Any) -> Any:
+        only_grows = self._classes.design.only_grows(holder.variable, holder.type)
+        if holder.length is not None:
+            kind = holder.length[1]
+            depth, self._depth = self._depth, 0
+            length, self._depth = self.number(kind, len(value)), depth
+            if len(value) <= max(
+                self._classes.scale(kind).floor, 1 if only_grows else _WHOLE_QUEUE
+            ):
+                return length, *(holder.item(part, self) for part in value)
+            return length, "long", holder.item(value[0], self), holder.item(value[-1], self)
+        self._depth += 1
+        counts: Counter[Any] = Counter()
+        for element in value:
+            old, part = self._old, holder.item(element, self)
+            is_old = part[0] < _OLD // 2 if isinstance(holder.type, Map) else self._old > old
+            if not (is_old and only_grows):
+                counts[part] += 1
+        self._depth -= 1
+        most = _WHOLE_QUEUE if isinstance(holder.type, Bag) else 2
+        return frozenset((part, min(count, most)) for part, count in counts.items())
