@@ -21,7 +21,7 @@ needs_decoys = pytest.mark.skipif(
 
 _PACKAGES = (
     *("attr", "attrs", "click", "lark", "llvmlite", "modelcheck", "psutil", "pygls", "pytest"),
-    *("ray", "rich", "sitecustomize", "tqdm", "usercustomize", "z3"),
+    *("greenlet", "ray", "rich", "sitecustomize", "tqdm", "usercustomize", "z3"),
 )
 
 _MODULE = """\
