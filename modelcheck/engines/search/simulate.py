@@ -10,7 +10,7 @@ compiled with those.
 from __future__ import annotations
 
 from collections.abc import Collection
-from functools import partial
+from functools import cache, partial
 from math import inf
 from pathlib import Path
 
@@ -18,6 +18,8 @@ from attrs import evolve
 
 from modelcheck.core.model.capacities import AMPLE, SIZES, Inferred
 from modelcheck.core.model.model import Check
+from modelcheck.core.model.open_model import limits_of
+from modelcheck.core.model.values import State
 from modelcheck.core.results.conclude import broken_off
 from modelcheck.core.results.expectations import matters
 from modelcheck.core.results.progress import NOTHING
@@ -33,6 +35,7 @@ from modelcheck.engines.native.simulation.verdicts import Verdicts
 from modelcheck.engines.native.simulation.walks import Walks, compile_walks
 from modelcheck.engines.native.tier_up import stop_optimising
 from modelcheck.engines.reference.confirm import confirmed
+from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.search.native import liveness_choices
 from modelcheck.engines.search.verdict_cache import cached_runs
 from modelcheck.support.deadline import Deadline
@@ -125,7 +128,14 @@ class Sampler:
 
     def verdicts(self) -> Verdicts:
         """Return the verdicts so far. The reference engine confirms each violation among them."""
-        return Verdicts(self.simulation, confirmed)
+        model = self.simulation.check.model
+        semantics = cache(partial(Semantics, model))
+        limited = [a.name for a in model.actions if limits_of(a) and not a.fault]
+
+        def is_limited(state: State) -> bool:
+            return any(semantics().limits_of(name, state) for name in limited)
+
+        return Verdicts(self.simulation, confirmed, is_limited)
 
     def advance(self, seconds: float = inf) -> None:
         """Make runs for up to `seconds`, or compile the model with larger bounds if that is due."""

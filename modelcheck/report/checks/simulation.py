@@ -49,6 +49,9 @@ def action_lines(sampled: SimulationResult) -> list[str]:
     lists = {f"taken{later}": taken, f"never taken{later}": never}
     texts = [f"{INDENT}{heading}: {', '.join(items)}" for heading, items in lists.items() if items]
     texts += (f"{INDENT}note: {visible(note)}" for note in miss_notes(sampled.outcome))
+    is_open = (r.kind == "liveness" and not r.is_refuted for r in sampled.outcome.results)
+    if sampled.outcome.began is not None and any(is_open):
+        texts.append(f"{INDENT}note: no run after given steps tests that the design recovers")
     return [line for text in texts for line in wrap_values(text, _COLUMNS, f"{INDENT}  ")]
 
 

@@ -56,6 +56,31 @@ check bug
 """
 """No state repeats, since the clock goes on."""
 
+REAL_AT_THE_END = """protocol RealAtTheEnd
+state
+  g
+    epoch: int = 0
+    led: bool = true
+    wedged: bool = false
+fault depose finitely often
+  when g.led and g.epoch == 0
+  g.led := false
+  g.epoch := 1
+fault wedge finitely often
+  when not g.led
+  g.wedged := true
+fair action elect
+  when not g.led and not g.wedged
+  limit g.epoch < 1
+  g.led := true
+stops when true
+liveness Served
+  always eventually g.led
+check c
+  expect holds
+"""
+"""Without its second fault, the run of the hang still ends without a leader, but at the limit."""
+
 
 def words(text):
     return " ".join(str(text).split())
@@ -265,3 +290,8 @@ def test_a_search_finds_the_hangs_that_runs_are_documented_to_miss(name):
     assert modelcheck.check(load(text), "sampled").verdict == "sampled"
     searched = load(re.sub("expect no failure.*", "expect holds", text))
     assert modelcheck.check(searched, "sampled").status is not Status.PASS
+
+
+def test_shrinking_does_not_trade_a_real_hang_for_a_shorter_one_at_a_limit():
+    result = modelcheck.simulate(load(REAL_AT_THE_END), runs=200).outcome["Served"]
+    assert result.is_refuted and "wedge" in result.faults

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from functools import partial
 from typing import NamedTuple
 
 from modelcheck.core.analysis import limits
@@ -14,8 +15,9 @@ from modelcheck.core.model.statements import Guard
 from modelcheck.core.model.types import Range
 from modelcheck.core.model.values import cardinality
 from modelcheck.core.model.visit import walk
-from modelcheck.language.loading.file import LoadedCheck
+from modelcheck.language.loading.file import File, LoadedCheck
 from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.identity_cache import cached_by_identity
 from modelcheck.support.source import Span
 
 _FAR = 9
@@ -51,23 +53,33 @@ def raised(check: Check) -> HigherBounds:
 
 def relaxing_parameters(check: LoadedCheck) -> dict[str, int]:
     """Return the parameters, with their values, of which a higher value only relaxes limits."""
-    own = check.settings or Settings()
-    slack = _slack_of_limits(check.file.instance(check.name, own).model)
+    slack = _slack_of_limits(_instance(check, {}))
     found = {}
     for name, value in check.limit_parameters(check.model.limits).items():
         with suppress(SpecError):
-            higher = check.file.instance(check.name, own | Settings({name: value + 1})).model
+            higher = _instance(check, {name: value + 1})
             gains = [n - slack.get(text, n) for text, n in _slack_of_limits(higher).items()]
             if min(gains, default=0) >= 0 and any(gains):
                 found[name] = value
     return found
 
 
-def _compared(check: LoadedCheck, parameters: dict[str, int]) -> HigherBounds:
-    def instance(values: dict[str, int]) -> Model:
-        settings = (check.settings or Settings()) | Settings({**values})
-        return check.file.instance(check.name, settings).model
+def _instance(check: LoadedCheck, values: dict[str, int]) -> Model:
+    """Return the model with other values. Each property and each attempt asks for the same ones."""
+    known = _instances(check.file)
+    key = check.name, (check.settings or Settings()) | Settings({**values})
+    if key not in known:
+        known[key] = check.file.instance(*key).model
+    return known[key]
 
+
+@cached_by_identity
+def _instances(_file: File) -> dict[tuple[str, Settings], Model]:
+    return {}
+
+
+def _compared(check: LoadedCheck, parameters: dict[str, int]) -> HigherBounds:
+    instance = partial(_instance, check)
     # The check may be a mutant, so it is not compared with an instance of its file.
     given = instance({})
     constants, slack = _constants(given), _slack_of_limits(given)

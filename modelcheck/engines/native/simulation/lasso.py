@@ -14,7 +14,7 @@ is enabled in any.
 from __future__ import annotations
 
 import ctypes
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import cached_property, partial
 from itertools import accumulate
 
@@ -60,11 +60,14 @@ class RunGraph:
     """The part of the state graph around a run, with fairness labels. It implements `Fair`.
 
     States are packed integers, and an edge's arguments are the words of its label.
+
+    is_limited  returns true for a state in which a `limit` stops an action. No loop may pass it
     """
 
     walks: Walks
     replayer: Replayer
     bounds: Bounds
+    is_limited: Callable[[bytes], bool]
     instances: list[FairInstance] = Factory(list)
     _numbers: dict[FairInstance, int] = Factory(dict)
     _of_label: dict[Label, int] = Factory(dict)
@@ -192,7 +195,8 @@ def lasso_of(graph: RunGraph, claim: BoundObligation, path: PackedPath) -> Lasso
         unvisited = [visit for visit in unvisited if not graph.meets(visit, _number(state))]
         starved = (n for n in sometimes - taken if n in always or graph.instances[n].strong)
         if state == last and not unvisited and next(starved, None) is None:
-            return Lasso(path, since, position)
+            is_limited = any(map(graph.is_limited, path.states[position:]))
+            return None if is_limited else Lasso(path, since, position)
     return None
 
 
@@ -259,7 +263,10 @@ class LassoShortener(Shortener):
         """
         path = self.path
         moves = self.replayer.follow(path.states[first], path.labels[end:])
-        return self._accept(path.up_to(first).followed_by(moves))
+        shorter = path.up_to(first).followed_by(moves)
+        # Most deletions only open the loop. Listing the steps of the new last state is costly.
+        is_open = self.lasso.loop < len(path) and shorter.states[-1] not in shorter.states[:-1]
+        return not is_open and self._accept(shorter)
 
     def _tighten(self) -> None:
         """Enter the loop as early as possible, and make it a short fair tour of its states."""
