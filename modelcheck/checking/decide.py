@@ -1,17 +1,25 @@
 """The verdict of a user's check: `decide` is one loop over `PHASES`, all the work that can give it.
 
 The phases up to `loops` share one `--seconds`, and each later one gets it anew. `--states` and
-`--memory` bound each search separately, but a neighbour has its own limit on states. All
-properties share the budget of a phase about hangs (`shared_budget.py`).
+`--memory` bound each search separately, but a neighbour has its own limit on states.
+
+The budget of a proof, a trap or a loop is that of one attempt. The failed attempts at properties
+that stay undecided share one and a half of them, and each later one gets an eighth
+(`hangs/shared_budget.py`). A goal that would pass always gets a whole budget.
 
 After the verdict, `explaining/advisers.py` may search again, in this order, and only for advice:
 
-1. After a failure with faults: once without faults, and then with each smaller set of them.
-2. After a limit has left the check undecided: up to five smaller instances.
-3. After a failure in sampling: the same runs with fewer members.
-4. With `--grow`, after `holds`: larger instances. Only this advice can take a pass away.
+1. For a blocked goal: a small trap that explains it, with the solver. For each run that is shown:
+   short searches of the interpreter, for the setting or the edit that it depends on.
+2. After a failure with faults: once without faults, then for the faults behind each symptom of a
+   pipeline, and then with each smaller set of faults.
+3. After a limit has left the check undecided: up to five smaller instances.
+4. After a failure in sampling: the same runs with fewer members.
+5. With `--grow`, after `holds`: larger instances. A failure there takes the pass away.
 
-If a limit has stopped the search, the first two share a fifth of its time, or three seconds.
+If a limit has stopped the search, 2 and 3 share a fifth of its time, or three seconds.
+After the last check of a file, `explaining/file_advisers.py` searches for what is vacuous, which
+`--vacuity error` makes a failure, and with `--base` for violations of the old claims.
 """
 
 from __future__ import annotations
@@ -70,7 +78,8 @@ PHASES = (
     ),
     Row(
         Phase.RANDOM_RUNS,
-        "they are allowed here, and run in a thread once the native search has taken 3 seconds",
+        "they are allowed here. A thread makes them once the native search has taken 3 seconds, "
+        "while it has not failed and its end is not near",
         Deciding.can_hunt,
         "a tenth of the search's time; half of it until 500 runs have tested recovery",
         Deciding.allow_hunt,
@@ -113,7 +122,7 @@ PHASES = (
         "the search is complete and has reached a `limit`, and a goal is not refuted",
         Deciding.has_open_goals,
         "`PROOF_WORK`, 2 to 10 seconds; it gives up once its graph grows too fast, and after a "
-        "hang at a limit at the first sign of that",
+        "hang at a limit at the first sign of that. It keeps a loop that it meets for `loops`",
         Deciding.prove,
         May.HOLD | May.DOUBT,
     ),
@@ -137,7 +146,7 @@ PHASES = (
         Phase.EXACT_GRAPH,
         "that goal is not refuted",
         Deciding.has_given_up,
-        "what is left of `PROOF_WORK`",
+        "`PROOF_WORK` again",
         Deciding.prove_given_up,
         May.HOLD | May.DOUBT,
     ),
@@ -145,7 +154,9 @@ PHASES = (
         Phase.LOOPS,
         "a goal is neither proved nor refuted; only after this does it hold within the limits",
         Deciding.has_open_goals,
-        "what is left of `LOOP_WORK`; nothing without a sign of a loop, or after the turn above",
+        "`LOOP_WORK`, unless there is no sign of a loop or it is spent above. If the goal would "
+        "pass but its graph was too large, also one search for runs to the limits, and a third of "
+        "that work from their ends",
         Deciding.seek_loops,
         May.FAIL | May.HOLD | May.DOUBT,
     ),
@@ -169,7 +180,8 @@ PHASES = (
         Phase.NEIGHBOURS,
         "the check holds with at most 50,000 states",
         Deciding.has_neighbours,
-        "`WORK_OF_ALL`, about 5 seconds for all, with compiling and with brief phases about hangs",
+        "each is compiled, searched for 50,000 states or `WORK`, and briefly examined for hangs. "
+        "After `WORK_OF_ALL`, about 5 seconds, only those with one more member are begun",
         Deciding.search_neighbours,
         May.DOUBT,
     ),
@@ -204,7 +216,7 @@ def decide(
        and the check's own search has reached every `reachable` goal (`kept_messages.py`).
     3. The model has an initial state and a step (`empty_check.py`).
     4. Wherever a `limit` may have ended an endless retry, the search for that loop has used up its
-       budget of work, not its time, and has found none (`hang_proofs.py`).
+       budget of work, not its time, and has found none (`hangs/hang_proofs.py`).
 
     A search that begins at the end of a given run never gives it (`from_a_run.py`). Nor does a
     check that asks for random runs, whose conditions are in `sampled.py`.

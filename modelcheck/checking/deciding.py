@@ -90,9 +90,9 @@ class Deciding:
         except KeyboardInterrupt:
             # Work that does not poll, such as loading the solver, is stopped by this exception.
             has_failed = self._result is not None and self._result.as_expected is False
-            if not (has_failed and self._control.deadline.is_interrupted()):
+            if not ((has_failed or self.is_waiting()) and self._control.deadline.is_interrupted()):
                 raise
-            self._is_broken_off = True
+            self._is_broken_off = has_failed  # a search that waits must still conclude
         new = [finding for finding in _findings(self._result) if finding not in before]
         assert may_hold or not any(what == "holds" for _, what in new), f"{phase} cannot prove"
         earlier = self._done.get(phase, PhaseDone(phase, 0.0))
@@ -279,8 +279,10 @@ class Deciding:
 
     def _examine(self, step: Callable[[HangProofs], None]) -> None:
         assert self._hangs is not None
-        step(self._hangs)
-        self._update()
+        try:
+            step(self._hangs)
+        finally:  # an interruption must not lose what an earlier property has shown
+            self._update()
 
     # --- the phases with a time limit of their own ---
 

@@ -20,7 +20,7 @@ import time
 from collections.abc import Callable, Sequence
 from contextlib import closing, suppress
 from math import inf
-from threading import Event, Thread
+from threading import Event, Thread, current_thread
 from typing import TYPE_CHECKING
 
 from attrs import evolve
@@ -114,6 +114,7 @@ class Hunt:
         self._tests_recovery = tests_recovery
         self._is_first_round = False
         self._compiling = Budget()
+        self._thread_times: dict[Thread, float] = {}
         self._in_other_threads = 0.0  # the time of the runs, and the optimiser's estimated time
         self._is_urgent = hunting.runs is not None
         self._disagreement: Exception | None = None
@@ -241,7 +242,8 @@ class Hunt:
         """Sleep until the hunt is within its budget; return true if it must end instead."""
         while not (self._closed.is_set() or self._of_search.has_expired):
             elsewhere = self._compiling.subprocess_seconds + self._in_other_threads
-            self.seconds = time.thread_time() + elsewhere
+            self._thread_times[current_thread()] = time.thread_time()  # helpers poll too
+            self.seconds = sum(self._thread_times.values()) + elsewhere
             if self._may_run(self.seconds):
                 return False
             self._closed.wait(_SLICE_SECONDS)

@@ -11,7 +11,6 @@ from collections.abc import Iterator, Sequence
 from attrs import Factory, evolve
 
 from modelcheck.checking.allowance import Allowance, stored_states
-from modelcheck.checking.hangs.hang_proofs import seeks_loop
 from modelcheck.checking.hangs.limit_marks import with_limit_marks
 from modelcheck.checking.neighbour_choice import (
     Candidate,
@@ -61,7 +60,8 @@ WORK_OF_ALL = 12_000
 The unit is the time to build and compile one node of a model. A search costs these nodes, and:"""
 _WORK_PER_UNIT = 8_000
 _WORK_OF_HANGS = 2_000
-"""One unit for so much of `WORK`, and this for each property that is examined beyond the limits."""
+"""One unit for so much of `WORK`, and this for each property that is examined beyond the limits
+in vain. The latter never keeps a neighbour from being tried that could withhold the pass."""
 _SHARE_OF_BOUNDS = 1 / 3
 """Another upper bound is raised only within this share, since that seldom finds anything."""
 
@@ -130,12 +130,15 @@ class _NeighbourSearches:
     outcome: Outcome
     variants: Variants
     has_proved_in_vain: bool = False
+    spent_on_hangs: int = 0
     allowance: Allowance = Factory(lambda: Allowance(WORK_OF_ALL))  # copies share it
 
     def may_begin(self, candidate: Candidate) -> bool:
         """Return true if enough of the budget is left for this kind of neighbour."""
+        if candidate.raised.can_object:
+            return candidate.raised is OneMore.MEMBER or not self.allowance.is_spent
         kept = (1 - _SHARE_OF_BOUNDS) * WORK_OF_ALL if candidate.raised is OneMore.BOUND else 0
-        return candidate.raised is OneMore.MEMBER or self.allowance.left > kept
+        return self.allowance.left - self.spent_on_hangs > kept
 
     def _charge(self, outcome: Outcome) -> Outcome:
         model, stats = outcome.check.model, outcome.stats
@@ -265,9 +268,8 @@ class _NeighbourSearches:
         )
         too_large = [r.name for r in self.outcome.results if r.without_limits == OUT_OF_WORK]
         examined = self.variants.with_hangs(outcome, proves=is_worth_it, too_large=too_large)
-        if is_worth_it:
-            open_ = [r for r in outcome.results if seeks_loop(outcome, r, self.variants.options)]
-            self.allowance.spend(_WORK_OF_HANGS * len(open_))
+        attempts = (result.without_limits for result in examined.results)
+        self.spent_on_hangs += _WORK_OF_HANGS * sum(bool(a and not a.is_proved) for a in attempts)
         self.has_proved_in_vain |= is_worth_it and any(r.at_limit for r in examined.results)
         return examined
 

@@ -8,5 +8,6 @@
     recovery/         tests with random runs that a design recovers, within higher limits
 
 `unlimited.py` builds the design without limits, `refined_goals.py` lets a refinement stand for its
-liveness, and `shared_budget.py` divides the work among the properties.
+liveness, `runs_to_limits.py` guides the search for loops in a large design, and `shared_budget.py`
+divides the work among the properties.
 """

@@ -29,6 +29,7 @@ goal is hasty, and the patient one waits for the trap and the loop.
 from __future__ import annotations
 
 from collections.abc import Container
+from functools import partial
 
 from attrs import evolve
 
@@ -39,6 +40,7 @@ from modelcheck.checking.hangs.refined_goals import (
     with_liveness,
     with_refinements,
 )
+from modelcheck.checking.hangs.runs_to_limits import runs_to_limits
 from modelcheck.checking.hangs.shared_budget import SharedBudget
 from modelcheck.core.model.model import Liveness, Property
 from modelcheck.core.results.endless_retries import finite_faults_at_limit
@@ -157,7 +159,8 @@ class HangProofs:
         """Look for a loop or a sign of one, and give each open goal its verdict."""
         for name, beyond in list(self._open.items()):
             unproved = self._unproved.get(name, WithoutLimits("no proof was tried"))
-            found = beyond.find_loop(unproved, self._for_loops)
+            runs = partial(runs_to_limits, self._outcome, name, self._options, self._deadline)
+            found = beyond.find_loop(unproved, self._for_loops, runs)
             self._settle(_after_loops(self._outcome, self._results[name], found, self._deadline))
 
     def _prove(self, name: str, *, is_hasty: bool) -> None:

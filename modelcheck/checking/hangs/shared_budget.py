@@ -1,4 +1,7 @@
-"""One budget for the attempts of a phase at all properties of a check."""
+"""One budget for the attempts of a phase at all properties of a check.
+
+It is only for attempts that leave a property undecided if they find nothing.
+"""
 
 from __future__ import annotations
 

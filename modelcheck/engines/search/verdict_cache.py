@@ -59,6 +59,8 @@ _CLASSES = {
     )
 }
 
+_REFUTED = "refuted by random runs"
+
 
 def cached_search(check: Check, options: SearchOptions, search: Callable[[], Outcome]) -> Outcome:
     """Return the cached outcome of an equal check, or else call `search` and cache its outcome."""
@@ -71,6 +73,16 @@ def cached_search(check: Check, options: SearchOptions, search: Callable[[], Out
     if is_repeatable or _is_final(outcome):
         _store(folder, check, options.cache_key(), outcome)
     return outcome
+
+
+def refute_cached_searches(folder: Path, check: Check) -> None:
+    """Note that random runs have found a violation of a check which its search does not show."""
+    store(folder, _Parts(check).key(_REFUTED), b"1")
+
+
+def are_cached_searches_refuted(folder: Path, check: Check) -> bool:
+    """Return true after `refute_cached_searches` for an equal check."""
+    return load(folder, _Parts(check).key(_REFUTED)) is not None
 
 
 def cached_runs(

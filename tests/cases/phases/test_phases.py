@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.checking import monitor, neighbours
+from modelcheck.checking import long_search, monitor, neighbours
 from modelcheck.checking.decide import PHASES, decide
 from modelcheck.checking.hangs import hang_proofs, real_hangs
 from modelcheck.checking.hangs.loops import absence
@@ -186,6 +186,21 @@ def test_a_proof_that_cannot_finish_is_given_up_and_not_tried_for_neighbours(pro
     assert result and result.neighbours and len(proof_work) == 1 and proof_work[0] < 50_000
 
 
+@pytest.mark.nightly
+@pytest.mark.parametrize(
+    ("model", "goal"), [("deep_retry", "Done"), ("false_goal_comes_last", "Commits")]
+)
+def test_saving_work_does_not_pass_an_endless_retry(model, goal):
+    result = decide(modelcheck.load(HERE / f"{model}.model")["c"], CheckOptions())
+    assert phases_of(result)[Phase.LOOPS][-1] == f"{goal} fails"
+
+
+@pytest.mark.nightly
+def test_the_goals_of_one_neighbour_do_not_keep_the_next_from_being_tried():
+    result = modelcheck.check(HERE / "many_easy_goals.model", "c")
+    assert result.status is Status.UNDECIDED and "with MAX = 3, Good fails" in str(result)
+
+
 def test_only_attempts_in_vain_use_up_a_shared_budget():
     budget = SharedBudget()
     granted = []
@@ -232,6 +247,26 @@ def test_a_hang_of_the_random_runs_survives_a_stop_in_the_second_search(monkeypa
     result = decided(text, "correct", search=search, deadline=deadline)
     assert result.status is Status.FAIL and result["Served"].origin is not None
     assert phases_of(result)[Phase.RANDOM_RUNS] == ("Served fails",)
+
+
+@pytest.mark.nightly
+def test_the_cache_does_not_pass_a_check_that_random_runs_have_failed(tmp_path):
+    text = (HERE / "hang_beyond_the_limit.model").read_text("utf-8")
+    search = SearchOptions(hunt=Hunting(after=0, runs=500), cache=tmp_path, keep_going=True)
+    for _ in range(2):
+        assert decided(text, "c", search=search)["Served"].origin.after
+
+
+def test_a_search_that_waits_concludes_after_such_an_exception(monkeypatch):
+    deadline = Deadline()
+
+    def interrupted(*_):
+        deadline.cancel()
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(long_search, "WORK_BEFORE_ATTEMPT", 1)
+    monkeypatch.setattr(long_search.KeptMessagesAttempt, "make", interrupted)
+    assert decided(COUNTERS, "c", deadline=deadline).was_interrupted
 
 
 def test_a_failure_survives_an_exception_that_interrupts_a_later_phase(monkeypatch):

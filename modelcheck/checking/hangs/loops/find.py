@@ -6,6 +6,7 @@ Every check that reaches a limit asks `is_open`, so the rest is imported only wh
 from __future__ import annotations
 
 import json
+from collections.abc import Callable, Sequence
 from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -23,7 +24,7 @@ from modelcheck.core.results.endless_retries import faults_at_limit, finite_faul
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.core.results.trace import Trace
-from modelcheck.core.results.without_limits import WithoutLimits
+from modelcheck.core.results.without_limits import OUT_OF_WORK, WithoutLimits
 from modelcheck.language.loading.file import LoadedCheck
 from modelcheck.support.cache import code_digest, load, store
 from modelcheck.support.deadline import Deadline
@@ -115,14 +116,24 @@ class BeyondLimits:
         return found if found is not None and found.loop.is_proved else None
 
     def find_loop(
-        self, unproved: WithoutLimits, budget: SharedBudget | None = None
+        self,
+        unproved: WithoutLimits,
+        budget: SharedBudget | None = None,
+        runs_to_limits: Callable[[], Sequence[Trace]] = list,
     ) -> FoundLoop | WithoutLimits:
-        """Return a loop that violates the property or may do so, or else all that is known."""
+        """Return a loop that violates the property or may do so, or else all that is known.
+
+        runs_to_limits  is called if the property would pass, but its graph was too large
+        """
         if self._known is not None:
             return self._known
         examination = self._examination
         if self._may_loop or examination.has_met_cycle:
             if (found := examination.find_loop(budget)) is not None:
+                return found
+            is_unseen = self._holds and unproved == OUT_OF_WORK and not self._is_brief
+            runs = runs_to_limits() if is_unseen else ()
+            if runs and (found := examination.find_loop_after(self._check.model, runs)):
                 return found
             is_in_doubt = (self._may_loop or unproved.may_fail) and not self._has_run
             if is_in_doubt and (doubt := examination.doubt()) is not None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Generator, Iterator
+from collections.abc import Collection, Generator, Iterator, Sequence
 from contextlib import AbstractContextManager, suppress
 from functools import cached_property
 from itertools import islice, product
@@ -47,6 +47,7 @@ _POLLS_PER_WORK = 25
 """The allowance of the interpreter's own count. It ends a search in which single steps are huge."""
 
 _DEEP_SHARE = 0.75
+_SHARE_AFTER_RUNS = 0.3
 _MOST_CYCLES = 40
 """The number of cycles that are tried in one sampled graph. Some are no runs of the design."""
 _MOST_PROPOSALS = 8
@@ -79,6 +80,7 @@ class Examination:
         self._outgrown = outgrown
         self._check = check
         self._name = name
+        self._holds = holds
         has_finite = any(action.is_finite for action in check.model.actions)
         if_undecided = _WITH_FINITE_FAULTS if has_finite else _IF_UNDECIDED
         self._factor = 1 if holds or is_brief else if_undecided
@@ -107,12 +109,19 @@ class Examination:
     def _limited(self, polls: int) -> AbstractContextManager[None]:
         return giving_up_after(self._factor * polls, self._deadline.is_over)
 
+    def _unless_passing(self, budget: SharedBudget | None) -> SharedBudget:
+        """A goal that passes if nothing is found has a budget of its own.
+
+        Or else a true property could hide the loop of a later one.
+        """
+        return SharedBudget() if budget is None or self._holds else budget
+
     def prove(self, budget: SharedBudget | None = None, *, is_hasty: bool = False) -> WithoutLimits:
         """Try to prove the property. This ends early if it meets a loop.
 
         is_hasty  as in `Absence`. If that ends the attempt, `has_given_up` is true
         """
-        budget = budget or SharedBudget()
+        budget = self._unless_passing(budget)
         work = min(PROOF_WORK, LOOP_WORK) if self._is_brief else self._factor * PROOF_WORK
         result = OUT_OF_WORK
         with self._limited(_POLLS_PER_WORK * LOOP_WORK):
@@ -134,7 +143,7 @@ class Examination:
         Only the first call searches. A later one also knows what a proof has met since.
         """
         if not (self._has_proved_loop() or self._searches):
-            budget, work = budget or SharedBudget(), self._factor * LOOP_WORK
+            budget, work = self._unless_passing(budget), self._factor * LOOP_WORK
             with self._limited(_POLLS_PER_WORK * LOOP_WORK):
                 proposals = self._proposals(budget.grant(work))
                 any(map(self._is_loop, islice(proposals, _MOST_PROPOSALS)))
@@ -147,6 +156,24 @@ class Examination:
                 found = shown_loop(self.design, goal, repeated.run, repeated)
                 found = self._with_short_stem(self._best) or found
         return found
+
+    def find_loop_after(self, model: Model, runs: Sequence[Trace]) -> FoundLoop | None:
+        """Look for a loop near the ends of these runs of a model; return it if it is proved."""
+        with self._limited(_POLLS_PER_WORK * LOOP_WORK), suppress(NotProved):
+            sparse = [sparse_run(self.design, model, run) for run in runs]
+            any(map(self._is_loop, islice(self._proposals_after(sparse), _MOST_PROPOSALS)))
+        return self.find_loop() if self._has_proved_loop() else None
+
+    def _proposals_after(self, runs: Sequence[Trace]) -> Iterator[Proposal]:
+        groups = [group for group in goals_of(self.design) if group.goals]
+        for goals in groups:
+            graph = SampledGraph(Classes(self.design, 1, Precision(), is_exact=False), goals)
+            search = SampledSearch(graph, 0, 0)
+            ends = (graph.along(run.states) for run in runs)
+            search.explorer.start_at([node for node in ends if node is not None])
+            work = graph.work + int(_SHARE_AFTER_RUNS * LOOP_WORK) // len(groups)
+            for cycle in islice(search.cycles(work), _MOST_CYCLES):
+                yield from search.proposals(cycle)
 
     def doubt(self) -> FoundLoop | WithoutLimits | None:
         """Return a sign of a hang that `find_loop` has not confirmed, if possible with its run."""

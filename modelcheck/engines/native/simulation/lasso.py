@@ -38,7 +38,9 @@ from modelcheck.support.lazy_attrs import define, frozen
 from modelcheck.support.stopping import poll
 
 _WORK_PER_STATE = 64
-"""The cost of Python's work on a state or step, in the native steps of `Replayer.work`."""
+"""The cost of Python's work on a state or step, in the native steps of `Replayer.work`.
+
+The successor of a step is copied several times, so a wider state costs one for each word."""
 
 _NOBODY = Process("")
 
@@ -90,7 +92,7 @@ class RunGraph:
         """
         if state not in self._steps:
             listed = self.replayer.steps(self.packed(state))
-            self.replayer.charge(_WORK_PER_STATE * len(listed))
+            self._charge(len(listed))
             edges = ((label, _number(after)) for label, after in listed)
             self._steps[state] = [
                 (Edge(label[0], label[1:], 0, _NOBODY, after), self.instance(state, label, after))
@@ -98,6 +100,9 @@ class RunGraph:
                 if not self.is_finite(label)
             ]
         return self._steps[state]
+
+    def _charge(self, steps: int) -> None:
+        self.replayer.charge(steps * max(_WORK_PER_STATE, self.walks.shape.words))
 
     def is_finite(self, label: Label) -> bool:
         """Return true for a step of a finite fault."""
@@ -112,7 +117,7 @@ class RunGraph:
         """Return the numbers of the fairness instances that are enabled in a state."""
         if state not in self._enabled:
             listed = self.replayer.steps(self.packed(state))
-            self.replayer.charge(_WORK_PER_STATE * len(listed))
+            self._charge(len(listed))
             numbers = (self.instance(state, label, _number(after)) for label, after in listed)
             self._enabled[state] = frozenset(n for n in numbers if n is not None)
         return self._enabled[state]

@@ -7,6 +7,7 @@ grows is usually deep, and is found sooner by seeded runs that avoid the goal (`
 from __future__ import annotations
 
 from collections import Counter, deque
+from collections.abc import Collection
 from math import inf
 from random import Random
 
@@ -54,6 +55,10 @@ class Explorer:
         fall = (share_then - share) / max(1, expanded - expanded_then)
         to_come = share / fall if fall > 0 else inf
         self.expected_work = self._graph.work * (1 + to_come / expanded)
+
+    def start_at(self, nodes: Collection[int]) -> None:
+        """Expand the shapes that are nearest to these, and not to the initial ones."""
+        self._waiting, self._seen = deque(nodes), set(nodes)
 
     def revisit(self, node: int) -> None:
         """Go on from a shape that has gained steps."""

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections import Counter
-from collections.abc import Callable, Hashable, Iterable
+from collections.abc import Callable, Hashable, Iterable, Sequence
 from itertools import islice
 from typing import Any, NamedTuple
 
@@ -118,6 +118,17 @@ class SampledGraph(ShapeGraph):
             if node == len(self._states):
                 self._states.append(state)
         return self._known[state]
+
+    def along(self, states: Sequence[State]) -> int | None:
+        """Expand the shapes of a run, and return the last; None if one of them has no shape."""
+        frozen = next(iter(self.initial.values()), ())[self.size :]
+        # All are numbered first, so that each is expanded for its state in this run.
+        nodes = [self._node_of((*state, *frozen)) for state in states]
+        for node in nodes:
+            if node is None:
+                return None
+            self.steps(node)
+        return nodes[-1]
 
     def _note(self, failure: Failure | None) -> None:
         if self.failure is None and failure is not None and failure.reason != NAMES_THE_BOUND:
