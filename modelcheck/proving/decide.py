@@ -24,7 +24,8 @@ Each written proof step then gets 4 and perhaps 5, or else 6, in the order of th
 or a 6, and after 7, the open queries of all proof steps so far get their further rounds.
 
 3. The lemmas of modules and limits (`decision.py`)
-   when    once: before the first proof step of 4, or when the plain induction of 6 fails
+   when    once: before the first proof step of 4, even one that `--only` leaves out, or when the
+           plain induction of 6 fails
    budget  the usual strategies for each query of a module; three short attempts for a limit's
    result  lemmas that later proof steps assume. One that is not proved is dropped
 4. Induction (`table.py`)
