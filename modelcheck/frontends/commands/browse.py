@@ -201,7 +201,7 @@ class Browsing:
 
         interruption.leave()
         limits = self._limits()
-        deadline = interruption.deadline.interrupted_by(interruption.acknowledge)
+        deadline = interruption.deadline.interrupted_by(interruption.acknowledged_stop)
         solving = ProofOptions(
             deadline=deadline, threads=self.options.search.threads, most_bytes=limits.memory
         ).with_time_limit(limits.seconds)

@@ -196,7 +196,7 @@ class MatrixSearch:
             out.start_item()
             return instance_for_verdicts(file, name, self.options.settings, merged(held + changes))
 
-        deadline = Deadline().interrupted_by(interruption.acknowledge)
+        deadline = Deadline().interrupted_by(interruption.acknowledged_stop)
         variants = ArgumentVariants(changed, Variants(self.options.search, deadline))
         with stages(name, "settings") as bar:
             found = list_repairs(variants, outcome, bar.show_or_leave)

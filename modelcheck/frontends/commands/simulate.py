@@ -13,6 +13,7 @@ from modelcheck.core.results.sample import SimulationResult
 from modelcheck.engines.native.simulation.simulate import SimulationOptions
 from modelcheck.explaining.runs.outcomes import explain_runs
 from modelcheck.frontends.commands.console import Console
+from modelcheck.frontends.commands.interruption import interruption
 from modelcheck.frontends.commands.loader import instance
 from modelcheck.frontends.commands.terminal import stages
 from modelcheck.language.loading import shipped
@@ -36,6 +37,10 @@ def simulate(
                 options.search.start,
             )
         require_initial_state(result)
+        if result.interrupted and (cause := interruption.acknowledged_stop()):
+            # The runs only see an exception, and cannot tell Ctrl-C from `--total-seconds`.
+            stops = tuple(cause if stop == cause else stop for stop in result.outcome.limits)
+            result = evolve(result, outcome=evolve(result.outcome, limits=stops))
         # Every violation is shown, since `trace` may not find it.
         with out.report_options.guard(f"report of {name} of {file.path}"):
             result = evolve(result, outcome=explain_runs(result.outcome, Wanted.ALL))

@@ -204,7 +204,7 @@ class WhyNot:
         threads = self.options.search.threads
         self.out.start_item()
         with progress(check.name) as advance:
-            control = Control(Deadline().interrupted_by(interruption.acknowledge), advance)
+            control = Control(Deadline().interrupted_by(interruption.acknowledged_stop), advance)
             enabling = first_taken(check, action, wanted, limits, threads, control)
         if enabling.trace is None:
             self._never(Semantics(check.model), action, wanted, enabling, name)

@@ -111,7 +111,7 @@ def test_c22_a_bug_of_ours_has_a_code_of_its_own(
     def broken(*_: Any, **__: Any) -> None:
         raise AssertionError("planted")
 
-    monkeypatch.setattr("modelcheck.checking.schedule.search", broken)
+    monkeypatch.setattr("modelcheck.engines.search.dispatch.search", broken)
     assert told(tmp_path, PAIR)[0] == 70
 
 

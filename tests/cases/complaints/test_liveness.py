@@ -143,7 +143,7 @@ def test_c06_even_of_a_search_that_never_ends(
     def endless(*_: object, **__: object) -> None:
         raise MemoryError
 
-    monkeypatch.setattr("modelcheck.checking.schedule.search", endless)
+    monkeypatch.setattr("modelcheck.engines.search.dispatch.search", endless)
     code, out = told(tmp_path, UNFAIR)
     assert code == 3 and "warning[no-fairness]" in out
 

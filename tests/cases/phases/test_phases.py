@@ -287,7 +287,10 @@ def test_the_reason_for_a_stop_is_the_true_one(is_total, here, monkeypatch):
     late = []
 
     def stopped(self, groups):
-        late.append(2000) if is_total else signal.raise_signal(signal.SIGINT)
+        if is_total:
+            late.append(2000)
+        else:  # as the handler does; a run in the background ignores the signal itself
+            interruption._first = signal.SIGINT
         self._work = 0
         return prove_all(self, groups)
 

@@ -17,7 +17,7 @@ from .answers import UNDECIDED, assert_consistent, stop_reasons
 from .clock import LIMIT_SECONDS, FakeClock, spread
 from .commands import MODELS, Command
 
-REASONS = {"--seconds": "seconds", "--total-seconds": "an interruption"}
+REASONS = {"--seconds": "seconds", "--total-seconds": "total seconds"}
 
 
 def stop_by_time(command: Command, limit: str, runs: int, random: Random) -> None:

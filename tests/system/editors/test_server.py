@@ -136,7 +136,7 @@ def test_a_diagnostic_of_the_command_line_is_at_the_same_place(
     path = saved(editor, tmp_path / MAIN, text)
     # A module that is first imported during the patch would keep `_no_search` for later tests.
     importlib.import_module("modelcheck.frontends.commands.prove")
-    monkeypatch.setattr("modelcheck.checking.schedule.search", _no_search)
+    monkeypatch.setattr("modelcheck.engines.search.dispatch.search", _no_search)
     wanted = {each for each in told(path) if each[1] != "no-checks"}
     if "\nproof " in text and id not in {each[1] for each in wanted}:
         wanted |= told(path, "prove")  # only `prove` rejects what is wrong with a proof's model

@@ -34,7 +34,7 @@ ONLY_IN_COMMANDS = {*OutputGroup._fields, "names", "paths_only", "watch", "total
 
 NOT_IN_FUNCTION = {
     # Like `--html`, `tla` only writes files. The others are hidden, for work on the engine.
-    "check": {"tla", "emit", "hand_over"},
+    "check": {"tla", "emit", "skip", "hand_over"},
     "prove": {"bound"},  # it runs checks, and has no proofs to return
     "audit": {"shown_runs"},  # it only selects what is printed; the result has every run
 }

@@ -41,7 +41,7 @@ def test_a_correct_design_that_uses_up_its_limit_is_undecided(engine: str) -> No
     assert code == 3 and output.startswith(f"UNDECIDED correct {AT_THE_LIMIT} step ")
     assert "`elect` is stopped only by the limit `group.epoch < MAX` (`group.epoch` is 3)" in output
     assert "every counterexample relies on a limit" in output
-    assert "it holds without limits: the proof has used up its budget of work" in output
+    assert "it holds without limits: the proof needs more than its budget of work" in output
     assert "disabled" not in output  # `work` is, but only as a result
 
 
@@ -326,7 +326,7 @@ def test_every_format_names_the_limit_and_the_stopped_action() -> None:
     said(text, "trace correct --html out.html --svg out.svg")
     for name in ("out.sarif", "out.xml", "out.html"):
         assert "is stopped only by the limit" in Path(name).read_text("utf-8"), name
-        assert "used up its budget of work" in Path(name).read_text("utf-8"), name
+        assert "the proof needs more" in " ".join(Path(name).read_text("utf-8").split()), name
     assert "at the limit" in Path("out.svg").read_text("utf-8")
     results = json.loads(Path("out.sarif").read_text("utf-8"))["runs"][0]["results"]
     assert [result["ruleId"] for result in results] == ["not-decided", "at-limit"]

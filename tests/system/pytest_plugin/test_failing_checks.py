@@ -208,7 +208,7 @@ def test_a_bug_of_ours_is_called_one(
     def broken(*_: object, **__: object) -> None:
         raise IndexError("planted")
 
-    monkeypatch.setattr("modelcheck.checking.schedule.search", broken)
+    monkeypatch.setattr("modelcheck.engines.search.dispatch.search", broken)
     run = lamp.runpytest()
     run.assert_outcomes(failed=2)
     run.stdout.fnmatch_lines(
@@ -227,7 +227,7 @@ def test_running_out_of_memory_is_not_a_success(
     def hungry(*_: object, **__: object) -> None:
         raise MemoryError
 
-    monkeypatch.setattr("modelcheck.checking.schedule.search", hungry)
+    monkeypatch.setattr("modelcheck.engines.search.dispatch.search", hungry)
     run = lamp.runpytest("lamp.model::dark")
     run.assert_outcomes(failed=1)
     run.stdout.fnmatch_lines(["undecided: out of memory in lamp.model::dark"])

@@ -15,8 +15,8 @@ import cmarkgfm
 import pytest
 from attrs import evolve, frozen
 
-from modelcheck.checking.search import search
 from modelcheck.core.results.result import Status
+from modelcheck.engines.search.dispatch import search
 from modelcheck.frontends import cli
 from modelcheck.report.ci import github, junit, sarif
 from modelcheck.report.reports import Report, with_own_problem
@@ -147,7 +147,7 @@ def test_a_search_that_breaks_off_is_an_error(trouble, code, monkeypatch):
         return search(asked, *rest, **how)
 
     Path("r.xml").write_text("older")
-    monkeypatch.setattr("modelcheck.checking.schedule.search", check)
+    monkeypatch.setattr("modelcheck.engines.search.dispatch.search", check)
     made = reports(COUNTER)
     assert (made.code, made.tests[:2]) == (code, ["small passed", "large error"])
     assert made.run["invocations"][0]["executionSuccessful"] == (code == 3)

@@ -307,7 +307,7 @@ liveness NotTriggeredThere
     # Beyond the limit every attempt succeeds, so there is no loop to find.
     duel = DUEL.replace("store.epoch == mine", "store.epoch == mine or mine > 6")
     outcome = searched(duel + others, engine)
-    why = "the proof has used up its budget of work"
+    why = "the proof needs more than its budget of work"
     assert outcome and file_notes([outcome]) == (
         "checked only within the limit `store.epoch < 6`",
         f"`P` is not proved beyond the limit, since {why}; endless retries are not excluded",
