@@ -9,15 +9,15 @@ that stay undecided share one and a half of them, and each later one gets an eig
 
 After the verdict, `explaining/advisers.py` may search again, in this order, and only for advice:
 
-1. For a blocked goal: a small trap that explains it, with the solver. For each run that is shown:
-   short searches of the interpreter, for the setting or the edit that it depends on.
+1. For a blocked goal: a small trap that explains it, with the solver.
 2. After a failure with faults: once without faults, then for the faults behind each symptom of a
-   pipeline, and then with each smaller set of faults.
-3. After a limit has left the check undecided: up to five smaller instances.
+   pipeline, and then with each smaller set of faults. Before the last of these, and for each run
+   that is shown later: short searches of the interpreter, for the setting or edit that it needs.
+3. For the first searched check of a command that a limit leaves undecided: up to five smaller ones.
 4. After a failure in sampling: the same runs with fewer members.
 5. With `--grow`, after `holds`: larger instances. A failure there takes the pass away.
 
-If a limit has stopped the search, 2 and 3 share a fifth of its time, or three seconds.
+If a limit has stopped the search, 2 to 4 share a fifth of its time, or three seconds.
 After the last check of a file, `explaining/file_advisers.py` searches for what is vacuous, which
 `--vacuity error` makes a failure, and with `--base` for violations of the old claims.
 """
@@ -155,8 +155,8 @@ PHASES = (
         "a goal is neither proved nor refuted; only after this does it hold within the limits",
         Deciding.has_open_goals,
         "`LOOP_WORK`, unless there is no sign of a loop or it is spent above. If the goal would "
-        "pass but its graph was too large, also one search for runs to the limits, and a third of "
-        "that work from their ends",
+        "pass but its graph was too large, also one more search for runs to the limits, and a "
+        "third of that work from their ends",
         Deciding.seek_loops,
         May.FAIL | May.HOLD | May.DOUBT,
     ),

@@ -90,7 +90,8 @@ class Deciding:
         except KeyboardInterrupt:
             # Work that does not poll, such as loading the solver, is stopped by this exception.
             has_failed = self._result is not None and self._result.as_expected is False
-            if not ((has_failed or self.is_waiting()) and self._control.deadline.is_interrupted()):
+            will_conclude = self.is_waiting() and phase is not Phase.SEARCH
+            if not ((has_failed or will_conclude) and self._control.deadline.is_interrupted()):
                 raise
             self._is_broken_off = has_failed  # a search that waits must still conclude
         new = [finding for finding in _findings(self._result) if finding not in before]

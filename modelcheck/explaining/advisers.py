@@ -197,7 +197,7 @@ def _needs_smaller_instances(case: CheckCase) -> bool:
 
 def _smaller_instances(case: CheckCase, _: Deadline) -> Advice | None:
     explainer = case.explainer
-    seconds = explainer.searching and explainer.searching.remaining()
+    seconds = None if explainer.searching is None else explainer.searching.remaining()
     found = other_sizes.smaller(case.result, explainer.options, explainer.monitor, seconds)
     if found is None:
         return None

@@ -408,7 +408,7 @@ POSIX = pytest.mark.skipif(os.name == "nt", reason="signals and closed pipes as 
 @pytest.mark.nightly
 def test_a_bug_of_ours_is_called_one(here: Path) -> None:
     script = (
-        "import modelcheck.checking.search as search, modelcheck.frontends.cli as cli\n"
+        "import modelcheck.engines.search.dispatch as search, modelcheck.frontends.cli as cli\n"
         "def check(*_, **__): raise KeyError('oops')\n"
         "search.search = check\n"
         "cli.entry_point(['check', 'counter.model', 'small'])"

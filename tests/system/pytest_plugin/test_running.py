@@ -132,7 +132,7 @@ def test_an_interruption_between_two_lines_ends_the_run(lamp: pytest.Pytester) -
     # Some instructions are on no line, and pytest cannot print a traceback through them.
     lamp.makeconftest(
         """
-        from modelcheck.checking import search
+        from modelcheck.engines.search import dispatch as search
 
         def interrupted(*arguments, **options):
             raise KeyboardInterrupt
@@ -161,7 +161,7 @@ def test_an_interruption_in_a_destructor_or_a_native_call_ends_the_run(
     lamp.makeconftest(
         f"""
         import ctypes, time
-        from modelcheck.checking import search
+        from modelcheck.engines.search import dispatch as search
 
         def interrupt(_):
             raise KeyboardInterrupt

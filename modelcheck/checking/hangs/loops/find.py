@@ -119,7 +119,7 @@ class BeyondLimits:
         self,
         unproved: WithoutLimits,
         budget: SharedBudget | None = None,
-        runs_to_limits: Callable[[], Sequence[Trace]] = list,
+        runs_to_limits: Callable[[], Sequence[Trace] | None] = list,
     ) -> FoundLoop | WithoutLimits:
         """Return a loop that violates the property or may do so, or else all that is known.
 
@@ -133,6 +133,8 @@ class BeyondLimits:
                 return found
             is_unseen = self._holds and unproved == OUT_OF_WORK and not self._is_brief
             runs = runs_to_limits() if is_unseen else ()
+            if runs is None:  # with more memory the check might fail, so this is not stored
+                return WithoutLimits("the search for runs to the limits was stopped", may_fail=True)
             if runs and (found := examination.find_loop_after(self._check.model, runs)):
                 return found
             is_in_doubt = (self._may_loop or unproved.may_fail) and not self._has_run

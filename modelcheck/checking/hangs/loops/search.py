@@ -158,19 +158,21 @@ class Examination:
         return found
 
     def find_loop_after(self, model: Model, runs: Sequence[Trace]) -> FoundLoop | None:
-        """Look for a loop near the ends of these runs of a model; return it if it is proved."""
-        with self._limited(_POLLS_PER_WORK * LOOP_WORK), suppress(NotProved):
-            sparse = [sparse_run(self.design, model, run) for run in runs]
+        """Do as `find_loop` does, near the ends of these runs of a model."""
+        with self._limited(_POLLS_PER_WORK * LOOP_WORK):
+            sparse = []
+            for run in runs:
+                with suppress(NotProved):
+                    sparse.append(sparse_run(self.design, model, run))
             any(map(self._is_loop, islice(self._proposals_after(sparse), _MOST_PROPOSALS)))
-        return self.find_loop() if self._has_proved_loop() else None
+        return None if self._best is None else self.find_loop()
 
     def _proposals_after(self, runs: Sequence[Trace]) -> Iterator[Proposal]:
         groups = [group for group in goals_of(self.design) if group.goals]
         for goals in groups:
             graph = SampledGraph(Classes(self.design, 1, Precision(), is_exact=False), goals)
             search = SampledSearch(graph, 0, 0)
-            ends = (graph.along(run.states) for run in runs)
-            search.explorer.start_at([node for node in ends if node is not None])
+            search.explorer.start_at([end for run in runs for end in graph.along(run.states)])
             work = graph.work + int(_SHARE_AFTER_RUNS * LOOP_WORK) // len(groups)
             for cycle in islice(search.cycles(work), _MOST_CYCLES):
                 yield from search.proposals(cycle)

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections import Counter
-from collections.abc import Callable, Hashable, Iterable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from itertools import islice
 from typing import Any, NamedTuple
 
@@ -30,6 +30,7 @@ from modelcheck.core.model.values import State
 
 _WORK_OF_A_STEP = 4
 _MOST_INITIAL = 500
+_MOST_CHOICES = 4
 
 _WHOLE_QUEUE = 3
 """The length up to which a sequence that can get shorter keeps all its items."""
@@ -119,16 +120,18 @@ class SampledGraph(ShapeGraph):
                 self._states.append(state)
         return self._known[state]
 
-    def along(self, states: Sequence[State]) -> int | None:
-        """Expand the shapes of a run, and return the last; None if one of them has no shape."""
-        frozen = next(iter(self.initial.values()), ())[self.size :]
-        # All are numbered first, so that each is expanded for its state in this run.
-        nodes = [self._node_of((*state, *frozen)) for state in states]
-        for node in nodes:
-            if node is None:
-                return None
-            self.steps(node)
-        return nodes[-1]
+    def along(self, run: Sequence[State]) -> Iterator[int]:
+        """Expand the shapes of a run, for a few values of the frozen numbers; yield the last."""
+        choices = dict.fromkeys(state[self.size :] for state in self.initial.values())
+        for frozen in islice(choices, _MOST_CHOICES):
+            states = [(*state, *frozen) for state in run]
+            # All are numbered first, so that a new shape is expanded for its state in this run.
+            nodes = [node for state in states if (node := self._node_of(state)) is not None]
+            if len(nodes) == len(states):
+                self.initial.setdefault(nodes[0], states[0])
+                for node in nodes:
+                    self.steps(node)
+                yield nodes[-1]
 
     def _note(self, failure: Failure | None) -> None:
         if self.failure is None and failure is not None and failure.reason != NAMES_THE_BOUND:
