@@ -39,6 +39,7 @@ from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference.replay import with_own_histories
 from modelcheck.support.cache import code_digest, load, store
 from modelcheck.support.diagnostics import Diagnostic, Severity
+from modelcheck.support.identity_cache import cached_by_identity
 from modelcheck.support.limits import Stop, StopReason
 
 _CLASSES = {
@@ -62,11 +63,20 @@ _CLASSES = {
 _REFUTED = "refuted by random runs"
 
 
-def cached_search(check: Check, options: SearchOptions, search: Callable[[], Outcome]) -> Outcome:
-    """Return the cached outcome of an equal check, or else call `search` and cache its outcome."""
+def cached_search(
+    check: Check, options: SearchOptions, search: Callable[[], Outcome], whole: Check
+) -> Outcome:
+    """Return the cached outcome of an equal check, or else call `search` and cache its outcome.
+
+    whole  the check from which the outer layers have made this one, as by leaving out ghosts
+    """
     if (folder := options.cache) is None:
         return search()
-    if (kept := _load(folder, check, options.cache_key())) is not None:
+    parts = _Parts(check)
+    _refutation_keys(whole).add(refuted := tuple(parts.key(_REFUTED)))
+    if load(folder, refuted) is not None:
+        return search()  # a search from the cache starts no random runs
+    if (kept := _load(folder, parts, options.cache_key())) is not None:
         return _marked(kept)
     outcome = search()
     is_repeatable = options.caches_unfinished and outcome.stop_reasons == {StopReason.STATES}
@@ -77,11 +87,21 @@ def cached_search(check: Check, options: SearchOptions, search: Callable[[], Out
 
 def refute_cached_searches(folder: Path, check: Check) -> None:
     """Note that random runs have found a violation of a check which its search does not show."""
-    store(folder, _Parts(check).key(_REFUTED), b"1")
+    for key in _refutation_keys(check):
+        store(folder, key, b"1")
+
+
+@cached_by_identity
+def _refutation_keys(_whole: Check) -> set[tuple[str, ...]]:
+    """Return the keys that mark the searches for a check as refuted; `cached_search` adds them.
+
+    They describe what the engine was given, so no edit loses the mark and still finds the entry.
+    """
+    return set()
 
 
 def are_cached_searches_refuted(folder: Path, check: Check) -> bool:
-    """Return true after `refute_cached_searches` for an equal check."""
+    """Return true if a search of exactly this check is marked by `refute_cached_searches`."""
     return load(folder, _Parts(check).key(_REFUTED)) is not None
 
 
@@ -93,7 +113,7 @@ def cached_runs(
     check    has the inferred bounds with which the runs begin
     options  all that the runs depend on besides
     """
-    kept: SimulationResult | None = _load(folder, check, options)
+    kept: SimulationResult | None = _load(folder, _Parts(check), options)
     if kept is not None:
         return evolve(kept, outcome=_marked(kept.outcome))
     result = simulate()
@@ -104,8 +124,7 @@ def cached_runs(
     return result
 
 
-def _load(folder: Path, check: Check, options: str) -> Any:
-    parts = _Parts(check)
+def _load(folder: Path, parts: _Parts, options: str) -> Any:
     content = load(folder, parts.key(options))
     return None if content is None else parts.decode(json.loads(content))
 

@@ -257,6 +257,16 @@ def test_the_cache_does_not_pass_a_check_that_random_runs_have_failed(tmp_path):
         assert decided(text, "c", search=search)["Served"].origin.after
 
 
+@pytest.mark.nightly
+def test_nor_does_it_after_an_edit_to_a_ghost_that_the_search_leaves_out(tmp_path):
+    text = (HERE / "hang_beyond_the_limit.model").read_text("utf-8")
+    search = SearchOptions(hunt=Hunting(after=0, runs=500), cache=tmp_path, keep_going=True)
+    for first in ("false", "true"):
+        edited = text.replace("  meters\n", f"    ghost seen: bool = {first}\n  meters\n")
+        result = decided(edited, "c", search=search)
+        assert result.status is Status.FAIL and result["Served"].origin.after
+
+
 def test_a_search_that_waits_concludes_after_such_an_exception(monkeypatch):
     deadline = Deadline()
 
