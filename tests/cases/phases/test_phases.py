@@ -15,6 +15,7 @@ from modelcheck.checking.decide import PHASES, decide
 from modelcheck.checking.hangs import hang_proofs, real_hangs
 from modelcheck.checking.hangs.loops import absence
 from modelcheck.checking.hangs.shared_budget import SharedBudget
+from modelcheck.checking.hangs.traps import find as traps
 from modelcheck.checking.options import CheckOptions
 from modelcheck.checking.resumable import Resumable
 from modelcheck.checking.search import Search
@@ -178,6 +179,24 @@ def test_a_hang_is_refuted_before_a_long_proof(proof_work):
     result = decide(modelcheck.load(PAIRS / "late_commit_error.model")["bug"], CheckOptions())
     assert phases_of(result)[Phase.LOOPS] == ("Settles fails",)
     assert sum(proof_work) < 50_000  # its budget is over 500,000
+
+
+@pytest.mark.nightly
+def test_a_run_to_the_goal_spares_the_long_attempts_at_a_trap(monkeypatch):
+    spent = []
+    proved = traps._proved
+
+    def counted(check, result, budget):
+        granted = budget.work
+        found = proved(check, result, budget)
+        spent.append(granted - budget.work)
+        return found
+
+    monkeypatch.setattr(traps, "_proved", counted)
+    result = decide(modelcheck.load(HERE / "slow_after_verdict.model")["small"], CheckOptions())
+    assert result.status is Status.UNDECIDED
+    assert result["LeaderStays"].at_limit.no_trap == "`apply` may reach the goal"
+    assert 0 < sum(spent) < traps._SOLVER_WORK // 10
 
 
 @pytest.mark.nightly

@@ -8,6 +8,7 @@ actions shows that the goal `blocks`, and one for the fair actions that it `live
 `find.py` has the entry points, `settling.py` chooses the state, and `opening.py` builds the model
 in which `engines/solver/trap/` proves the facts. `other_hangs.py` finds further states to try, and
 the hangs that need no trap because their limits cannot affect the goal (`unrelated_actions.py`).
+`way_out.py` spares the solver its longest attempts where a run shows that there is no trap.
 
 These conditions make the proof sound:
 

@@ -41,7 +41,10 @@ if TYPE_CHECKING:
     from modelcheck.engines.solver.trap.prover import Start, TrapGoal
 
 _SOLVER_WORK = 10_000_000
-"""For all queries about one missed goal, in Z3's units: a few seconds."""
+"""For all queries about one missed goal, in Z3's units: about ten seconds.
+
+Most traps take a tenth of it. The largest of the shipped protocols takes three quarters, with its
+description and its point of no return."""
 
 _EXPLANATION_WORK = 2_000_000
 """The same if the verdict is known, and the trap only explains it."""
@@ -181,6 +184,7 @@ def _within(
 
 def _proved(check: LoadedCheck, result: PropertyResult, budget: Budget) -> FoundTrap | NoTrap:
     """Try a trap for all actions, and then one for the fair ones."""
+    from modelcheck.checking.hangs.traps.way_out import has_way_out
     from modelcheck.engines.solver.trap.budget import GaveUp, Unproved
     from modelcheck.engines.solver.trap.prover import Prover, TooNarrow, proving
 
@@ -214,17 +218,21 @@ def _proved(check: LoadedCheck, result: PropertyResult, budget: Budget) -> Found
                     raise narrow from None
                 raise
 
-    def is_blocked_at(state: State, opening: Opening) -> bool:
+    def start_after(run: Trace, *, only_fair: bool) -> Start:
+        way_out = partial(has_way_out, check, result, run, budget.deadline, only_fair=only_fair)
+        return _start(model, run.states[-1], only_fair=only_fair)._replace(has_way_out=way_out)
+
+    def is_blocked_after(run: Trace, opening: Opening) -> bool:
         """The trap that is already proved stays, even if this runs out of work."""
         with suppress(Unproved, CannotOpen, OutOfTime, MemoryError), proving():
-            closure_of(_start(model, state, only_fair=False), opening)
+            closure_of(start_after(run, only_fair=False), opening)
             return True
         return False
 
     reason = ""
     for only_fair in _kinds(model, result):
         trace = settled(model, result.trace, is_goal, read, only_fair=only_fair)
-        start = _start(model, trace.states[-1], only_fair=only_fair)
+        start = start_after(trace, only_fair=only_fair)
         opening = Opening(_stopped_actions(model, start.state))
         try:
             with proving():
@@ -238,7 +246,7 @@ def _proved(check: LoadedCheck, result: PropertyResult, budget: Budget) -> Found
         since = len(trace.steps)
         # The run was continued to find the trap. Its point of no return may be the search's own.
         is_continued = result.is_blocked and not trap.unfair and since > len(result.trace.steps)
-        if is_continued and is_blocked_at(result.trace.states[-1], opening):
+        if is_continued and is_blocked_after(result.trace, opening):
             since = len(result.trace.steps)
         return FoundTrap(trap, trace, since)
     return NoTrap(reason)

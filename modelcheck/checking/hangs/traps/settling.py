@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import cache
 from random import Random
 
@@ -33,7 +33,7 @@ def settled(
     semantics = Semantics(model)
     influence = Influence(model)
     cone = influence.cone(read)
-    actions = [a for a in _actions(model, only_fair) if influence.written_by(a) & cone]
+    actions = [a for a in actions_of_trap(model, only_fair) if influence.written_by(a) & cone]
 
     @cache
     def steps_from(state: State) -> dict[State, ActionInstance]:
@@ -62,23 +62,27 @@ def later_states(model: Model, start: State, *, only_fair: bool) -> list[State]:
     costs to ask the solver.
     """
     semantics = Semantics(without_limits(model))
-    actions = _actions(model, only_fair)
+    actions = actions_of_trap(model, only_fair)
     random = Random(0)
-    found: dict[State, None] = {}
-    for _ in range(_RUNS):
-        state = start
-        for _ in range(_STEPS):
-            poll()
-            choices = ([s.after for s in semantics.steps_of(a.name, state)] for a in actions)
-            moves = ([a for a in afters if a is not None and a != state] for afters in choices)
-            if not (enabled := [afters for afters in moves if afters]):
-                break
-            state = random.choice(random.choice(enabled))
-            found[state] = None
-    return list(found)
+    runs = (random_run(semantics, actions, start, _STEPS, random) for _ in range(_RUNS))
+    return list(dict.fromkeys(state for run in runs for state in run))
 
 
-def _actions(model: Model, only_fair: bool) -> list[Action]:
+def random_run(
+    semantics: Semantics, actions: Sequence[Action], state: State, steps: int, random: Random
+) -> Iterator[State]:
+    """Yield the states after at most so many steps. Each enabled action is equally likely."""
+    for _ in range(steps):
+        poll()
+        choices = ([s.after for s in semantics.steps_of(a.name, state)] for a in actions)
+        moves = ([a for a in afters if a is not None and a != state] for afters in choices)
+        if not (enabled := [afters for afters in moves if afters]):
+            return
+        yield (state := random.choice(random.choice(enabled)))
+
+
+def actions_of_trap(model: Model, only_fair: bool) -> list[Action]:
+    """Return the actions that must keep the facts of a trap true."""
     return [a for a in model.actions if (a.fairness is not None if only_fair else not a.fault)]
 
 

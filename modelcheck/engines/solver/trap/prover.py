@@ -27,6 +27,7 @@ from modelcheck.engines.solver.trap.candidates import Fact, candidates, true_in
 from modelcheck.engines.solver.trap.closure import GOAL_IS_FALSE, Closure
 from modelcheck.engines.solver.trap.explanation import fact_texts, frozen_guards_of, needed_facts
 from modelcheck.engines.solver.trap.steps import Steps
+from modelcheck.support.callbacks import never
 
 
 class TrapGoal(NamedTuple):
@@ -41,11 +42,13 @@ class Start(NamedTuple):
     """The state in which a trap is sought, and whether only the fair actions must keep it.
 
     later  lists some states that the trap's actions lead to; called only if plain facts fail
+    has_way_out  returns true if those actions are known to lead to the goal; called before `later`
     """
 
     state: State
     only_fair: bool
     later: Callable[[], Sequence[State]]
+    has_way_out: Callable[[], bool] = never
 
 
 class TooNarrow(Unproved):
@@ -165,8 +168,9 @@ class Prover:
         except GaveUp:
             raise
         except Unproved:
-            with suppress(Unproved):  # the first reason tells the user more
-                return closed(is_thorough=True)
+            if not start.has_way_out():
+                with suppress(Unproved):  # the first reason tells the user more
+                    return closed(is_thorough=True)
             raise
 
     def _is_false(self, state: Sequence[Sym]) -> Expr:
