@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import cast
 
 from modelcheck.checking.hangs.limit_marks import stopped_actions
-from modelcheck.checking.hangs.traps.find import frozen_guards
 from modelcheck.checking.variants.variants import Variants
 from modelcheck.core.model.model import Check
 from modelcheck.core.results.advice import Advice, with_advice
@@ -54,6 +53,8 @@ def _stopped_actions(outcome: Outcome, _: Deadline) -> Advice | None:
 def _frozen_guards(outcome: Outcome, deadline: Deadline) -> Advice | None:
     if not (blocked := list(filter(_lacks_a_trap, outcome.results))):
         return None
+    from modelcheck.checking.hangs.traps.find import frozen_guards
+
     traps = {result.name: frozen_guards(outcome, result, deadline) for result in blocked}
     found = {name: trap for name, trap in traps.items() if trap is not None}
     return Advice(frozen_guards=found) if found else None

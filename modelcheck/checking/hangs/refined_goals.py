@@ -13,7 +13,6 @@ from modelcheck.core.results.obligations import refined_liveness_result
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.engines.reference.blocked import violated_obligation
-from modelcheck.engines.reference.refinement import with_mapped
 from modelcheck.engines.reference.semantics import Semantics
 
 
@@ -88,6 +87,8 @@ def _of_refinement(model: Model, refinement: Refinement, result: PropertyResult)
         return result  # the reason would say that it livelocks, which is not proved
     # The model of a loop has the liveness property itself, and states that no mapping may fit.
     if result.endless_loop is None and result.trace is not None:
+        from modelcheck.engines.reference.refinement import with_mapped
+
         mapped = with_mapped(Semantics(model), refinement, result.trace)
         result = evolve(result, part=line, trace=mapped)
     abstract = evolve(result, name=f"{refinement.name}.{prop.name}")

@@ -16,19 +16,21 @@ from __future__ import annotations
 
 import threading
 from itertools import starmap
-from typing import Any, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
 from weakref import WeakKeyDictionary
 
 from attrs import evolve
 
 from modelcheck.core.analysis.members import Member
 from modelcheck.core.interpreter.frame import Failed
-from modelcheck.core.linearizability.linearizable import Orders, Possible
 from modelcheck.core.model.error_text import NOTHING_OPEN, STILL_OPEN
 from modelcheck.core.model.events import Abandoned, Called, Caller, Event, Returned, show_caller
 from modelcheck.core.model.failure import Failure
 from modelcheck.core.model.model import Claim, History, Model
 from modelcheck.core.model.types import INT, Int, Range, Sort, Type, identity
+
+if TYPE_CHECKING:
+    from modelcheck.core.linearizability.linearizable import Possible
 
 BITS = 32
 """The width of a history number. A history takes hundreds of bytes, so memory runs out first."""
@@ -64,6 +66,8 @@ class Tracker:
     """
 
     def __init__(self, claims: tuple[Claim, ...]) -> None:
+        from modelcheck.core.linearizability.linearizable import Orders
+
         self.claims = claims
         self._orders = [Orders(claim) for claim in claims]
         self.kinds: list[Type] = []

@@ -32,7 +32,6 @@ from modelcheck.engines.native.layout import Unsupported
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.search.checkpoint import NoCheckpoint
 from modelcheck.engines.native.symmetry import symmetry_of
-from modelcheck.engines.reference.refinement import map_state, mapped_misfit
 from modelcheck.engines.reference.replay import with_own_histories
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.search.spot_check import spot_check
@@ -183,6 +182,8 @@ def _with_abstract_states(
     if result.trace is None:
         return result
     states = result.trace.states
+
+    from modelcheck.engines.reference.refinement import map_state, mapped_misfit
 
     def map_states() -> tuple[State, ...]:
         semantics = Semantics(run.model)

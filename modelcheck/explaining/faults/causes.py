@@ -8,6 +8,8 @@ whose stages declare incidents, is left to `elimination.py`.
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from attrs import evolve
 
 from modelcheck.checking.options import CheckOptions
@@ -18,9 +20,11 @@ from modelcheck.core.results.outcome import VIOLATED, Outcome
 from modelcheck.core.results.symptom_causes import SymptomCause
 from modelcheck.explaining.faults.default_faults import arguments_against_defaults
 from modelcheck.explaining.faults.elimination import causes_by_elimination
-from modelcheck.explaining.faults.minimal_sets import MinimalSets
 from modelcheck.language.loading.file import File
 from modelcheck.support.deadline import Deadline
+
+if TYPE_CHECKING:
+    from modelcheck.explaining.faults.minimal_sets import MinimalSets
 
 
 class CauseSearch:
@@ -63,6 +67,8 @@ class CauseSearch:
         """Make one search without faults, if a violation other than a symptom has a fault."""
         if not self.has_runs_with_faults or deadline.is_over():
             return None
+        from modelcheck.explaining.faults.minimal_sets import MinimalSets
+
         self._sets = MinimalSets(self._file, self._outcome, self._with_faults, self._options)
         return self._sets.without_faults(deadline)
 

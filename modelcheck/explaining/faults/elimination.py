@@ -7,15 +7,18 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import cache
+from typing import TYPE_CHECKING
 
 from modelcheck.checking.options import CheckOptions
-from modelcheck.checking.variants.arguments import ArgumentVariants
 from modelcheck.checking.variants.variants import Variants
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.outcome import Outcome, PropertyResult, holding_in
 from modelcheck.core.results.symptom_causes import SymptomCause
 from modelcheck.language.loading.file import File, instance_for_verdicts
 from modelcheck.support.deadline import Deadline
+
+if TYPE_CHECKING:
+    from modelcheck.checking.variants.arguments import ArgumentVariants
 
 _MOST_SEARCHES = 4
 """For one check. The crash and the zombie of two processors take this many."""
@@ -55,6 +58,8 @@ def smaller_variants(
     file: File, outcome: Outcome, options: CheckOptions, deadline: Deadline
 ) -> ArgumentVariants:
     """Return the means to search the check of an outcome with fewer faults."""
+    from modelcheck.checking.variants.arguments import ArgumentVariants
+
     return ArgumentVariants(
         lambda changes: instance_for_verdicts(file, outcome.check.name, options.settings, changes),
         Variants(options.search, deadline).within(_STATES_OF_A_SEARCH),

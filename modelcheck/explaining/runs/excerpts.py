@@ -32,9 +32,7 @@ from modelcheck.explaining.diagnose.blame import Blame, blame
 from modelcheck.explaining.diagnose.message import last_step_frame, message_of
 from modelcheck.explaining.diagnose.timeline import timeline
 from modelcheck.explaining.runs.at_limit import unreached_notes
-from modelcheck.explaining.runs.deadlock import deadlock_notes
 from modelcheck.explaining.runs.fault_cause import fault_cause_notes
-from modelcheck.explaining.runs.obligation import explain_liveness, missed_goal_notes
 from modelcheck.explaining.runs.scenario import NO_TIME, false_condition, violation_in
 from modelcheck.explaining.runs.unplaced import why_unplaced
 from modelcheck.support.source import Span
@@ -130,6 +128,8 @@ def _missed_goal(
     prop: Reachable | AlwaysPossible | Liveness | Refinement,
     result: PropertyResult,
 ) -> Excerpt:
+    from modelcheck.explaining.runs.obligation import explain_liveness, missed_goal_notes
+
     whole = prop.span
     match prop:
         case Reachable(_, parts):
@@ -243,6 +243,8 @@ def _deadlock(model: Model, result: PropertyResult) -> Excerpt:
     headline = f"violated[deadlock]: no action can be taken {_after(result)}"
     if result.trace is None:
         return Excerpt(headline)
+    from modelcheck.explaining.runs.deadlock import deadlock_notes
+
     return Excerpt(headline, notes=deadlock_notes(model, result.trace))
 
 

@@ -19,7 +19,6 @@ from modelcheck.engines.reference.attempts import (
 )
 from modelcheck.engines.reference.semantics import Semantics, without_budgets
 from modelcheck.explaining.diagnose.blame import Blame, blame, blame_message
-from modelcheck.explaining.runs.disabled import OUTSIDE_CONSTRAINT, obstacle
 from modelcheck.support.diagnostics import listing
 from modelcheck.support.stopping import if_time_allows
 from modelcheck.support.text import plural
@@ -74,6 +73,8 @@ def _why(result: PropertyResult) -> str:
         case Cause.NOT_A_VALUE:
             return f"{line} has an argument that is not in the type of its parameter"
         case Cause.OUTSIDE_CONSTRAINT:
+            from modelcheck.explaining.runs.disabled import OUTSIDE_CONSTRAINT
+
             return f"{line} is not taken: {OUTSIDE_CONSTRAINT}"
         case Cause.DISABLED:
             return f"{line} is disabled: {_obstacle(result, end)}"
@@ -115,4 +116,6 @@ def _closest_attempt(result: PropertyResult, end: ScenarioEnd) -> ChoiceAttempt:
 def _obstacle(result: PropertyResult, end: ScenarioEnd) -> str:
     """Describe what stops the step of the failing line."""
     assert result.trace is not None
+    from modelcheck.explaining.runs.disabled import obstacle
+
     return obstacle(_closest_attempt(result, end), result.trace.states[-1])

@@ -9,9 +9,12 @@ from __future__ import annotations
 import glob
 import os
 from contextlib import suppress
+from typing import TYPE_CHECKING
 
 import click
-from click.shell_completion import CompletionItem
+
+if TYPE_CHECKING:
+    from click.shell_completion import CompletionItem
 
 
 def files(_: click.Context, __: click.Parameter, begun: str) -> list[CompletionItem]:
@@ -56,6 +59,8 @@ def _offer(begun: str, names: list[str]) -> list[CompletionItem]:
     # With nothing typed, more than a hundred shipped names would bury the user's own.
     if begun or not words:
         words += [name for name in shipped.shipped_names() if name.startswith(begun)]
+    from click.shell_completion import CompletionItem
+
     if not words:
         # Only the shell can complete a directory without a space after it, or expand `~`.
         return [CompletionItem(begun, type="file")]

@@ -13,7 +13,6 @@ from modelcheck.core.model.related_checks import Baseline, Growth
 from modelcheck.core.model.settings import Settings, SettingsLike, as_names
 from modelcheck.core.model.view import Change
 from modelcheck.language.loading import shipped
-from modelcheck.language.loading.edit_baselines import edit_baselines, edits_of
 from modelcheck.language.loading.long_chains import rejecting_long_chains
 from modelcheck.language.loading.settings import as_overrides
 from modelcheck.language.loading.stage_baselines import stage_changes
@@ -30,7 +29,6 @@ from modelcheck.language.resolve.instance import (
     instantiate,
     sizes_and_budgets,
 )
-from modelcheck.language.resolve.proof import open_proof
 from modelcheck.language.resolve.sizes import growth_of, limit_parameters, members_of, sizes_of
 from modelcheck.support.acceptances import unaccepted
 from modelcheck.support.diagnostics import Diagnostic, SpecError, hint
@@ -154,6 +152,8 @@ class File:
         """
         errors: dict[object, Diagnostic] = {}
         for proof in self.resolved.proofs:
+            from modelcheck.language.resolve.proof import open_proof
+
             try:
                 open_proof(self.resolved, proof.name)
             except SpecError as spec_error:
@@ -288,6 +288,8 @@ class LoadedCheck(Check):
         """
         if self.blames_edits and (versions := self.file.versions) is not None:
             overrides = self._overrides_for_replay()
+            from modelcheck.language.loading.edit_baselines import edit_baselines
+
             yield from edit_baselines(
                 self.file.resolved, versions, self.name, overrides, actions, self._build_once
             )
@@ -296,6 +298,8 @@ class LoadedCheck(Check):
         """Return the lines of the files that differ from the base; none without `--base`."""
         if not self.blames_edits or (base := self.file.base) is None:
             return []
+        from modelcheck.language.loading.edit_baselines import edits_of
+
         return [edit.span for edit in edits_of(self.file.resolved, base.texts)]
 
     def stage_baselines(self, stage: str) -> Iterator[Baseline]:

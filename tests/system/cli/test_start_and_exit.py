@@ -65,9 +65,14 @@ _FOR_OTHER_COMMANDS = {
     "multiprocessing",
     "z3",
     "modelcheck.auditing",
+    "modelcheck.checking.hangs.traps.find",
+    "modelcheck.checking.variants.arguments",
     "modelcheck.conformance",
+    "modelcheck.core.linearizability.linearizable",
     "modelcheck.engines.reference.engine",
+    "modelcheck.engines.search.stages.reduction",
     "modelcheck.frontends.commands.parallel.pool",
+    "modelcheck.language.resolve.proof",
     "modelcheck.report.checks.json_output",
 }
 _FOR_FAILURES = {

@@ -14,7 +14,6 @@ from typing import TYPE_CHECKING
 from modelcheck.checking.hangs.loops.found import FoundLoop
 from modelcheck.checking.hangs.refined_goals import has_verdict_on_goals
 from modelcheck.checking.hangs.shared_budget import SharedBudget
-from modelcheck.checking.hangs.unlimited import unlimited_design
 from modelcheck.core.analysis.fingerprint import Content
 from modelcheck.core.analysis.goals import liveness_of, with_only_goals_of
 from modelcheck.core.model.failure import Failure
@@ -204,6 +203,8 @@ def confirm_loop(check: Check, name: str, loop: EndlessLoop, trace: Trace) -> Fo
 def model_of_loop(check: Check, name: str, highest: int | None) -> Model:
     """Return the `EndlessLoop.model` of a property's loop, given its `highest`."""
     if highest is None or not liveness_of(check.model.find_property(name)):
+        from modelcheck.checking.hangs.unlimited import unlimited_design
+
         return unlimited_design(with_only_goals_of(check.model, name))
     from modelcheck.checking.hangs.loops.design import Design
 

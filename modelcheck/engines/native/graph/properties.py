@@ -58,7 +58,6 @@ from modelcheck.engines.native.passes.possible import (
     compile_possible,
     nearest_dead_end,
 )
-from modelcheck.engines.native.passes.refinement import RefinementChecker
 from modelcheck.engines.native.search.marks import Goal, StatesLost
 from modelcheck.engines.native.search.stepper import Stepper
 from modelcheck.engines.native.search.store import RebuildStopped
@@ -267,6 +266,8 @@ class GraphChecker:
         where = Where(Evaluated.MAPPING, refinement.name)
         self._evaluated[refinement.name] = [(Predicate(evaluated(refinement)), where)]
         self._mappings.append(refinement.name)
+        from modelcheck.engines.native.passes.refinement import RefinementChecker
+
         code = run.compiled(
             ("refines", refinement.name, shape, threads),
             lambda model: RefinementChecker(model, refinement, shape, threads, search_steps),

@@ -18,7 +18,6 @@ from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.engines.native.options import SearchOptions
-from modelcheck.engines.search.stages.reduction import reduced_model
 from modelcheck.engines.search.whole_traces import with_whole_traces
 
 _NEED_WHOLE_MODEL = ("deadlock", *ERROR_KINDS)
@@ -63,6 +62,8 @@ def _reduced(check: Check, options: SearchOptions) -> Model | None:
     # Soundness does not depend on the links. They spare other models the analysis.
     if needs_whole or model.probed or not model.pipeline.has_links:
         return None
+    from modelcheck.engines.search.stages.reduction import reduced_model
+
     if options.shared is None:
         return reduced_model(model)
     # Shared code is found by the identity of the actions. Its models differ in one initial value.
