@@ -103,6 +103,7 @@ def neighbours_of(
         unexpected_only=True,
         traced=None,
         caches_unfinished=True,
+        samples_states=False,
         loops_of=tuple(prop.name for prop in outcome.check.model.properties),
     )
     check = outcome.check

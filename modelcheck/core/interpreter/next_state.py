@@ -112,6 +112,8 @@ def _resolve(base: Sequence[Any], write: Write) -> tuple[_Target, Type]:
     if write.slot is not None:
         target += (write.slot,)
     type_ = variable.type
+    if not write.path:
+        return target, type_
     for at, step in zip(write.place.path, write.path, strict=True):
         index, type_ = _enter(type_, _get(base, target), at, step, write.place.span or write.span)
         target += (index,)

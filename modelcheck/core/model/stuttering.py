@@ -19,6 +19,7 @@ them is not a stuttering step.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from operator import itemgetter
 from typing import Any
 
 from modelcheck.core.model.model import Action, Model
@@ -26,6 +27,7 @@ from modelcheck.core.model.statements import AbandonOperation, CallOperation, Re
 from modelcheck.core.model.values import State
 from modelcheck.core.model.variables import Variable
 from modelcheck.core.model.visit import walk
+from modelcheck.support.identity_cache import cached_by_identity
 
 
 def _without_ghost_locals(variable: Variable, value: Any) -> Any:
@@ -58,7 +60,19 @@ def without_ghosts[Entry](
 
 def is_stuttering(model: Model, before: State, after: State) -> bool:
     """Return true if the two states are equal, or differ only in ghost variables and locals."""
-    return before == after or without_ghosts(model, before) == without_ghosts(model, after)
+    if before == after:
+        return True
+    plain = _plain_entries(model)  # most steps change one of these, which is quick to see
+    if plain(before) != plain(after):
+        return False
+    return without_ghosts(model, before) == without_ghosts(model, after)
+
+
+@cached_by_identity
+def _plain_entries(model: Model) -> Callable[[State], object]:
+    """Return the function that picks the variables without anything of a ghost from a state."""
+    positions = [v.position for v in model.variables if not (v.ghost or v.ghost_locals)]
+    return itemgetter(*positions) if positions else lambda _: ()
 
 
 def counts_for_fairness(model: Model, action: Action, before: State, after: State) -> bool:

@@ -9,6 +9,7 @@ from attrs import evolve
 
 from modelcheck.checking.hangs.loops.bounds import bounds_of
 from modelcheck.checking.hangs.loops.flow import Flow
+from modelcheck.checking.hangs.loops.known_steps import KnownSteps, known_steps
 from modelcheck.checking.hangs.loops.opening import dense, sparse
 from modelcheck.checking.hangs.loops.tables import TableSemantics, converted_state
 from modelcheck.checking.hangs.unlimited import unlimited_design, without_idle_updates
@@ -76,6 +77,11 @@ class Design:
             else isinstance(line, st.Assign | st.Change) and line.place.variable in dropped
             for line in walk(action, terms=False)
         )
+
+    @cached_property
+    def steps(self) -> dict[str, KnownSteps]:
+        """The steps of `semantics` by action, for the searches that meet them again and again."""
+        return known_steps(self.semantics)
 
     def only_grows(self, variable: Variable | None, collection: Type) -> bool:
         """Return true for a table, and a collection from which only a fault removes elements."""

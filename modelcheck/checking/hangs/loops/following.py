@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from itertools import chain
 
 from modelcheck.checking.hangs.loops.graph.graph import ShapeGraph
 from modelcheck.checking.hangs.loops.rounds import outline
@@ -72,20 +73,22 @@ class Follower:
     def _take(self, edge: Edge) -> bool:
         graph = self._graph
         action, wanted = graph.actions[edge.action], graph.shapes[edge.target]
-        instances = list(graph.design.semantics.steps_of(action.name, self._states[-1]))
-        self._work += len(instances)
-        fitting = [
-            i for i in instances if i.after and graph.shape_of(i.after + self._frozen) == wanted
-        ]
-        if not fitting:
-            return False
+        state = self._states[-1]
+        steps = graph.design.steps[action.name].at(state)
+        self._work += len(steps)
         # Several steps may lead to one shape, but serve different fairness instances.
-        alike = [
-            i for i in fitting if outline(action, i.arguments) == outline(action, edge.arguments)
-        ]
-        taken = next((i for i in alike if i.arguments == edge.arguments), (alike or fitting)[-1])
-        assert taken.after is not None
-        self._states.append(taken.after)
-        self._steps.append(taken.step)
+        like = outline(action, edge.arguments)
+        preferred = chain(
+            (step for step in steps if step.instance.arguments == edge.arguments),
+            (step for step in reversed(steps) if outline(action, step.instance.arguments) == like),
+            reversed(steps),
+        )
+        for taken in preferred:
+            if taken.instance.after and graph.shape_of(taken.after(self.state)) == wanted:
+                break
+        else:
+            return False
+        self._states.append(taken.after(state))
+        self._steps.append(taken.instance.step)
         self.node = edge.target
         return True

@@ -15,7 +15,7 @@ from modelcheck.core.model.statements import Guard
 from modelcheck.core.model.types import Range
 from modelcheck.core.model.values import cardinality
 from modelcheck.core.model.visit import walk
-from modelcheck.language.loading.file import File, LoadedCheck
+from modelcheck.language.loading.file import File, LoadedCheck, instance_for_verdicts
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.identity_cache import cached_by_identity
 from modelcheck.support.source import Span
@@ -69,7 +69,7 @@ def _instance(check: LoadedCheck, values: dict[str, int]) -> Model:
     known = _instances(check.file)
     key = check.name, (check.settings or Settings()) | Settings({**values})
     if key not in known:
-        known[key] = check.file.instance(*key).model
+        known[key] = instance_for_verdicts(check.file, *key, (), is_described=False).model
     return known[key]
 
 

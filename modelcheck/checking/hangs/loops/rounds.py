@@ -73,6 +73,7 @@ class Rounds:
     """Repeats and proves the rounds of a design."""
 
     def __init__(self, design: Design) -> None:
+        self._design = design
         self.searched = design.searched
         self.model = design.model
         self.semantics = design.semantics
@@ -195,9 +196,8 @@ class Rounds:
     def _candidates(self, move: _Move, state: State) -> list[ActionInstance]:
         return [
             instance
-            for instance in self.semantics.steps_of(move.action, state)
-            if instance.after is not None
-            and (instance.after != state, outline(instance.action, instance.arguments))
+            for instance in self._design.steps[move.action].taken_at(state)
+            if (instance.after != state, outline(instance.action, instance.arguments))
             == (move.changes, move.outline)
         ]
 

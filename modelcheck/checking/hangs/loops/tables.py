@@ -8,7 +8,7 @@ In a proof the entries may be a `Growing` collection.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Any, Protocol, cast
+from typing import Any, NamedTuple, Protocol, cast
 
 from attrs import evolve
 
@@ -20,10 +20,11 @@ from modelcheck.core.interpreter.next_state import Write, Written, write_all, wr
 from modelcheck.core.interpreter.terms import Evaluators
 from modelcheck.core.model import terms as t
 from modelcheck.core.model.model import Model
-from modelcheck.core.model.statements import AtField
+from modelcheck.core.model.statements import AtField, Place
 from modelcheck.core.model.types import Bag, Int, Map, Option, Seq, Set, Type, Union
 from modelcheck.core.model.values import State, values_of
 from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.support.identity_cache import cached_by_identity
 
 
 class Growing(Protocol):
@@ -140,9 +141,10 @@ class TableSemantics(Semantics):
     def after(self, state: State, written: Written) -> State:
         """Apply a step's resets and writes. Raises Failed."""
         base = super().after(state, Written(lost=written.lost)) if written.lost else state
-        if resets := [w._replace(operator=":=") for w in written.writes if w.operator == RESET]:
-            base = _after(base, resets)
-        return _after(base, [write for write in written.writes if write.operator != RESET])
+        writes = written.writes
+        if resets := [w._replace(operator=":=") for w in writes if w.operator == RESET]:
+            base, writes = _after(base, resets), [w for w in writes if w.operator != RESET]
+        return _after(base, writes)
 
 
 def _after(base: State, writes: Sequence[Write]) -> State:
@@ -165,7 +167,7 @@ def _after(base: State, writes: Sequence[Write]) -> State:
                 continue
         plain.append(write)
     for outer, table, inner in tables.values():
-        plain.append(outer._replace(value=_with_writes(table, len(outer.path), outer, inner)))
+        plain.append(outer._replace(value=_with_writes(table, len(outer.path), inner)))
     for old, group in changes.values():
         removed = [element for write in group if write.operator == "-=" for element in write.value]
         added = [element for write in group if write.operator == "+=" for element in write.value]
@@ -176,30 +178,47 @@ def _after(base: State, writes: Sequence[Write]) -> State:
 
 def _up_to_table(write: Write) -> Write:
     """Return an assignment to the first table on the path of a write; without one, the write."""
-    type_ = write.place.variable.type
-    for at, step in enumerate(write.place.path):
+    if (places := _at_table(write.place)) is None:
+        return write
+    table = places.table
+    path = write.path[: len(table.path)]
+    return Write(":=", table, write.member, write.slot, path, write.value, write.span, None)
+
+
+class _TablePlaces(NamedTuple):
+    """The first table on the path of a place, and the rest as a place in one of its entries."""
+
+    table: Place
+    in_entry: Place
+
+
+@cached_by_identity
+def _at_table(place: Place) -> _TablePlaces | None:
+    type_ = place.variable.type
+    for at, step in enumerate(place.path):
         if is_table(type_):
-            place = evolve(write.place, path=write.place.path[:at], type=type_)
-            return write._replace(operator=":=", place=place, path=write.path[:at], fits=None)
+            assert isinstance(type_, Map)
+            variable = evolve(place.variable, position=0, type=type_.value)
+            in_entry = evolve(place, variable=variable, path=place.path[at + 1 :])
+            return _TablePlaces(evolve(place, path=place.path[:at], type=type_), in_entry)
         if isinstance(step, AtField):
             type_ = step.type
         else:
             assert isinstance(type_, Map | Seq)
             type_ = type_.value if isinstance(type_, Map) else type_.element
-    return write
+    return None
 
 
-def _with_writes(table: Any, depth: int, outer: Write, writes: list[Write]) -> Any:
+def _with_writes(table: Any, depth: int, writes: list[Write]) -> Any:
     """Apply the writes into a table. Each entry is treated as a state with one variable."""
-    assert isinstance(outer.place.type, Map)
-    variable = evolve(outer.place.variable, position=0, type=outer.place.type.value)
     cells: list[tuple[Any, list[Write]]] = []
     for write in writes:
         key = write.path[depth][0]
         if (group := next((group for at, group in cells if at == key), None)) is None:
             cells.append((key, group := []))
-        place = evolve(write.place, variable=variable, path=write.place.path[depth + 1 :])
-        group.append(write._replace(place=place, slot=None, path=write.path[depth + 1 :]))
+        places = _at_table(write.place)
+        assert places is not None
+        group.append(write._replace(place=places.in_entry, slot=None, path=write.path[depth + 1 :]))
     for key, group in cells:
         table = _stored(table, key, _after((value_at(table, key),), group)[0])
     return table

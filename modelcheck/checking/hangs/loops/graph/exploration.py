@@ -6,13 +6,14 @@ grows is usually deep, and is found sooner by seeded runs that avoid the goal (`
 
 from __future__ import annotations
 
-from collections import Counter, deque
-from collections.abc import Collection
+from collections import deque
+from collections.abc import Callable, Collection
+from functools import cache
 from math import inf
 from random import Random
 
 from modelcheck.checking.hangs.loops.graph.graph import ShapeGraph
-from modelcheck.checking.hangs.loops.graph.schedulers import Choose, scheduler
+from modelcheck.checking.hangs.loops.graph.schedulers import Choice, Choose, scheduler
 
 _WORK_OF_A_RUN = 3_000
 _MOST_VISITS = 3
@@ -80,26 +81,35 @@ class Explorer:
     def at_random(self, work: int) -> None:
         """Expand the shapes along random runs, with about this much more work."""
         end = self._graph.work + work
+        choices = cache(self._choices)  # between two calls, the graph may lose or gain steps
         while self._waiting and self._graph.work < end:
             number, goal = divmod(self._runs, len(self._graph.goals))
-            choose = scheduler(number, self._graph.actions, self._random)
-            self._run(goal, choose, min(end, self._graph.work + _WORK_OF_A_RUN))
+            choose = scheduler(number, self._random)
+            self._run(goal, choices, choose, min(end, self._graph.work + _WORK_OF_A_RUN))
             self._runs += 1
 
-    def _run(self, goal: int, choose: Choose, end: int) -> None:
+    def _run(
+        self, goal: int, choices: Callable[[int, int, bool], list[Choice]], choose: Choose, end: int
+    ) -> None:
         graph = self._graph
         node = self._random.choice(list(graph.initial))
         pending = graph.is_pending(node, goal, graph.goals[goal].starts_pending)
-        visits: Counter[int] = Counter()
-        while graph.work < end and visits[node] < _MOST_VISITS:
+        visits: dict[int, int] = {}
+        while graph.work < end and (earlier := visits.get(node, 0)) < _MOST_VISITS:
             graph.work += 1
-            visits[node] += 1
-            edges = [arrow.edge for arrow in graph.steps(node) if arrow.target != node]
-            missing = [edge for edge in edges if not graph.marks(edge.target, goal).is_met]
-            if pending and missing:
-                edges = missing
-            edges = [edge for edge in edges if not graph.is_settled(edge.target, goal)]
-            if not edges:
+            visits[node] = earlier + 1
+            if not (possible := choices(node, goal, pending)):
                 return
-            node = choose(edges).target
+            node = choose(possible).edge.target
             pending = graph.is_pending(node, goal, pending)
+
+    def _choices(self, node: int, goal: int, is_pending: bool) -> list[Choice]:
+        """Return the steps from a shape that a run may take in order to miss a goal."""
+        graph = self._graph
+        edges = [arrow.edge for arrow in graph.steps(node) if arrow.target != node]
+        missing = [edge for edge in edges if not graph.marks(edge.target, goal).is_met]
+        return [
+            Choice.of(edge, graph.actions[edge.action])
+            for edge in (missing if is_pending and missing else edges)
+            if not graph.is_settled(edge.target, goal)
+        ]

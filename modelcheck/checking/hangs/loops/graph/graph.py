@@ -112,10 +112,10 @@ class ShapeGraph(ABC):
 
     def marks(self, node: int, goal: int) -> Marks:
         """Evaluate the goal with this index in a shape."""
-        if (node, goal) not in self._marks:
+        if (marks := self._marks.get((node, goal))) is None:
             self.work += 1
-            self._marks[node, goal] = self._evaluate(node, self.goals[goal])
-        return self._marks[node, goal]
+            marks = self._marks[node, goal] = self._evaluate(node, self.goals[goal])
+        return marks
 
     def is_pending(self, node: int, goal: int, was_pending: bool) -> bool:
         """Return true if a goal is pending in a shape, given whether it was in the one before."""

@@ -9,9 +9,10 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections import Counter
-from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from itertools import islice
-from typing import Any, NamedTuple
+from operator import itemgetter
+from typing import Any, NamedTuple, TypeAlias
 
 from modelcheck.checking.hangs.loops.bounds import NAMES_THE_BOUND
 from modelcheck.checking.hangs.loops.design import Design
@@ -39,12 +40,29 @@ _OLD = -(1 << 62)
 """Numbers from here upwards stand for those that only old elements have, one for each gap."""
 
 
-class _Use(NamedTuple):
-    """A number above the floor of its class. It is `live` unless it is in a set, bag or table."""
+_Use: TypeAlias = tuple[Kind, int, bool]
+"""A number above the floor of its class, and whether it is *live*: in no set, bag or table."""
 
-    kind: Kind
-    number: int
-    is_live: bool
+_Numbers: TypeAlias = Mapping[tuple[Kind, int], int]
+
+
+class _Renumbering(NamedTuple):
+    """The new numbers for all states with the same uses, and the visitor that puts them in."""
+
+    numbers: _Numbers
+    visitor: _Coarsening
+
+
+class _Item(NamedTuple):
+    """A value of one variable. Many states share it, and most of them rename it in the same way.
+
+    renamed  picks its own numbers from those of a renumbering
+    parts    for each result of that, its part of the shape
+    """
+
+    uses: frozenset[_Use]
+    renamed: Callable[[_Numbers], Hashable]
+    parts: dict[Hashable, int]
 
 
 class SampledGraph(ShapeGraph):
@@ -61,12 +79,10 @@ class SampledGraph(ShapeGraph):
         self._visits = visits_of(visits, classes, [variable.slot for variable in self.frozen])
         actions = design.searched.actions
         self._arguments = [[visits.of_argument(b.type) for b in a.binders] for a in actions]
-        self._indexes = {action.name: number for number, action in enumerate(actions)}
         self._states: list[State] = []
         self._known: dict[State, int | None] = {}
-        self._uses: dict[tuple[int, Any], frozenset[_Use] | None] = {}
-        self._renumberings: dict[frozenset[_Use], _Coarsening] = {}
-        self._shaped: dict[tuple[int, Any, _Coarsening | None], int] = {}
+        self._items: dict[int, dict[Any, _Item]] = {position: {} for position in self._visits}
+        self._renumberings: dict[frozenset[_Use], _Renumbering] = {}
         self._parts: dict[Hashable, int] = {}  # a shape has these, which are quick to hash
         for state in islice(self._with_frozen(design.initial_states(), 0), _MOST_INITIAL):
             if (node := self._node_of(state)) is not None:
@@ -74,43 +90,47 @@ class SampledGraph(ShapeGraph):
 
     def shape_of(self, state: State) -> Shape | None:
         """Return the shape of a state; None outside the constraint, or below a type's range."""
-        rename = self._renumbering(state)
-        if rename is None or not self.design.semantics.is_within_constraint(state):
+        items = self._items_of(state)
+        if items is None or not self.design.semantics.is_within_constraint(state):
             return None
+        renumbering = self._renumbering(items)
         shape: list[Hashable] = list(state)
-        for position, visit in self._visits.items():
-            value = state[position]
-            known = (position, value, rename if self._uses[position, value] else None)
-            if known not in self._shaped:
-                self._shaped[known] = self._parts.setdefault(visit(value, rename), len(self._parts))
-            shape[position] = self._shaped[known]
+        for position, item in zip(self._visits, items, strict=True):
+            renamed = item.renamed(renumbering.numbers)
+            if (part := item.parts.get(renamed)) is None:
+                coarse = self._visits[position](state[position], renumbering.visitor)
+                part = item.parts[renamed] = self._parts.setdefault(coarse, len(self._parts))
+            shape[position] = part
         return tuple(shape)
 
-    def _renumbering(self, state: State) -> _Coarsening | None:
-        found = []
-        for position in self._visits:
-            if (known := (position, state[position])) not in self._uses:
-                self._uses[known] = self._uses_of(*known)
-            if (uses := self._uses[known]) is None:
-                return None
-            found.append(uses)
-        if (uses := frozenset().union(*found)) not in self._renumberings:
-            rename = _closing_gaps(self._classes, uses)
-            self._renumberings[uses] = _Coarsening(self._classes, rename)
-        return self._renumberings[uses]
+    def _items_of(self, state: State) -> list[_Item] | None:
+        """Return the items of a state that have numbers; None if one is below its range."""
+        items = []
+        for position, known in self._items.items():
+            if (item := known.get(value := state[position])) is None:
+                try:
+                    item = known[value] = self._new_item(position, value)
+                except _BelowRange:
+                    return None
+            items.append(item)
+        return items
 
-    def _uses_of(self, position: int, value: Any) -> frozenset[_Use] | None:
+    def _new_item(self, position: int, value: Any) -> _Item:
         uses: set[_Use] = set()
 
         def record(use: _Use) -> int:
             uses.add(use)
-            return use.number
+            return use[1]
 
-        try:
-            self._visits[position](value, _Coarsening(self._classes, record))
-        except _BelowRange:
-            return None
-        return frozenset(uses)
+        self._visits[position](value, _Coarsening(self._classes, record))
+        numbers = {(kind, number) for kind, number, _ in uses}
+        return _Item(frozenset(uses), itemgetter(*numbers) if numbers else lambda _: (), {})
+
+    def _renumbering(self, items: Sequence[_Item]) -> _Renumbering:
+        uses: frozenset[_Use] = frozenset().union(*[item.uses for item in items])
+        if (found := self._renumberings.get(uses)) is None:
+            found = self._renumberings[uses] = _closing_gaps(self._classes, uses)
+        return found
 
     def _node_of(self, state: State) -> int | None:
         if state not in self._known:
@@ -165,25 +185,27 @@ class SampledGraph(ShapeGraph):
 
     def _steps_from(self, whole: State) -> tuple[list[Arrow], frozenset[Instance]]:
         model = self.design.model
-        state, rename = whole[: self.size], self._renumbering(whole)
-        assert rename is not None
+        items = self._items_of(whole)
+        assert items is not None
+        state, rename = whole[: self.size], self._renumbering(items).visitor
         arrows, enabled = [], set()
         self.work += len(model.actions)
-        for step in self.design.semantics.successors(state):
-            self.work += _WORK_OF_A_STEP
-            self._note(step.failure)
-            action, number = step.action, self._indexes[step.action.name]
-            own = None
-            if action.fairness and (
-                step.after is None or counts_for_fairness(model, action, state, step.after)
-            ):
-                per, visits = action.fairness.per if step.after else (), self._arguments[number]
-                arguments = tuple(visits[at](step.arguments[at], rename) for at in per)
-                enabled.add(own := Instance(self.groups[number], arguments))
-            if step.after is None or (own is None and step.after == state):
-                continue
-            if (target := self._node_of(step.after + whole[self.size :])) is not None:
-                arrows.append(Arrow(target, step.edge(number, target), own))
+        for number, action in enumerate(model.actions):
+            for known in self.design.steps[action.name].at(state):
+                self.work += _WORK_OF_A_STEP
+                self._note((step := known.instance).failure)
+                after = None if step.after is None else known.after(whole)
+                own = None
+                if action.fairness and (
+                    after is None or counts_for_fairness(model, action, whole, after)
+                ):
+                    per, visits = action.fairness.per if after else (), self._arguments[number]
+                    arguments = tuple([visits[at](step.arguments[at], rename) for at in per])
+                    enabled.add(own := Instance(self.groups[number], arguments))
+                if after is None or (own is None and not known.changes):
+                    continue
+                if (target := self._node_of(after)) is not None:
+                    arrows.append(Arrow(target, step.edge(number, target), own))
         return arrows, frozenset(enabled)
 
 
@@ -199,22 +221,30 @@ def numbers_in(
     return classes.kind, noting.found
 
 
-def _closing_gaps(classes: Classes, uses: frozenset[_Use]) -> Callable[[_Use], int]:
+def _closing_gaps(classes: Classes, uses: frozenset[_Use]) -> _Renumbering:
     """Return the renaming that keeps only the numbers near a live one or near the highest."""
+    by_kind: dict[Kind, dict[int, bool]] = {}
+    for kind, number, is_live in uses:
+        own = by_kind.setdefault(kind, {})
+        own[number] = is_live or own.get(number, False)
     new: dict[tuple[Kind, int], int] = {}
     kept: dict[Kind, list[int]] = {}
-    near = range(-classes.width, classes.width + 1)
-    for kind in {use.kind for use in uses}:
-        numbers = sorted({use.number for use in uses if use.kind == kind})
-        live = {use.number for use in uses if use.kind == kind and use.is_live} | {numbers[-1]}
-        kept[kind] = [n for n in numbers if any(n + distance in live for distance in near)]
-        new |= {(kind, n): least for n, least, _ in narrowed(classes.scale(kind), kept[kind])}
+    for kind, own in by_kind.items():
+        kept[kind] = numbers = sorted(own)
+        own[numbers[-1]] = True
+        if not all(own.values()):
+            near = range(-classes.width, classes.width + 1)
+            kept[kind] = [n for n in numbers if any(own.get(n + distance) for distance in near)]
+            new |= {(kind, n): _OLD + bisect_left(kept[kind], n) for n in numbers}
+        for number, least, _ in narrowed(classes.scale(kind), kept[kind]):
+            new[kind, number] = least
 
     def rename(use: _Use) -> int:
-        found = new.get((use.kind, use.number))
-        return _OLD + bisect_left(kept.get(use.kind, ()), use.number) if found is None else found
+        kind, number, _ = use
+        found = new.get((kind, number))  # an argument of a step may have further numbers
+        return _OLD + bisect_left(kept.get(kind, ()), number) if found is None else found
 
-    return rename
+    return _Renumbering(new, _Coarsening(classes, rename))
 
 
 class _BelowRange(Exception):
@@ -242,7 +272,7 @@ class _Coarsening(Visitor):
     def number(self, kind: Kind, number: Any) -> Any:
         if number <= self._classes.scale(kind).floor:
             return number
-        new = self._rename(_Use(kind, number, not self._depth))
+        new = self._rename((kind, number, not self._depth))
         self._old += new < _OLD // 2
         return new
 

@@ -6,74 +6,90 @@ random walk seldom returns to a shape, so most runs use a round-robin rule, whic
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Sequence
+from collections.abc import Callable, Hashable
 from random import Random
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from modelcheck.core.model.model import Action
 from modelcheck.core.model.types import Union
 from modelcheck.core.results.graph import Edge
 
-Choose: TypeAlias = Callable[[list[Edge]], Edge]
+
+class Choice(NamedTuple):
+    """An edge, with what the schedulers tell it from others by.
+
+    kind  the action and the variants of its arguments, which tell messages apart
+    turn  the kind, and the process that takes the step
+    """
+
+    edge: Edge
+    is_fair: bool
+    kind: Hashable
+    turn: Hashable
+
+    @classmethod
+    def of(cls, edge: Edge, action: Action) -> Choice:
+        """Describe an edge of this action."""
+        pairs = zip(action.binders, edge.arguments, strict=True)
+        variants = (v[0] for b, v in pairs if isinstance(b.type, Union) and isinstance(v, tuple))
+        kind = edge.action, *variants
+        return cls(edge, action.fairness is not None, kind, (kind, edge.process))
+
+
+Choose: TypeAlias = Callable[[list[Choice]], Choice]
 
 _FAIR_WEIGHTS = (1, 8, 64)
 _OTHER_WEIGHTS = (0.01, 1, 8)
 """Steps that nothing forces tend to pile up messages, so they are rarer."""
 
 
-def scheduler(number: int, actions: Sequence[Action], random: Random) -> Choose:
+def scheduler(number: int, random: Random) -> Choose:
     """Return the function with which the run with this number chooses among edges."""
-    of = _Schedulers(actions, random)
+    of = _Schedulers(random)
     ways = (of.round_robin, of.in_lockstep, of.round_robin, of.at_random)
     return ways[number % len(ways)]
 
 
 class _Schedulers:
-    def __init__(self, actions: Sequence[Action], random: Random) -> None:
-        self._actions = actions
+    def __init__(self, random: Random) -> None:
         self._random = random
         self._weights: dict[Hashable, float] = {}
         self._turn = 0
         self._last_turn: dict[Hashable, int] = {}
-        self._burst: list[Edge] = []
+        self._burst: list[Choice] = []
 
-    def at_random(self, edges: list[Edge]) -> Edge:
+    def at_random(self, choices: list[Choice]) -> Choice:
         """Choose at random."""
-        return self._random.choices(edges, list(map(self._weight, edges)))[0]
+        return self._random.choices(choices, self._weights_of(choices))[0]
 
-    def round_robin(self, edges: list[Edge]) -> Edge:
+    def round_robin(self, choices: list[Choice]) -> Choice:
         """Choose the most overdue kind of step of any process."""
-        return self._most_overdue(edges, lambda edge: (self._kind(edge), edge.process))
+        return self._most_overdue(choices, [choice.turn for choice in choices])
 
-    def in_lockstep(self, edges: list[Edge]) -> Edge:
+    def in_lockstep(self, choices: list[Choice]) -> Choice:
         """Take all steps of one kind before another kind has its turn, as in a split vote."""
-        kinds = {self._kind(edge) for edge in self._burst[:1]}
-        taken = {edge.arguments for edge in self._burst}
-        rest = [e for e in edges if self._kind(e) in kinds and e.arguments not in taken]
-        if not rest:
+        kinds = {choice.kind for choice in self._burst[:1]}
+        taken = {choice.edge.arguments for choice in self._burst}
+        rest = (c for c in choices if c.kind in kinds and c.edge.arguments not in taken)
+        if (chosen := next(rest, None)) is None:
             self._burst.clear()
-        self._burst.append(rest[0] if rest else self._most_overdue(edges, self._kind))
-        return self._burst[-1]
-
-    def _most_overdue(self, edges: list[Edge], who: Callable[[Edge], Hashable]) -> Edge:
-        self._turn += 1
-
-        def overdue(edge: Edge) -> float:
-            return (self._turn - self._last_turn.get(who(edge), 0)) * self._weight(edge)
-
-        chosen = max(edges, key=overdue)
-        self._last_turn[who(chosen)] = self._turn
+            chosen = self._most_overdue(choices, [choice.kind for choice in choices])
+        self._burst.append(chosen)
         return chosen
 
-    def _weight(self, edge: Edge) -> float:
-        if (kind := self._kind(edge)) not in self._weights:
-            is_fair = self._actions[edge.action].fairness is not None
-            self._weights[kind] = self._random.choice(_FAIR_WEIGHTS if is_fair else _OTHER_WEIGHTS)
-        return self._weights[kind]
+    def _most_overdue(self, choices: list[Choice], whose: list[Hashable]) -> Choice:
+        self._turn += 1
+        turn, last = self._turn, self._last_turn
+        pairs = zip(whose, self._weights_of(choices), strict=True)
+        overdue = [(turn - last.get(who, 0)) * weight for who, weight in pairs]
+        chosen = overdue.index(max(overdue))
+        last[whose[chosen]] = turn
+        return choices[chosen]
 
-    def _kind(self, edge: Edge) -> Hashable:
-        """Return the action and the variants of its arguments, which tell messages apart."""
-        pairs = zip(self._actions[edge.action].binders, edge.arguments, strict=True)
-        return edge.action, *(
-            value[0] for b, value in pairs if isinstance(b.type, Union) and isinstance(value, tuple)
-        )
+    def _weights_of(self, choices: list[Choice]) -> list[float]:
+        return [self._weights.get(choice.kind) or self._drawn_weight(choice) for choice in choices]
+
+    def _drawn_weight(self, choice: Choice) -> float:
+        weight = self._random.choice(_FAIR_WEIGHTS if choice.is_fair else _OTHER_WEIGHTS)
+        self._weights[choice.kind] = weight
+        return weight
