@@ -23,7 +23,7 @@ possible`, a dead end takes the place of a cycle and of a loop.
 
 The rows exclude one another up to the proved loop, so the work may come in any order. A hang at a
 limit is often real, and to refute is cheaper than to fail at a proof. So the first proof of such a
-goal is hasty, and the patient one waits for the trap and the loop.
+goal gives up early, and the full attempt waits for the trap and the loop.
 """
 
 from __future__ import annotations
@@ -132,7 +132,9 @@ class HangProofs:
             prop = self._outcome.check.model.property(name)
             # A hang counts only if a fair run without limits meets its assumption.
             assumes = isinstance(prop, Liveness) and any(line.assumed for line in prop.obligations)
-            self._prove(name, is_hasty=self._results[name].at_limit is not None and not assumes)
+            self._prove(
+                name, gives_up_early=self._results[name].at_limit is not None and not assumes
+            )
 
     def seek_traps(self) -> None:
         """Try to show that each hang at a limit lasts with every limit."""
@@ -145,15 +147,15 @@ class HangProofs:
                     self._open.pop(name, None)
 
     def refute_given_up(self) -> None:
-        """Look for a loop where a hasty proof has given up."""
+        """Look for a loop where a proof has given up early."""
         for name, beyond in list(self._open.items()):
             if beyond.has_given_up and (found := beyond.find_proved_loop(self._for_loops)):
                 self._settle(as_violation(self._results[name], found, []))
 
     def prove_given_up(self) -> None:
-        """Try those proofs again, with patience."""
+        """Try those proofs again, in full."""
         for name in [name for name, beyond in self._open.items() if beyond.has_given_up]:
-            self._prove(name, is_hasty=False)
+            self._prove(name, gives_up_early=False)
 
     def seek_loops(self) -> None:
         """Look for a loop or a sign of one, and give each open goal its verdict."""
@@ -163,9 +165,9 @@ class HangProofs:
             found = beyond.find_loop(unproved, self._for_loops, runs)
             self._settle(_after_loops(self._outcome, self._results[name], found, self._deadline))
 
-    def _prove(self, name: str, *, is_hasty: bool) -> None:
+    def _prove(self, name: str, *, gives_up_early: bool) -> None:
         result = self._results[name]
-        attempt = self._open[name].prove(self._for_proofs, is_hasty=is_hasty)
+        attempt = self._open[name].prove(self._for_proofs, gives_up_early=gives_up_early)
         if attempt.is_proved:
             prop = self._outcome.check.model.property(name)
             coverage = _coverage(prop, result.coverage, is_triggered=attempt.is_triggered)

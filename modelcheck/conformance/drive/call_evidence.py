@@ -64,7 +64,7 @@ class CallEvidence:
         self._with_contacts: set[str] = set()
         # The actions that each caveat applies to. A key is one of `_GAPS`, or an assumption's text.
         self._notes: dict[str, dict[str, None]] = {}
-        # By its shape, the text of the first request whose commit could not be held.
+        # By its signature, the text of the first request whose commit could not be held.
         self._unheld: dict[str, str] = {}
         # By (paused action, its contact, other action): false if the other call always got stuck in
         # its client, as when both need the same connection.
@@ -85,7 +85,7 @@ class CallEvidence:
         if record.uncontrolled.has_encrypted_commits:
             self._note(_ENCRYPTED, action)
         for request in record.uncontrolled.unheld_commits:
-            text = self._unheld.setdefault(request.shape, request.show())
+            text = self._unheld.setdefault(request.signature, request.show())
             self._note(_UNHELD.format(text), action)
 
     def add_undisturbed(self, record: CallRecord) -> None:
@@ -100,11 +100,11 @@ class CallEvidence:
         if kinds - {Contact.AWAIT, Contact.READ, Contact.ACKNOWLEDGEMENT}:
             self._with_contacts.add(action)
         self.add_connections(record)
-        blocking = [point.shape for point in record.points if point.contact is Contact.BLOCKING]
+        blocking = [point.signature for point in record.points if point.contact is Contact.BLOCKING]
         signs = {
             "unseen": record.uncontrolled.has_threads,
-            "pause": any(shape.startswith(Contact.MARK.name) for shape in blocking),
-            _BLOCKING: any(not shape.startswith(Contact.READ.name) for shape in blocking),
+            "pause": any(signature.startswith(Contact.MARK.name) for signature in blocking),
+            _BLOCKING: any(not signature.startswith(Contact.READ.name) for signature in blocking),
             _PROCESS: Contact.PROCESS in kinds,
         }
         for key, is_seen in signs.items():

@@ -113,7 +113,7 @@ def _strategies(query: Query, options: ProofOptions) -> list[Strategy]:
 def ask_by_cases(query: Query, options: ProofOptions) -> Answer:
     """Solve a query as `ask` does, but with one disjunct of its last assertion at a time.
 
-    An inductive step has a disjunct for each shape of the action's arguments. Each can be easy
+    An inductive step has a disjunct for each skeleton of the action's arguments. Each can be easy
     although the solver fails at all of them together.
     """
     started = time.monotonic()

@@ -44,22 +44,22 @@ def have_same_variables(ours: Model, theirs: Model) -> bool:
 
 def are_alike(ours: Sequence[Type], theirs: Sequence[Type]) -> bool:
     """Return true if two lists of types represent their values alike, whatever their bounds."""
-    return list(map(_shape, ours)) == list(map(_shape, theirs))
+    return list(map(_structure, ours)) == list(map(_structure, theirs))
 
 
-def _shape(type_: Type) -> object:
+def _structure(type_: Type) -> object:
     match type_:
         case Int() | Range():
             return Int
         case Union():
             return [
-                (variant.name, [_shape(f.type) for f in variant.fields])
+                (variant.name, [_structure(f.type) for f in variant.fields])
                 for variant in type_.variants
             ]
         case Option(item) | Set(item) | Bag(item) | Seq(item):
-            return type(type_), _shape(item)
+            return type(type_), _structure(item)
         case Map():
-            return type_.key, _shape(type_.value)
+            return type_.key, _structure(type_.value)
         case _:
             return type_
 

@@ -67,7 +67,7 @@ def is_split(s: Values) -> bool:
     return stages(s) >= {"Committed", "Aborted"}
 
 
-def is_hasty(s: Values) -> bool:
+def gives_up_early(s: Values) -> bool:
     return stages(s) >= {"Committed", "Working"}
 
 
@@ -113,7 +113,7 @@ def test_nobody_in_the_fenced_store_waits_for_ever() -> None:
 def test_atomic_commitment_is_atomic_and_decides() -> None:
     graph = atomic_commit.explore(3)
     assert graph.first(is_split) is None
-    assert graph.first(is_hasty) is None
+    assert graph.first(gives_up_early) is None
     assert graph.deadlocks(lambda s: stages(s) <= {"Committed", "Aborted"}) == set()
     assert decide(graph, "p1", atomic_commit.WEAK, ()) is None
 
@@ -145,7 +145,7 @@ def test_two_phase_commit_needs_every_rule(
         return {name: s[name] for name in ("p1.stage", "p2.stage")}
 
     assert graph.first(is_split) == split
-    assert graph.first(is_hasty) == hasty
+    assert graph.first(gives_up_early) == hasty
     assert unmapped(graph, to_abstract, abstract) == unrefined
     assert decide(graph, "p1", two_phase.WEAK, two_phase.STRONG) == undecided
 

@@ -287,7 +287,7 @@ MUTANTS = [
     Mutant(symbols, "_merge_slots", _arms_swapped, "sequences"),
     Mutant(symbols, "_merge_slots", _result(_without_last), "sequences", "without the last"),
     Mutant(symbols, "wider", _identity(0), "mixed"),
-    Mutant(symbols, "shapes", _result(_without_last), "quantifiers"),
+    Mutant(symbols, "skeletons", _result(_without_last), "quantifiers"),
     Mutant(scalars, "in_bounds", _always(True), "rest"),
     Mutant(unknowns, "_typed_variants", _always(()), "values"),
     Mutant(unknowns, "_is_some_variant", _always(True), "values"),

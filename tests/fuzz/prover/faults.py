@@ -28,13 +28,13 @@ from modelcheck.engines.solver.memory import Memory
 @contextmanager
 def maps_compared_outside_their_keys() -> Iterator[None]:
     """The equations that define an initial state and a next state compare maps at all integers."""
-    shapes = symbols.shapes
+    skeletons = symbols.skeletons
 
-    def without_bounds(*arguments: Any) -> list[symbols.ValueShape]:
-        return [each._replace(typed=True) for each in shapes(*arguments)]
+    def without_bounds(*arguments: Any) -> list[symbols.ValueSkeleton]:
+        return [each._replace(typed=True) for each in skeletons(*arguments)]
 
     def same(left: symbols.Sym, right: symbols.Sym) -> Any:
-        with patch.object(symbols, "shapes", without_bounds):
+        with patch.object(symbols, "skeletons", without_bounds):
             return symbols.same(left, right)
 
     with patch.object(system, "same", same):
@@ -44,12 +44,12 @@ def maps_compared_outside_their_keys() -> Iterator[None]:
 @contextmanager
 def variants_taken_in_order() -> Iterator[None]:
     """A quantifier over a union goes through all values of one variant before the next variant."""
-    of_shapes = choices._of_shapes
+    of_skeletons = choices._of_skeletons
 
     def ordered(*arguments: Any) -> list[choices.Alternative]:
-        return [each._replace(ordered=True) for each in of_shapes(*arguments)]
+        return [each._replace(ordered=True) for each in of_skeletons(*arguments)]
 
-    with patch.object(choices, "_of_shapes", ordered):
+    with patch.object(choices, "_of_skeletons", ordered):
         yield
 
 

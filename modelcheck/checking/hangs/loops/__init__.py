@@ -6,7 +6,7 @@ search of a check can neither confirm nor refute such a property.
     find.py        the entry points; `search.py` has the budgets, and joins the rest
     design.py      the design without limits. `flow.py` groups its numbers, `raised.py` and
                    `bounds.py` find where a bound reaches it, `opening.py` builds it, and
-                   `tables.py` interprets it
+                   `tables.py` interprets it. `known_steps.py` remembers its steps for the searches
     graph/         the graph of its *shapes*, in which only the order of high numbers matters
     proposals.py   finds the fair cycles of that graph that miss a goal, and `following.py`
                    follows them

@@ -37,11 +37,13 @@ _DEEP_SHARE = 0.5
 _DEEP_WORK = 8_000
 """Only the first work includes random runs, which soon show what grows."""
 
-_HASTY_WORK = 12_000
-_PATIENT_SHARE = 1 / 12
-_PATIENT_EXCESS = 2
-"""A graph is given up once it is expected to exceed the budget: in haste after so much work, and
-otherwise after this share of the budget, if it is expected to need this multiple of it."""
+_WORK_TO_ESTIMATE = 12_000
+"""No attempt is given up before so much work. One that `gives_up_early` waits no longer."""
+
+_SHARE_TO_ESTIMATE = 1 / 12
+_MOST_EXCESS = 2
+"""A full attempt also takes this share of its budget, and is given up only if it is expected to
+need this multiple of it."""
 
 
 def widest(design: Design, computed: Mapping[Span, int]) -> int:
@@ -76,15 +78,20 @@ class Absence:
     """The attempts at one design, which share a budget and what they learn.
 
     is_loop  is given proposals, and returns true to end the attempts
-    is_hasty  true to give up at the first sign that a graph is too large
+    gives_up_early  true to give up at the first sign that a graph is too large
     spent    the work so far
     has_given_up  true if such a sign has ended the attempts
     """
 
     def __init__(
-        self, design: Design, work: int, is_loop: Callable[[Proposal], bool], *, is_hasty: bool
+        self,
+        design: Design,
+        work: int,
+        is_loop: Callable[[Proposal], bool],
+        *,
+        gives_up_early: bool,
     ) -> None:
-        self._is_hasty = is_hasty
+        self._gives_up_early = gives_up_early
         self.spent = 0
         self.has_given_up = False
         self._design = design
@@ -164,10 +171,10 @@ class Absence:
         return _Attempt(OUT_OF_WORK, is_final=True)
 
     def _gives_up(self, search: CycleSearch) -> bool:
-        least, most = _PATIENT_SHARE * self._work, _PATIENT_EXCESS * self._work
-        if self._is_hasty:
+        least, most = _SHARE_TO_ESTIMATE * self._work, _MOST_EXCESS * self._work
+        if self._gives_up_early:
             least, most = 0, self._work
-        has_seen_enough = search.graph.work >= max(least, _HASTY_WORK)
+        has_seen_enough = search.graph.work >= max(least, _WORK_TO_ESTIMATE)
         if has_seen_enough and search.explorer.expected_work > most:
             self.has_given_up, self._work = True, 0
         return self.has_given_up

@@ -62,7 +62,7 @@ def may_loop(outcome: Outcome, result: PropertyResult) -> bool:
 class BeyondLimits:
     """The work on one open property: first `prove`, and if that fails, `find_loop`.
 
-    After a hasty proof that `has_given_up`, `find_proved_loop` may spare the one that is patient.
+    If a proof `has_given_up` early, `find_proved_loop` may spare the full attempt.
 
     Each costs a fixed budget of work in the interpreter, which is larger if the property does not
     hold within the limits. The deadline ends either as the budget would.
@@ -99,12 +99,14 @@ class BeyondLimits:
             self._check, self._name, self._holds, self._deadline, is_brief=self._is_brief
         )
 
-    def prove(self, budget: SharedBudget | None = None, *, is_hasty: bool = False) -> WithoutLimits:
+    def prove(
+        self, budget: SharedBudget | None = None, *, gives_up_early: bool = False
+    ) -> WithoutLimits:
         """Try to prove that the property holds without the limits: see `Examination.prove`."""
         if self._known is not None:
             return self._known
-        result = self._examination.prove(budget, is_hasty=is_hasty)
-        self.has_given_up = is_hasty and self._examination.has_given_up
+        result = self._examination.prove(budget, gives_up_early=gives_up_early)
+        self.has_given_up = gives_up_early and self._examination.has_given_up
         if result.is_proved:
             self._store(result)
         return result

@@ -116,16 +116,20 @@ class Examination:
         """
         return SharedBudget() if budget is None or self._holds else budget
 
-    def prove(self, budget: SharedBudget | None = None, *, is_hasty: bool = False) -> WithoutLimits:
+    def prove(
+        self, budget: SharedBudget | None = None, *, gives_up_early: bool = False
+    ) -> WithoutLimits:
         """Try to prove the property. This ends early if it meets a loop.
 
-        is_hasty  as in `Absence`. If that ends the attempt, `has_given_up` is true
+        gives_up_early  as in `Absence`. If that ends the attempt, `has_given_up` is true
         """
         budget = self._unless_passing(budget)
         work = min(PROOF_WORK, LOOP_WORK) if self._is_brief else self._factor * PROOF_WORK
         result = OUT_OF_WORK
         with self._limited(_POLLS_PER_WORK * LOOP_WORK):
-            absence = Absence(self.design, budget.grant(work), self._is_loop, is_hasty=is_hasty)
+            absence = Absence(
+                self.design, budget.grant(work), self._is_loop, gives_up_early=gives_up_early
+            )
             try:
                 result = absence.prove_all(goals_of(self.design))
             finally:

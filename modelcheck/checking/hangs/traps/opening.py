@@ -145,12 +145,12 @@ def _limits(model: Model, actions: Collection[str]) -> tuple[Guard, ...]:
 def _layout(model: Model) -> list[object]:
     """Describe the variables without their bounds. The facts of a trap rely only on this."""
 
-    def shape(part: Type) -> object:
+    def structure(part: Type) -> object:
         if isinstance(part, Union):
             return [(v.name, [field.name for field in v.fields]) for v in part.variants]
         return Int if isinstance(part, Range) else type(part)
 
-    return [(v.full_name, list(map(shape, types_in(v.whole_type)))) for v in model.variables]
+    return [(v.full_name, list(map(structure, types_in(v.whole_type)))) for v in model.variables]
 
 
 def _shared_constant(model: Model, actions: Collection[str]) -> str | None:

@@ -116,9 +116,9 @@ class Activity:
                 # task of the call has counted it. That reply was a contact already.
                 is_answered = replies + 1 == self.monitor.replies != self._replies_seen
                 self._replies_seen = self.monitor.replies
-                shape = " ".join(str(frame.f_lineno) for frame in awaiting_frames(coroutine))
+                signature = " ".join(str(frame.f_lineno) for frame in awaiting_frames(coroutine))
                 gate = self.monitor.arrive(
-                    Contact.ANSWERED if is_answered else Contact.AWAIT, shape, self._describe
+                    Contact.ANSWERED if is_answered else Contact.AWAIT, signature, self._describe
                 )
                 error = (yield from self._wait_at_gate(gate)) or error
 

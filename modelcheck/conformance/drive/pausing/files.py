@@ -199,8 +199,8 @@ def _report_contact(kind: Contact, name: str, *operands: Any) -> None:
         return
     # Unlike an SQL statement, `read` or `rename` does not tell two paths through the code apart.
     lines = interesting_lines(thread_frames(threading.get_ident()))
-    shape = " ".join([name, *(f"{line.function}:{line.line}" for line in lines)])
-    contact(kind, shape, lambda: "before " + quoted(f"{name}({', '.join(map(_name, files))})"))
+    signature = " ".join([name, *(f"{line.function}:{line.line}" for line in lines)])
+    contact(kind, signature, lambda: "before " + quoted(f"{name}({', '.join(map(_name, files))})"))
 
 
 def _name(file: object) -> str:

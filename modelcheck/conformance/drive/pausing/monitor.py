@@ -110,23 +110,23 @@ class CallMonitor:
     def arrive(
         self,
         contact: Contact,
-        shape: str,
+        signature: str,
         describe: Callable[[], str],
         connection: ProxiedConnection | None = None,
     ) -> Future[None] | None:
         """Record a contact. If it is the next stop, return the gate that the call must wait for.
 
         contact   its kind, such as SEND
-        shape     the statement or command, without the values that vary from run to run
-        describe  returns `Hold.description`
+        signature  the statement or command, without the values that vary from run to run
+        describe   returns `Hold.description`
         """
         with self._lock:
             if self.is_closed or self.is_killed:
                 return None
             self.on_contact(contact)
-            self._occurrences[contact, shape] += 1
+            self._occurrences[contact, signature] += 1
             self.points.append(
-                point := ContactPoint(contact, shape, self._occurrences[contact, shape])
+                point := ContactPoint(contact, signature, self._occurrences[contact, signature])
             )
             if point.occurrence == 1:
                 self.last_news = time.monotonic()
@@ -159,13 +159,13 @@ class CallMonitor:
         If it is, return false: the proxy then has to hold the commit back, and call `on_commit`.
         """
         with self._lock:
-            occurrence = self._occurrences[Contact.COMMIT, request.shape] + 1
-            point = ContactPoint(Contact.COMMIT, request.shape, occurrence)
+            occurrence = self._occurrences[Contact.COMMIT, request.signature] + 1
+            point = ContactPoint(Contact.COMMIT, request.signature, occurrence)
             if self._stops and self.hold is None:
                 stop = self._stops[0]
                 if stop.is_at(point, sum(map(stop.counts, [*self.points, point]))):
                     return False
-            self.arrive(Contact.COMMIT, request.shape, request.show)
+            self.arrive(Contact.COMMIT, request.signature, request.show)
             return True
 
     def on_commit(self, connection: ProxiedConnection, request: ServerRequest) -> None:
@@ -254,7 +254,9 @@ class CallMonitor:
     def _pass(
         self, contact: Contact, when: str, request: ServerRequest, connection: ProxiedConnection
     ) -> None:
-        gate = self.arrive(contact, request.shape, lambda: f"{when} {request.show()}", connection)
+        gate = self.arrive(
+            contact, request.signature, lambda: f"{when} {request.show()}", connection
+        )
         if gate is not None:
             gate.result()
 

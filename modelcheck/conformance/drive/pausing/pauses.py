@@ -61,12 +61,12 @@ _CONTACTS = {
 class ContactPoint(NamedTuple):
     """A contact of a call. Unlike its number, this does not change if other traffic comes between.
 
-    shape       the statement, command or operation, without the values that vary
-    occurrence  counts the call's contacts of this kind and shape, from 1
+    signature   the statement, command or operation, without the values that vary
+    occurrence  counts the call's contacts of this kind and signature, from 1
     """
 
     contact: Contact
-    shape: str
+    signature: str
     occurrence: int
 
 
@@ -77,7 +77,9 @@ Route: TypeAlias = tuple[tuple[Contact, str], ...]
 def route_of(points: Iterable[ContactPoint]) -> Route:
     """Return the route of a call that had these contacts."""
     implied = Contact.COMMIT, Contact.RECEIVE, Contact.ANSWERED
-    route = tuple((contact, shape) for contact, shape, _ in points if contact not in implied)
+    route = tuple(
+        (contact, signature) for contact, signature, _ in points if contact not in implied
+    )
     # Whether an `await` for a server suspends the call depends on how fast the server is.
     return tuple(point for point in route if point[0] is not Contact.AWAIT) or route
 

@@ -178,7 +178,7 @@ def _report_contact(connection: sqlite3.Connection, sql: object, when: str) -> C
         return None
     request = statement(str(sql))
     try:
-        monitor = contact(Contact.SQLITE, request.shape, lambda: f"{when} {request.show()}")
+        monitor = contact(Contact.SQLITE, request.signature, lambda: f"{when} {request.show()}")
     except Killed:
         # A `finally` block could commit without a statement, by setting `isolation_level`.
         _roll_back(ref(connection))

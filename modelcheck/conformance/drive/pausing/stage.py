@@ -116,11 +116,11 @@ def is_in_worker() -> bool:
     return monitor is not None and (CURRENT.get() is not None or not monitor.waits_for_reply)
 
 
-def contact(kind: Contact, shape: str, describe: Callable[[], str]) -> CallMonitor | None:
+def contact(kind: Contact, signature: str, describe: Callable[[], str]) -> CallMonitor | None:
     """Block the thread while its call is paused here, and return its monitor. Raises Killed.
 
-    shape     identifies the contact from run to run, such as a statement without its values
-    describe  returns a phrase for a report; it is called only if the call is stopped here
+    signature  identifies the contact from run to run, such as a statement without its values
+    describe   returns a phrase for a report; it is called only if the call is stopped here
     """
     stage = _stage
     if stage is None or (monitor := stage.monitor) is None or not stage.is_in_system:
@@ -132,9 +132,9 @@ def contact(kind: Contact, shape: str, describe: Callable[[], str]) -> CallMonit
     if monitor.is_delivery and monitor.is_killed and kind is Contact.READ:
         return None
     if is_in_loop():
-        shape = f"{kind.name} {shape}"
+        signature = f"{kind.name} {signature}"
         kind = Contact.BLOCKING
-    if (gate := monitor.arrive(kind, shape, describe)) is not None:
+    if (gate := monitor.arrive(kind, signature, describe)) is not None:
         gate.result()
     if monitor.is_killed:
         raise Killed
@@ -149,8 +149,8 @@ def pause(label: str = "") -> None:
     gap. `label` names the point in reports.
     """
     caller = sys._getframe(1)
-    shape = f"{caller.f_code.co_qualname}:{caller.f_lineno}"
-    contact(Contact.MARK, shape, lambda: f"at `pause({label!r})`" if label else "at `pause()`")
+    signature = f"{caller.f_code.co_qualname}:{caller.f_lineno}"
+    contact(Contact.MARK, signature, lambda: f"at `pause({label!r})`" if label else "at `pause()`")
 
 
 def acknowledge() -> None:

@@ -1,7 +1,7 @@
-"""Describes a request: its shape for the driver, and its text without secrets for a person.
+"""Describes a request: its signature for the driver, and its text without secrets for a person.
 
-The *shape* is the request without the values that vary, so that the driver recognizes it in another
-run: `DELETE FROM t WHERE id = ?` for SQL, the command for Redis, the method for HTTP.
+The *signature* is the request without the values that vary, so that the driver recognizes it in
+another run: `DELETE FROM t WHERE id = ?` for SQL, the command for Redis, the method for HTTP.
 """
 
 from __future__ import annotations
@@ -40,15 +40,15 @@ _SECRETS = (
 class ServerRequest(NamedTuple):
     """A request to a server. `show` returns a phrase for it, and is rarely called."""
 
-    shape: str
+    signature: str
     show: Callable[[], str]
 
 
 def statement(sql: str) -> ServerRequest:
     """Describe SQL."""
     words = re.sub(r"\w+", _without_number, _LITERAL.sub("?", sql))
-    shape = re.sub(r"\?(?:\s*,\s*\$?\?)+", "?", " ".join(words.split()))
-    return ServerRequest(shape, lambda: quoted(_without_secret_literals(sql)))
+    signature = re.sub(r"\?(?:\s*,\s*\$?\?)+", "?", " ".join(words.split()))
+    return ServerRequest(signature, lambda: quoted(_without_secret_literals(sql)))
 
 
 def message(data: bytes) -> ServerRequest | None:
@@ -56,8 +56,8 @@ def message(data: bytes) -> ServerRequest | None:
     if commands := [command.upper() for command in _REDIS_COMMAND.findall(data)]:
         if _REDIS_GREETINGS.issuperset(commands):
             return None
-        shape = b" ".join(commands).decode()
-        return ServerRequest(shape, lambda: _command(_text(_REDIS_LENGTH.sub(b"", data))))
+        signature = b" ".join(commands).decode()
+        return ServerRequest(signature, lambda: _command(_text(_REDIS_LENGTH.sub(b"", data))))
     if _TLS_RECORD.match(data):
         return ServerRequest("", lambda: "encrypted data")
     if http := _HTTP_REQUEST.match(data):  # the headers and the body are never shown

@@ -54,8 +54,8 @@ def doubt(run: DeliveryRun, known: Sequence[Gap]) -> Gap | None:
             "memory",
         )
     others = during_pause(call)
-    files = (point.shape for point in call.points if point.contact is Contact.WRITE)
-    if others and any(shape.startswith("lockf") for shape in files):
+    files = (point.signature for point in call.points if point.contact is Contact.WRITE)
+    if others and any(signature.startswith("lockf") for signature in files):
         description = f"`{name}` uses `lockf`, which does not keep the threads of one process apart"
         return Gap(f"{name}.lockf", description, "use `flock`")
     if any(other.was_blocked for other in others):

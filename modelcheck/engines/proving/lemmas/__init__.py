@@ -17,7 +17,7 @@ Terms, for the lemma `forall n in Node, m in sent: m.term <= n.term`:
     atom     a condition on operands, here the comparison. It is false where one is undefined
     weight   how unusual an atom is: 0 for what nearly every lemma is made of, more for most
              patterns, for counting, and for `exists` and quorums. Heavier atoms are tried later
-    shape    all the atoms, up to a weight, about elements of given kinds
+    schema   all the atoms, up to a weight, about elements of given kinds
     row      their truth values for one state and one choice of the elements, with a bit for each
     clause   a candidate lemma, which forbids one combination of values in a *part* of a row
     law      a linear equation or inequality that holds in all samples. Its terms are *measures*

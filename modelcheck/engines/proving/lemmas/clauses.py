@@ -2,7 +2,7 @@
 
 A clause quantifies over up to three elements, and is the negation of a part of a row.
 
-For example, let the atoms of a shape be `n.up`, `n.leader` and `n.voted`, from the lowest bit. The
+For example, let the atoms of a schema be `n.up`, `n.leader` and `n.voted`, from the lowest bit. The
 clause with `part=0b110` and `row=0b010` is `forall n in Node: n.leader implies n.voted`. So the
 atoms that are true in the forbidden combination are premises, and the others are conclusions.
 """
@@ -23,9 +23,9 @@ from modelcheck.support.lazy_attrs import frozen
 
 
 class Block(NamedTuple):
-    """A family of atoms, applied to elements of a shape.
+    """A family of atoms, applied to elements of a schema.
 
-    positions  the positions of these elements in the shape
+    positions  the positions of these elements in the schema
     start      the bit of its first atom in a row
     """
 
@@ -34,7 +34,7 @@ class Block(NamedTuple):
     start: int
 
 
-class ClauseShape:
+class ClauseSchema:
     """A template for clauses: the kinds of quantified elements, and all atoms up to a weight.
 
     kinds            the kinds of its elements, ascending
@@ -84,23 +84,23 @@ class ClauseShape:
 class Clause:
     """A candidate lemma: a universally quantified clause that forbids a combination of atoms.
 
-    part  the bit mask of the shape's atoms that occur in the clause
+    part  the bit mask of the schema's atoms that occur in the clause
     row   the bit mask of those that are true in the forbidden combination
     """
 
-    shape: ClauseShape
+    schema: ClauseSchema
     part: int
     row: int
 
     @cached_property
     def cost(self) -> int:
         """The complexity of the clause: its elements, plus its literals and their weights."""
-        return len(self.shape.kinds) + sum(1 + atom.weight for atom, _, _ in self.literals)
+        return len(self.schema.kinds) + sum(1 + atom.weight for atom, _, _ in self.literals)
 
     @cached_property
     def literals(self) -> list[tuple[Atom, Block, bool]]:
         """The forbidden combination, as (atom, block, truth value) for each atom in the clause."""
-        return [(*self.shape.atoms[i], bool(self.row >> i & 1)) for i in set_bits(self.part)]
+        return [(*self.schema.atoms[i], bool(self.row >> i & 1)) for i in set_bits(self.part)]
 
     @property
     def has_unread_element(self) -> bool:
@@ -113,7 +113,7 @@ class Clause:
             for atom, block, _ in self.literals
             for index in block.family.elements_read(atom)
         }
-        return len(read) < len(self.shape.kinds)
+        return len(read) < len(self.schema.kinds)
 
     @cached_property
     def narrowness(self) -> int:

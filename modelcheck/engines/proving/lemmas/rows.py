@@ -8,7 +8,7 @@ The atoms of a row are laid out in three levels:
     group   atoms that are evaluated together: a `Relation`, whose atoms have the same operands,
             or a `Quantifier`, whose atoms are `exists` or quorums over one more, *inner* element
 
-`Clause(shape, part, row)` is false in a state that has a row `r` with `r & part == row`.
+`Clause(schema, part, row)` is false in a state that has a row `r` with `r & part == row`.
 
 A set of states is an integer too, with a bit per state.
 """
@@ -34,7 +34,7 @@ from modelcheck.engines.proving.lemmas.atoms import (
     Quantifier,
     Relation,
 )
-from modelcheck.engines.proving.lemmas.clauses import Block, Clause, ClauseShape, set_bits
+from modelcheck.engines.proving.lemmas.clauses import Block, Clause, ClauseSchema, set_bits
 from modelcheck.engines.proving.lemmas.columns import Column, Columns, value_in
 from modelcheck.engines.proving.lemmas.instance import FiniteInstance
 from modelcheck.engines.proving.lemmas.vocabulary import Vocabulary
@@ -72,7 +72,7 @@ class States(ABC):
         """Return the states in which an atom holds of the elements that its family mentions."""
 
     @abstractmethod
-    def nearest(self, shape: ClauseShape, row: int, part: int) -> int | None:
+    def nearest(self, schema: ClauseSchema, row: int, part: int) -> int | None:
         """Find a row of these states that equals `row` on the bits in `part`; None if none does."""
 
     def allows(self, clause: Clause) -> bool:
@@ -81,7 +81,7 @@ class States(ABC):
 
     def _falsifying_choice(self, clause: Clause) -> tuple[int, Chosen] | None:
         """Find a choice of elements that falsifies the clause, and the states in which it does."""
-        kinds = clause.shape.kinds
+        kinds = clause.schema.kinds
         # Each literal is tested as soon as the elements that it mentions are chosen. Entry i has
         # those that need the first i elements.
         literals_at_depth: list[list[tuple[Atom, Block, bool]]] = [
@@ -149,16 +149,16 @@ class Rows(States):
         """Yield every choice of elements of these kinds."""
         return product(*([element for _, element in self.elements(kind)] for kind in kinds))
 
-    def row(self, shape: ClauseShape, chosen: Chosen) -> int:
-        """Return the truth values of a shape's atoms, as bits, for one choice of its elements."""
+    def row(self, schema: ClauseSchema, chosen: Chosen) -> int:
+        """Return the truth values of a schema's atoms, as bits, for one choice of its elements."""
         row = 0
-        for family, positions, start in shape.blocks:
+        for family, positions, start in schema.blocks:
             row |= self._bits(family, tuple([chosen[at] for at in positions])) << start
         return row
 
-    def nearest(self, shape: ClauseShape, row: int, part: int) -> int | None:
-        found = self._falsifying_choice(Clause(shape, part, row & part))
-        return None if found is None else self.row(shape, found[1])
+    def nearest(self, schema: ClauseSchema, row: int, part: int) -> int | None:
+        found = self._falsifying_choice(Clause(schema, part, row & part))
+        return None if found is None else self.row(schema, found[1])
 
     def true(self, family: Family, atom: Atom, chosen: Chosen) -> int:
         if atom.body is not None:
@@ -247,25 +247,25 @@ class Sample(States):
         for states, names in self.columns.choices(binders, {}):
             yield states, _Element(names[binder.name] for binder in binders)
 
-    def nearest(self, shape: ClauseShape, row: int, part: int) -> int | None:
+    def nearest(self, schema: ClauseSchema, row: int, part: int) -> int | None:
         """Find a row that equals `row` on `part`, and on many other bits too; None if none does."""
-        found = self._falsifying_choice(Clause(shape, part, row & part))
+        found = self._falsifying_choice(Clause(schema, part, row & part))
         if found is None:
             return None
         states, chosen = found
-        state = self._most_alike(shape, row, states, chosen)
+        state = self._most_alike(schema, row, states, chosen)
         if state not in self._rows:
             self._rows[state] = Rows(self._vocabulary, self.instance, self.columns.states[state])
         values = tuple(tuple(value_in(column, state) for column in element) for element in chosen)
         # The bits in `part` are taken from `row`, so the result is sure to match there.
-        return self._rows[state].row(shape, values) & ~part | row & part
+        return self._rows[state].row(schema, values) & ~part | row & part
 
-    def _most_alike(self, shape: ClauseShape, row: int, states: int, chosen: Chosen) -> int:
+    def _most_alike(self, schema: ClauseSchema, row: int, states: int, chosen: Chosen) -> int:
         """Return the index of one of the states, chosen greedily to agree with much of the row.
 
         Only atoms of weight 0 are compared. Their blocks come first in a row.
         """
-        for family, positions, start in shape.blocks:
+        for family, positions, start in schema.blocks:
             elements = tuple([chosen[at] for at in positions])
             rest = row >> start & (1 << len(family.atoms)) - 1
             for group, _ in family.groups:

@@ -21,14 +21,14 @@ from itertools import combinations
 
 from modelcheck.core.model.terms import Compare, Lookup, Read
 from modelcheck.engines.proving.lemmas.atoms import HEAVIEST, MOST_ELEMENTS, Atom
-from modelcheck.engines.proving.lemmas.clauses import Clause, ClauseShape, set_bits
+from modelcheck.engines.proving.lemmas.clauses import Clause, ClauseSchema, set_bits
 from modelcheck.engines.proving.lemmas.operands import is_number
 from modelcheck.engines.proving.lemmas.rows import Rows, Sample
 from modelcheck.engines.proving.lemmas.vocabulary import Vocabulary
 from modelcheck.support.stopping import poll
 
 _MOST_LITERALS = 4
-"""The maximum cost of a clause's literals, beyond the weight of its shape."""
+"""The maximum cost of a clause's literals, beyond the weight of its schema."""
 
 _NEAREST = 30
 """The number of nearest known allowed rows with which the hitting-set search starts."""
@@ -54,9 +54,9 @@ class Separator:
         self.vocabulary = vocabulary
         self.samples = samples
         self.assumed: list[Rows] = []
-        self._shapes: dict[tuple[tuple[int, ...], int], ClauseShape] = {}
-        self._failed_budget: dict[tuple[ClauseShape, int, int], int] = {}
-        """For a shape, a row and the usable atoms, the cost up to which there is no clause."""
+        self._schemas: dict[tuple[tuple[int, ...], int], ClauseSchema] = {}
+        self._failed_budget: dict[tuple[ClauseSchema, int, int], int] = {}
+        """For a schema, a row and the usable atoms, the cost up to which there is no clause."""
 
     def clauses(
         self, bad: Rows, cost: int, weight: int, variables: int = ALL_VARIABLES
@@ -76,21 +76,21 @@ class Separator:
                 continue
             for chosen in combinations(elements, size):
                 poll()
-                shape = self._shape(tuple(kind for kind, _ in chosen), weight)
+                schema = self._schema(tuple(kind for kind, _ in chosen), weight)
                 # `up_to_weight[w]` is the mask of the atoms of weight at most w, so this is all.
-                among = shape.up_to_weight[HEAVIEST]
-                if variables != ALL_VARIABLES and not (among := shape.reading_only(variables)):
+                among = schema.up_to_weight[HEAVIEST]
+                if variables != ALL_VARIABLES and not (among := schema.reading_only(variables)):
                     continue
-                row = bad.row(shape, tuple(element for _, element in chosen))
-                key = shape, row & among, among
+                row = bad.row(schema, tuple(element for _, element in chosen))
+                key = schema, row & among, among
                 if self._failed_budget.get(key, 0) < literals:
-                    parts = self._parts(shape, row, among, literals)
+                    parts = self._parts(schema, row, among, literals)
                     if parts is None:
                         # The largest budget there is, so this row is never tried again.
                         self._failed_budget[key] = HEAVIEST + _MOST_LITERALS
                     elif not parts:
                         self._failed_budget[key] = literals
-                    yield from (Clause(shape, part, row & part) for part in parts or ())
+                    yield from (Clause(schema, part, row & part) for part in parts or ())
 
     def seeds(self) -> Iterator[Clause]:
         """Yield the clauses of one literal that hold in all samples and are seldom a coincidence.
@@ -102,33 +102,33 @@ class Separator:
         members = [kind for kind in vocabulary.kinds if not vocabulary.domain_reads(kind)]
         for kinds in ((), *((kind,) for kind in members)):
             laws = vocabulary.laws.about(tuple(enumerate(kinds)))
-            shape = self._shape(kinds, max((law.weight for law in laws if law.seed), default=0))
-            for number, (atom, block) in enumerate(shape.atoms):
+            schema = self._schema(kinds, max((law.weight for law in laws if law.seed), default=0))
+            for number, (atom, block) in enumerate(schema.atoms):
                 # The atom must mention all the elements.
                 if len(block.positions) == len(kinds) and (atom.seed or _is_simple(atom)):
-                    both = (Clause(shape, 1 << number, truth << number) for truth in (0, 1))
+                    both = (Clause(schema, 1 << number, truth << number) for truth in (0, 1))
                     yield from (c for c in both if all(s.allows(c) for s in self.samples))
 
-    def _shape(self, kinds: tuple[int, ...], weight: int) -> ClauseShape:
-        if (kinds, weight) not in self._shapes:
-            self._shapes[kinds, weight] = ClauseShape(self.vocabulary, kinds, weight)
-        return self._shapes[kinds, weight]
+    def _schema(self, kinds: tuple[int, ...], weight: int) -> ClauseSchema:
+        if (kinds, weight) not in self._schemas:
+            self._schemas[kinds, weight] = ClauseSchema(self.vocabulary, kinds, weight)
+        return self._schemas[kinds, weight]
 
-    def _parts(self, shape: ClauseShape, row: int, among: int, literals: int) -> list[int] | None:
+    def _parts(self, schema: ClauseSchema, row: int, among: int, literals: int) -> list[int] | None:
         """Find subsets of the row, costing at most `literals`, that no allowed row contains.
 
         among  the atoms that may be used
 
         Return None if no subset of any cost will do, and [] if none was found within the budget.
 
-        The shape keeps what is learnt for later calls: `shape.allowed` gains the allowed rows that
-        refute a subset, and `shape.conclusion_only` the atoms that can be undefined.
+        The schema keeps what is learnt for later calls: `schema.allowed` gains the allowed rows
+        that refute a subset, and `schema.conclusion_only` the atoms that can be undefined.
         """
         # An atom that is true in the row would be a premise of the clause.
-        usable = among & ~(row & shape.conclusion_only)
+        usable = among & ~(row & schema.conclusion_only)
         # Rows are bit masks of true atoms. A subset tells the bad row from an allowed one exactly
         # if it has an atom in which they differ, that is, if it hits their XOR.
-        known = [(row ^ allowed_row) & usable for allowed_row in shape.allowed]
+        known = [(row ^ allowed_row) & usable for allowed_row in schema.allowed]
         # With no allowed row known, `[usable]` only demands that the subset is not empty.
         differences = nsmallest(_NEAREST, known, key=int.bit_count) or [usable]
         found: list[int] = []
@@ -143,7 +143,7 @@ class Separator:
                 yield 0
                 return
             # Every hitting set has an atom of `left[0]`, so branching on these loses none.
-            choice = left[0] & ~barred & shape.up_to_weight[min(budget - 1, HEAVIEST)]
+            choice = left[0] & ~barred & schema.up_to_weight[min(budget - 1, HEAVIEST)]
             if budget == 1:  # the last atom must hit all remaining differences
                 for difference in left:
                     choice &= difference
@@ -151,7 +151,7 @@ class Separator:
                         return
             for number in set_bits(choice):
                 bit = 1 << number
-                rest = budget - 1 - shape.atoms[number][0].weight
+                rest = budget - 1 - schema.atoms[number][0].weight
                 if next(work, None) is None:
                     return
                 if rest:
@@ -168,34 +168,34 @@ class Separator:
         # and means that the usable atoms cannot tell the bad row from an allowed one.
         while differences[0] and len(found) < _ALTERNATIVES:
             poll()
-            parts = hitting(differences, literals, row & shape.conclusion_only)
+            parts = hitting(differences, literals, row & schema.conclusion_only)
             part = next((part for part in parts if part not in found), None)
             if part is None:
                 return found
             missed = min((d for d in known if not d & part), key=int.bit_count, default=None)
-            if missed is None and (other := self._allowed_row(shape, row, part)) is not None:
-                shape.allowed.add(other)
+            if missed is None and (other := self._allowed_row(schema, row, part)) is not None:
+                schema.allowed.add(other)
                 missed = (row ^ other) & usable
             if missed is not None:
                 insort(differences, missed, key=int.bit_count)
-            elif undefined := self._undefined_atoms(shape, row & part):
-                shape.conclusion_only |= undefined
+            elif undefined := self._undefined_atoms(schema, row & part):
+                schema.conclusion_only |= undefined
             else:
                 found.append(part)
         return found or None
 
-    def _allowed_row(self, shape: ClauseShape, row: int, part: int) -> int | None:
+    def _allowed_row(self, schema: ClauseSchema, row: int, part: int) -> int | None:
         """Find a row of an allowed state that has this part of the bad state's row."""
         for states in (*self.samples, *self.assumed):
-            if (other := states.nearest(shape, row, part)) is not None:
+            if (other := states.nearest(schema, row, part)) is not None:
                 return other
         return None
 
-    def _undefined_atoms(self, shape: ClauseShape, atoms: int) -> int:
+    def _undefined_atoms(self, schema: ClauseSchema, atoms: int) -> int:
         """Return those of the atoms that are undefined in some reachable state, despite guards."""
         found = 0
         for number in set_bits(atoms):
-            atom, block = shape.atoms[number]
+            atom, block = schema.atoms[number]
             operands = block.family.operands_of(atom)
             if any(not sample.partial.isdisjoint(operands) for sample in self.samples):
                 found |= 1 << number

@@ -98,7 +98,7 @@ def term_of(clause: Clause, vocabulary: Vocabulary, taken: Container[str]) -> Te
 
     binders: list[Binder] = []
     elements: list[list[str]] = []
-    for kind in clause.shape.kinds:
+    for kind in clause.schema.kinds:
         names = named(vocabulary.binders((0, kind)))
         binders += renamed(vocabulary.binders((0, kind)), names.__getitem__)
         elements.append(list(names.values()))

@@ -11,5 +11,5 @@ decidable *effectively propositional* fragment (EPR), or close enough for the so
 A formula whose value is known is a Python bool, so `is False` means "certainly false". No runtime
 error is raised. To *record* one is to add the formula under which it occurs to the path condition,
 `frame.reach`. A collection over a *small* type is a table by value. The values of other types are
-covered *shape* by shape, where a shape is one combination of variants.
+covered *skeleton* by skeleton, where a skeleton is one combination of variants.
 """

@@ -3,7 +3,7 @@
 Storing `x + 1` in a `0..3` records `range` under `not 0 <= x + 1 <= 3`.
 
 A set, bag or map over a small type is checked entry by entry. Over another type it is checked with
-quantified variables, shape by shape.
+quantified variables, skeleton by skeleton.
 """
 
 from __future__ import annotations
@@ -52,7 +52,7 @@ from modelcheck.engines.solver.formulas.symbols import (
     members_by,
     members_of,
     position_in,
-    shapes,
+    skeletons,
 )
 
 
@@ -126,9 +126,9 @@ def _check_parts(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
                 for value in sym.table.values():
                     check_bounds(item, value, source.value, frame)
                 return
-            for shape in shapes(key, "k"):
-                with reach.for_any(shape.variables, shape.typed):
-                    check_bounds(item, sym.at(shape.value), source.value, frame)
+            for skeleton in skeletons(key, "k"):
+                with reach.for_any(skeleton.variables, skeleton.typed):
+                    check_bounds(item, sym.at(skeleton.value), source.value, frame)
         case _:
             assert_never(type_)
 
@@ -150,9 +150,9 @@ def check_element_bounds(element: Type, sym: Unordered, source: Type, frame: Fra
             with reach.under(condition):
                 check_bounds(element, item, source, frame)
     else:
-        for shape in shapes(members.element, "x"):
-            with reach.for_any(shape.variables, members.has(shape.value)):
-                check_bounds(element, shape.value, source, frame)
+        for skeleton in skeletons(members.element, "x"):
+            with reach.for_any(skeleton.variables, members.has(skeleton.value)):
+                check_bounds(element, skeleton.value, source, frame)
 
 
 def check_table_bounds(element: Type, sym: Unordered, frame: Frame) -> None:

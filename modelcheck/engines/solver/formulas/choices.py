@@ -1,7 +1,7 @@
 """Encodes binders, quantifiers and comprehensions as formulas.
 
 A domain is enumerated value by value where that is possible. Otherwise it is represented by Z3
-variables, one group for each shape of its elements.
+variables, one group for each skeleton of its elements.
 
 Each such case is an `Alternative`. For `forall m in sent: P(m)` with messages `Ask(n)` and `Ack(n)`
 over a sort of any size, there are two, and the formula is
@@ -80,7 +80,7 @@ from modelcheck.engines.solver.formulas.symbols import (
     position_in,
     same,
     scalar,
-    shapes,
+    skeletons,
     universe,
 )
 from modelcheck.engines.solver.formulas.unknowns import has_unseen_capacity, one_of
@@ -91,7 +91,7 @@ MOST_SUBSETS = 1 << 8
 
 
 class Alternative(NamedTuple):
-    """One case of a binder's domain: a single value, or all values of a shape as Z3 variables.
+    """One case of a binder's domain: a single value, or all values of a skeleton as Z3 variables.
 
     condition  the formula that the value is in the domain
     variables  the Z3 variables that the value consists of; empty for a single value
@@ -156,7 +156,7 @@ def _of_type(of: Type) -> list[Alternative]:
     if is_small(of):
         return [Alternative(lift(of, value), condition=True) for value in universe(of)]
     must_be_exact(of)
-    return _of_shapes(of, lambda _: True)
+    return _of_skeletons(of, lambda _: True)
 
 
 def must_be_exact(of: Type) -> None:
@@ -166,22 +166,22 @@ def must_be_exact(of: Type) -> None:
         raise Unsupported("enumerating an unbounded type that contains a set or a bag")
 
 
-def _of_shapes(of: Type, has: Callable[[Sym], Expr]) -> list[Alternative]:
+def _of_skeletons(of: Type, has: Callable[[Sym], Expr]) -> list[Alternative]:
     """One alternative for each combination of variants in the type.
 
     Their values interleave in the order of the search: `(0, A), (0, B), (1, A)`. So with several
     alternatives, none may be taken as evaluated before another.
     """
-    all_ = shapes(of, "x")
+    all_ = skeletons(of, "x")
     return [
         Alternative(
-            shape.value,
-            both(shape.typed, has(shape.value)),
-            shape.variables,
+            skeleton.value,
+            both(skeleton.typed, has(skeleton.value)),
+            skeleton.variables,
             ordered=len(all_) == 1,
             whole=whole_of(of),
         )
-        for shape in all_
+        for skeleton in all_
     ]
 
 
@@ -206,7 +206,7 @@ def elements_of(collection: Sym) -> list[Alternative]:
                 return [
                     Alternative(value, is_present, ordered=ordered) for is_present, value in listed
                 ]
-            return _of_shapes(element, collection.has)
+            return _of_skeletons(element, collection.has)
         case Counts(element):
             if is_small(element):
                 return [
@@ -214,7 +214,7 @@ def elements_of(collection: Sym) -> list[Alternative]:
                     for value, n in sorted(collection.table.items())
                     if n is not False
                 ]
-            found = _of_shapes(element, lambda v: less(0, collection.weight(v)))
+            found = _of_skeletons(element, lambda v: less(0, collection.weight(v)))
             return [
                 alternative._replace(weight=collection.weight(alternative.value))
                 for alternative in found
@@ -278,10 +278,10 @@ def _of_interval(first: Any, last: Any, low: Type, high: Type) -> list[Alternati
             poll()
             numbers.append(Alternative(i, both(at_most(first, i), at_most(i, last))))
         return numbers
-    (shape,) = shapes(Int(), "i")
-    variable = scalar(shape.value)
+    (skeleton,) = skeletons(Int(), "i")
+    variable = scalar(skeleton.value)
     inside = both(at_most(first, variable), at_most(variable, last))
-    return [Alternative(variable, inside, shape.variables, whole=Whole(first, last))]
+    return [Alternative(variable, inside, skeleton.variables, whole=Whole(first, last))]
 
 
 def _subsets(members: Members) -> list[Alternative]:

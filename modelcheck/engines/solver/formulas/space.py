@@ -20,7 +20,7 @@ from modelcheck.engines.solver.formulas.symbols import (
     Members,
     Unsupported,
     is_small,
-    shapes,
+    skeletons,
     universe,
 )
 from modelcheck.support.lazy_attrs import define
@@ -67,12 +67,12 @@ class Space:
         if is_small(of):
             values = universe(of)
             return _more_than_half([members.table.get(v, False) for v in values])
-        shape, *_ = shapes(of, "m")
+        skeleton, *_ = skeletons(of, "m")
         whole = whole_of(of)
         if whole is None:
             raise Unsupported("a majority of an unbounded union type")
-        has = members.has(shape.value)
-        return has is not False and self.sets.majority(shape.value, has, whole, bound)
+        has = members.has(skeleton.value)
+        return has is not False and self.sets.majority(skeleton.value, has, whole, bound)
 
     def facts(self) -> list[Any]:
         """Return the axioms about the sizes, majorities and greatest members encoded so far."""

@@ -693,10 +693,10 @@ def _merge_slots(
     return (*shared, *then[len(shared) :], *otherwise[len(shared) :])
 
 
-# --- shapes ------------------------------------------------------------------------
+# --- skeletons ------------------------------------------------------------------------
 
 
-class ValueShape(NamedTuple):
+class ValueSkeleton(NamedTuple):
     """A generic symbolic value for all values of a type with one fixed choice of variants.
 
     variables  a Z3 variable for each scalar in the value
@@ -708,16 +708,16 @@ class ValueShape(NamedTuple):
     typed: Expr
 
 
-def shapes(type_: Type, name: str) -> list[ValueShape]:
+def skeletons(type_: Type, name: str) -> list[ValueSkeleton]:
     """List generic values that cover a type: one per choice of variants, with fresh variables."""
     if has_collection(type_) and dependence(type_) is None and is_finite(type_):
         raise Unsupported("nested collections with this many possible values")
-    return list(_shapes(type_, name))
+    return list(_skeletons(type_, name))
 
 
-def for_every(type_: Type, name: str, body: Callable[[ValueShape], Expr]) -> Expr:
-    """Build the formula that `body` holds of all values of the `shapes` of a type."""
-    return every(for_all(shape.variables, body(shape)) for shape in shapes(type_, name))
+def for_every(type_: Type, name: str, body: Callable[[ValueSkeleton], Expr]) -> Expr:
+    """Build the formula that `body` holds of all values of the `skeletons` of a type."""
+    return every(for_all(skeleton.variables, body(skeleton)) for skeleton in skeletons(type_, name))
 
 
 def of_all_entries(entries: Entries, holds: Callable[[Sym], Expr]) -> Expr:
@@ -743,26 +743,28 @@ def with_handle(type_: Type, name: str) -> tuple[Any, Sym, Expr]:
     raise TypeError("not a collection")
 
 
-def _shapes(type_: Type, name: str) -> Iterator[ValueShape]:
+def _skeletons(type_: Type, name: str) -> Iterator[ValueSkeleton]:
     match type_:
         case Bool() | Range() | Int() | Sort():
             variable = fresh(solver_sort(type_), name)
-            yield ValueShape((variable,), variable, in_bounds(type_, variable))
+            yield ValueSkeleton((variable,), variable, in_bounds(type_, variable))
         case Union() | Option():
             count = len(type_.variants) if isinstance(type_, Union) else 2
             for number in range(count):
-                yield from _variant_shapes(number, count, field_types(type_, number), name)
+                yield from _variant_skeletons(number, count, field_types(type_, number), name)
         case Set() | Bag() | Seq() | Map():
             handle, value, typed = with_handle(type_, name)
-            yield ValueShape((handle,), value, typed)
+            yield ValueSkeleton((handle,), value, typed)
         case Nothing():
             return
         case _:
             assert_never(type_)
 
 
-def _variant_shapes(number: int, count: int, types: list[Type], name: str) -> Iterator[ValueShape]:
-    for chosen in product(*(list(_shapes(t, name)) for t in types)):
-        scalars = tuple(s for shape in chosen for s in shape.variables)
-        value = tagged(number, count, tuple(shape.value for shape in chosen))
-        yield ValueShape(scalars, value, every(shape.typed for shape in chosen))
+def _variant_skeletons(
+    number: int, count: int, types: list[Type], name: str
+) -> Iterator[ValueSkeleton]:
+    for chosen in product(*(list(_skeletons(t, name)) for t in types)):
+        scalars = tuple(s for skeleton in chosen for s in skeleton.variables)
+        value = tagged(number, count, tuple(skeleton.value for skeleton in chosen))
+        yield ValueSkeleton(scalars, value, every(skeleton.typed for skeleton in chosen))

@@ -2,7 +2,7 @@
 
 A symbolic state is a list: the value of each variable, then a counter for each fault with a budget.
 An action gives one `Transition` for each case of its arguments. A case is a single value if the
-domain can be listed, and otherwise a shape, with Z3 constants for the fields.
+domain can be listed, and otherwise a skeleton, with Z3 constants for the fields.
 """
 
 from __future__ import annotations
@@ -62,7 +62,7 @@ from modelcheck.engines.solver.formulas.symbols import (
 from modelcheck.engines.solver.formulas.terms import evaluate
 from modelcheck.engines.solver.formulas.unknowns import (
     has_unseen_capacity,
-    of_any_shape,
+    of_any_variant,
     typed,
     unknown,
 )
@@ -71,9 +71,9 @@ from modelcheck.support.lazy_attrs import define, frozen
 
 COUNTER = Range(0, 1 << 62)
 
-MOST_SHAPES = 16
-"""The most shapes of a parameter that get a step each. Each line is encoded anew after each step,
-and a quantifier over the same type has as many cases again, so the work grows with the square."""
+MOST_SKELETONS = 16
+"""The most skeletons of a parameter that get a step each. Each line is encoded anew after each
+step, and a quantifier over the same type has as many cases again, so the work is quadratic."""
 
 
 @frozen(eq=False)
@@ -367,13 +367,13 @@ def _failing(action: Action, frame: Frame, depth: int) -> Transition:
 
 
 def _header_alternatives(binder: Binder, frame: Frame) -> list[Alternative]:
-    """List a parameter's alternatives, with one for all subsets of a set or for many shapes."""
+    """List a parameter's alternatives, with one for all subsets of a set or for many skeletons."""
     if not isinstance(binder.domain, Subsets):
         options = alternatives(binder, frame)
-        most = 1 if _is_record_with_open_set(binder.type) else MOST_SHAPES
+        most = 1 if _is_record_with_open_set(binder.type) else MOST_SKELETONS
         if not frame.space.is_open or sum(bool(option.variables) for option in options) <= most:
             return options
-        value = of_any_shape(binder.type, binder.name)
+        value = of_any_variant(binder.type, binder.name)
         is_allowed = both(typed(binder.type, value), _in_domain(binder.domain, value, frame))
         return [Alternative(value, is_allowed)]
     whole = frame.value(binder.domain.of)
@@ -392,7 +392,7 @@ def _header_alternatives(binder: Binder, frame: Frame) -> list[Alternative]:
 
 
 def _is_record_with_open_set(type_: Type) -> bool:
-    """Each shape of such a record would repeat the quantifiers about its set."""
+    """Each skeleton of such a record would repeat the quantifiers about its set."""
     if not isinstance(type_, Union) or len(type_.variants) > 1:
         return False
     fields = type_.variants[0].fields

@@ -1,7 +1,7 @@
 """Fresh symbolic values, and the constraints of their types.
 
 A variable of the state over a type of any size is an uninterpreted function, one for
-each shape of its arguments.
+each skeleton of its arguments.
 
 For example, a set `sent` of messages `Ask(n)` and `Ack(n, k)` is two predicates, `sent/0(n)` and
 `sent/1(n, k)`. Over a small type, a collection is instead a table with constants for each value. A
@@ -92,7 +92,7 @@ from modelcheck.engines.solver.formulas.symbols import (
     of_all_entries,
     position_in,
     same,
-    shapes,
+    skeletons,
     universe,
     wider,
     with_handle,
@@ -248,14 +248,14 @@ def own_handle(type_: Type, value: Collection) -> Any:
     return None
 
 
-def of_any_shape(type_: Type, name: str) -> Sym:
-    """Create one fresh value that covers all `shapes` of a type, with a handle for a collection."""
+def of_any_variant(type_: Type, name: str) -> Sym:
+    """Create one fresh value for all `skeletons` of a type, with a handle for a collection."""
     match type_:
         case Union(_, variants):
-            fields = tuple(tuple(of_any_shape(f.type, name) for f in v.fields) for v in variants)
+            fields = tuple(tuple(of_any_variant(f.type, name) for f in v.fields) for v in variants)
             return Tagged(_unknown_tag(len(variants), lambda sort, _: fresh(sort, name)), fields)
         case Option(item):
-            return Tagged(fresh(TRUTH, name), ((), (of_any_shape(item, name),)))
+            return Tagged(fresh(TRUTH, name), ((), (of_any_variant(item, name),)))
         case Set() | Bag() | Seq() | Map():
             return with_handle(type_, name)[1]
         case _:
@@ -292,7 +292,7 @@ def unknown_entries(
 def _predicate(
     element: Type, name: str, sort: Any, at: tuple[Any, ...], nothing: Expr
 ) -> Callable[[Sym], Expr]:
-    """Create an uninterpreted function of a value, as one Z3 function for each of its shapes."""
+    """Create an uninterpreted function of a value, as one Z3 function for each of its skeletons."""
 
     def ask(value: Sym) -> Expr:
         result: Expr = nothing
@@ -302,7 +302,7 @@ def _predicate(
             if sort is not TRUTH:
                 raise
             # Without a `HandleSource`, a computed collection has no handle: look for an equal one.
-            options = shapes(element, "x")
+            options = skeletons(element, "x")
             return some(
                 exists(s.variables, both(ask(s.value), same(s.value, value))) for s in options
             )
@@ -317,7 +317,7 @@ def _predicate(
 
 
 def _taken_apart(type_: Type, sym: Sym) -> list[tuple[Expr, str, tuple[Any, ...]]]:
-    """List each shape that a value may have, as its condition, a name for it, and its scalars."""
+    """List each skeleton that a value may have, as its condition, its name and its scalars."""
     if isinstance(sym, Collection):
         if (handle := own_handle(type_, sym)) is not None:
             return [(True, "", (handle,))]
@@ -404,7 +404,7 @@ def typed(type_: Type, sym: Sym) -> Expr:
 
 
 def _may_have_others(element: Type, sym: Sym) -> bool:
-    """Return true if a computed set or bag may have values outside its table, or their `shapes`."""
+    """Return true if a computed set or bag may have values outside its table or `skeletons`."""
     assert isinstance(sym, Unordered)
     return not covers(element, sym.element) and not (is_small(element) and is_small(sym.element))
 

@@ -5,7 +5,7 @@ a value is a *client*: in `db.begin(Relay)`, the action acts as the client `Rela
 concludes from these uses which clients crash together with a process.
 
 The analysis is constant propagation. It follows `let`s, the arguments of effects and functions, and
-the stored locals of processes. Its values are the shapes of `symbols/shapes.py`.
+the stored locals of processes. Its values are the patterns of `symbols/value_patterns.py`.
 """
 
 from __future__ import annotations
@@ -23,12 +23,12 @@ from modelcheck.core.model.variables import is_within
 from modelcheck.core.model.visit import children
 from modelcheck.language.resolve.symbols.facts import Declared
 from modelcheck.language.resolve.symbols.processes import ProcessEntity
-from modelcheck.language.resolve.symbols.shapes import Known, Shape, Unknown, merged
+from modelcheck.language.resolve.symbols.value_patterns import Known, Unknown, ValuePattern, merged
 from modelcheck.language.resolve.symbols.variables import is_member
 from modelcheck.support.lazy_attrs import define, frozen
 from modelcheck.support.source import Span
 
-_Names: TypeAlias = Mapping[str, Shape]
+_Names: TypeAlias = Mapping[str, ValuePattern]
 
 
 @frozen
@@ -40,7 +40,7 @@ class ClientUse:
     """
 
     type: Type
-    shape: Shape
+    pattern: ValuePattern
     module: str
     writes: bool
     span: Span | None
@@ -56,8 +56,8 @@ class ClientUses:
 
     keys: Sequence[tuple[Type, str]]
     effects: Mapping[Declared, stmt.Effect]
-    _results: dict[tuple[core.Function, tuple[Shape, ...]], Shape] = Factory(dict)
-    _uses: dict[tuple[int, tuple[Shape, ...]], list[ClientUse]] = Factory(dict)
+    _results: dict[tuple[core.Function, tuple[ValuePattern, ...]], ValuePattern] = Factory(dict)
+    _uses: dict[tuple[int, tuple[ValuePattern, ...]], list[ClientUse]] = Factory(dict)
 
     def of_action(self, action: Action) -> list[ClientUse]:
         """Return the uses in an action that is no step of a process."""
@@ -69,7 +69,7 @@ class ClientUses:
         member = process.declaration.member
         outer: _Names = {} if member is None else {member.name.name: Unknown.MEMBER}
         # The locals at each control point only grow less specific, so the loop ends.
-        points: dict[int, Shape] = {}
+        points: dict[int, ValuePattern] = {}
         self._add_points(process.start.body, outer, points, set())
         removable = {action.name.name for action in process.declaration.actions if action.rule}
         before = None
@@ -90,7 +90,7 @@ class ClientUses:
         names = {**outer, **step.locals}
         for line in step.body:
             if isinstance(line, stmt.Bind):
-                names[line.name] = self.shape(line.value, names)
+                names[line.name] = self.pattern_of(line.value, names)
                 # `k#` replaces the local `k`, which keeps its value if a check removes the step.
                 replaced = step.locals.get(line.name.partition("#")[0])
                 if is_removable and replaced is not None:
@@ -98,27 +98,27 @@ class ClientUses:
         return names
 
     def _add_points(
-        self, state: core.Term, names: _Names, points: dict[int, Shape], seen: set[object]
+        self, state: core.Term, names: _Names, points: dict[int, ValuePattern], seen: set[object]
     ) -> None:
         """Merge into `points` each state that an expression for a process's state can give."""
         match state:
             case core.Make(point):
-                shape = self.shape(state, names)
-                points[point] = merged(points.get(point, shape), shape)
+                pattern = self.pattern_of(state, names)
+                points[point] = merged(points.get(point, pattern), pattern)
             case core.If(_, then, otherwise):
                 self._add_points(then, names, points, seen)
                 self._add_points(otherwise, names, points, seen)
             case core.Let(name, value, body):
-                self._add_points(body, {**names, name: self.shape(value, names)}, points, seen)
+                self._add_points(body, {**names, name: self.pattern_of(value, names)}, points, seen)
             case core.Call(function, arguments):
-                shapes = tuple(self.shape(argument, names) for argument in arguments)
-                if (function, shapes) not in seen:
-                    seen.add((function, shapes))
+                patterns = tuple(self.pattern_of(argument, names) for argument in arguments)
+                if (function, patterns) not in seen:
+                    seen.add((function, patterns))
                     self._add_points(
-                        function.body, _parameter_shapes(function, shapes), points, seen
+                        function.body, _parameter_patterns(function, patterns), points, seen
                     )
 
-    def shape(self, term: core.Term, names: _Names) -> Shape:
+    def pattern_of(self, term: core.Term, names: _Names) -> ValuePattern:
         """Return what is known about the value of an expression."""
         match term:
             case core.Name(name):
@@ -128,30 +128,32 @@ class ClientUses:
             case core.Number() | core.Truth():
                 return Known(int(term.value))
             case core.Make(variant, arguments):
-                return Known(variant, tuple(self.shape(argument, names) for argument in arguments))
+                return Known(
+                    variant, tuple(self.pattern_of(argument, names) for argument in arguments)
+                )
             case core.Absent():
                 return Known(0)
             case core.Present(item):
-                return Known(1, (self.shape(item, names),))
+                return Known(1, (self.pattern_of(item, names),))
             case core.Item(option):
-                whole = self.shape(option, names)
+                whole = self.pattern_of(option, names)
                 if isinstance(whole, Known) and whole.fields:
                     return whole.fields[0]
             case core.Get(subject):
-                whole = self.shape(subject, names)
+                whole = self.pattern_of(subject, names)
                 # `places` has the field's index in each variant, or None if the variant lacks it.
                 if isinstance(whole, Known) and (position := term.places[whole.tag]) is not None:
                     return whole.fields[position]
             case core.If(_, then, otherwise):
-                return merged(self.shape(then, names), self.shape(otherwise, names))
+                return merged(self.pattern_of(then, names), self.pattern_of(otherwise, names))
             case core.Let(name, value, body):
-                return self.shape(body, {**names, name: self.shape(value, names)})
+                return self.pattern_of(body, {**names, name: self.pattern_of(value, names)})
             case core.Call(function, arguments):
-                shapes = tuple(self.shape(argument, names) for argument in arguments)
-                if (function, shapes) not in self._results:
-                    result = self.shape(function.body, _parameter_shapes(function, shapes))
-                    self._results[function, shapes] = result
-                return self._results[function, shapes]
+                patterns = tuple(self.pattern_of(argument, names) for argument in arguments)
+                if (function, patterns) not in self._results:
+                    result = self.pattern_of(function.body, _parameter_patterns(function, patterns))
+                    self._results[function, patterns] = result
+                return self._results[function, patterns]
         return Unknown.ANY
 
     def _uses_in(self, part: object, names: _Names) -> list[ClientUse]:
@@ -161,19 +163,19 @@ class ClientUses:
             case stmt.Invoke(effect) if effect.is_on_lose:
                 return []  # to crash a client is not to act as it
             case core.Let(name, value, body):
-                inner = {**names, name: self.shape(value, names)}
+                inner = {**names, name: self.pattern_of(value, names)}
                 return self._uses_in(value, names) + self._uses_in(body, inner)
             case core.Call() | stmt.Invoke():
                 uses += self._uses_in_call(part, names)
             case core.Read(variable, index) | stmt.Place(variable, index):
                 if index and variable.owner.key and variable.volatile and not variable.is_process:
-                    shape = self.shape(index, names)
+                    pattern = self.pattern_of(index, names)
                     writes = isinstance(part, stmt.Place)
-                    uses.append(ClientUse(variable.owner.key, shape, "", writes, part.span))
+                    uses.append(ClientUse(variable.owner.key, pattern, "", writes, part.span))
         for child in children(part, called=False):
             uses += self._uses_in(child, names)
             if isinstance(child, stmt.Bind):
-                names = {**names, child.name: self.shape(child.value, names)}
+                names = {**names, child.name: self.pattern_of(child.value, names)}
         return uses
 
     def _uses_in_call(self, call: core.Call | stmt.Invoke, names: _Names) -> list[ClientUse]:
@@ -189,23 +191,25 @@ class ClientUses:
             if any(is_member(type_, key) for key in keys):
                 if isinstance(call, core.Call) and declared is not callee:
                     return []  # a guard or the result of an operation, with only some arguments
-                shape = self.shape(call.arguments[position], names)
+                pattern = self.pattern_of(call.arguments[position], names)
                 writes = isinstance(call, stmt.Invoke)
-                return [ClientUse(type_, shape, callee.module, writes, call.span)]
-        shapes = tuple(self.shape(argument, names) for argument in call.arguments)
-        if (id(callee), shapes) not in self._uses:
-            inside = self._uses_in(callee.body, _parameter_shapes(callee, shapes))
-            self._uses[id(callee), shapes] = list(dict.fromkeys(inside))
-        inside = self._uses[id(callee), shapes]
+                return [ClientUse(type_, pattern, callee.module, writes, call.span)]
+        patterns = tuple(self.pattern_of(argument, names) for argument in call.arguments)
+        if (id(callee), patterns) not in self._uses:
+            inside = self._uses_in(callee.body, _parameter_patterns(callee, patterns))
+            self._uses[id(callee), patterns] = list(dict.fromkeys(inside))
+        inside = self._uses[id(callee), patterns]
         if not callee.module:
             return inside
         # A module may keep the state of all its clients up to date. That makes nobody their owner.
-        named = (use for use in inside if use.module or use.shape is not Unknown.ANY)
+        named = (use for use in inside if use.module or use.pattern is not Unknown.ANY)
         return [evolve(use, module=callee.module, span=call.span) for use in named]
 
 
-def _parameter_shapes(callee: core.Function | stmt.Effect, arguments: Sequence[Shape]) -> _Names:
-    return {name: shape for (name, _), shape in zip(callee.parameters, arguments, strict=True)}
+def _parameter_patterns(
+    callee: core.Function | stmt.Effect, arguments: Sequence[ValuePattern]
+) -> _Names:
+    return {name: pattern for (name, _), pattern in zip(callee.parameters, arguments, strict=True)}
 
 
 @frozen
@@ -218,13 +222,13 @@ class _EnteredStep:
     is_reached: bool
 
 
-def _entered(step: Action, points: Mapping[int, Shape]) -> _EnteredStep:
+def _entered(step: Action, points: Mapping[int, ValuePattern]) -> _EnteredStep:
     """Take apart a step as `processes/expansion.py` builds it.
 
     Its first line tests the control point, which is the variant of the process's variable. Further
     down, a `let` reads each stored local from a field. The last line assigns the next state.
 
-    points  the shape of that variable at each control point that has been reached so far
+    points  the pattern of that variable at each control point that has been reached so far
     """
     control, *lines = step.body
     move = lines[-1]

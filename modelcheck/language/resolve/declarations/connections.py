@@ -22,7 +22,12 @@ from typing import TypeAlias
 from modelcheck.core.model import terms as core
 from modelcheck.core.model.statements import Bind
 from modelcheck.core.model.types import Bool, Option, Set, Type, Union, Variant, origin_of
-from modelcheck.language.resolve.symbols.shapes import Known, OwnedConnection, Shape, Unknown
+from modelcheck.language.resolve.symbols.value_patterns import (
+    Known,
+    OwnedConnection,
+    Unknown,
+    ValuePattern,
+)
 from modelcheck.language.resolve.symbols.variables import is_member
 from modelcheck.support.source import Span
 
@@ -40,11 +45,11 @@ def of_process(
     span    the `lose` statement
     """
 
-    def shapes(type_: Type) -> list[Shape]:
-        return [connection.shape for connection in owned if connection.type == origin_of(type_)]
+    def patterns(type_: Type) -> list[ValuePattern]:
+        return [connection.pattern for connection in owned if connection.type == origin_of(type_)]
 
     def is_owned(value: core.Term) -> core.Term | None:
-        return _any([_has_shape(value, shape, member) for shape in shapes(value.type)], span)
+        return _any([_matches(value, pattern, member) for pattern in patterns(value.type)], span)
 
     for position, key in enumerate(keys):
         name = f"<connection {position} {span.start}>"
@@ -52,10 +57,10 @@ def of_process(
         where = _in_value(value, is_owned, span)
         if where is None:
             continue
-        variants = [s.tag for s in shapes(key) if isinstance(s, Known) and not s.fields]
+        variants = [s.tag for s in patterns(key) if isinstance(s, Known) and not s.fields]
         if (
             isinstance(key, Union)
-            and len(variants) == len(shapes(key))
+            and len(variants) == len(patterns(key))
             and where == is_owned(value)
         ):
             # The usual case needs no loop: all owned values are variants without fields, and no
@@ -73,31 +78,31 @@ def every_value(name: str, key: Type, span: Span, where: core.Term | None = None
     return core.Binder(name, values, where, type=key, span=span)
 
 
-def _has_shape(value: core.Term, shape: Shape, member: core.Term | None) -> core.Term:
-    """Build the condition that a value matches a shape, which is a pattern like `Pooled(_, 1)`."""
+def _matches(value: core.Term, pattern: ValuePattern, member: core.Term | None) -> core.Term:
+    """Build the condition that a value matches a pattern such as `Pooled(_, 1)`."""
     span = value.span
-    if shape is Unknown.ANY:
+    if pattern is Unknown.ANY:
         return core.Truth(True, span=span)
-    if shape is Unknown.MEMBER:
+    if pattern is Unknown.MEMBER:
         assert member is not None
         return core.Equal(value, member, span=span)
-    assert isinstance(shape, Known), "no process owns a value that varies"
+    assert isinstance(pattern, Known), "no process owns a value that varies"
     match value.type:
         case Union(_, variants):
-            tests: list[core.Term] = [core.IsVariant(value, shape.tag, span=span)]
-            for inner, field in zip(shape.fields, variants[shape.tag].fields, strict=True):
+            tests: list[core.Term] = [core.IsVariant(value, pattern.tag, span=span)]
+            for inner, field in zip(pattern.fields, variants[pattern.tag].fields, strict=True):
                 part = core.Get(value, field.name, type=field.type, span=span)
-                tests.append(_has_shape(part, inner, member))
-            return core.And(tuple(tests), span=span) if shape.fields else tests[0]
-        case Option(item) if shape.fields:
-            inside = _has_shape(core.Item(value, type=item, span=span), shape.fields[0], member)
+                tests.append(_matches(part, inner, member))
+            return core.And(tuple(tests), span=span) if pattern.fields else tests[0]
+        case Option(item) if pattern.fields:
+            inside = _matches(core.Item(value, type=item, span=span), pattern.fields[0], member)
             return core.And((core.IsPresent(value, span=span), inside), span=span)
         case Option():
             return core.Not(core.IsPresent(value, span=span), span=span)
         case Bool():
-            return core.Equal(value, core.Truth(bool(shape.tag)), span=span)
+            return core.Equal(value, core.Truth(bool(pattern.tag)), span=span)
         case _:
-            return core.Equal(value, core.literal(shape.tag), span=span)
+            return core.Equal(value, core.literal(pattern.tag), span=span)
 
 
 def of_member(

@@ -29,16 +29,16 @@ from modelcheck.language.resolve.expressions.context import shortened
 from modelcheck.language.resolve.symbols.facts import Declared
 from modelcheck.language.resolve.symbols.names import SymbolTable
 from modelcheck.language.resolve.symbols.processes import ProcessEntity
-from modelcheck.language.resolve.symbols.shapes import (
+from modelcheck.language.resolve.symbols.types import spelled
+from modelcheck.language.resolve.symbols.value_patterns import (
     Known,
     OwnedConnection,
-    Shape,
     Unknown,
+    ValuePattern,
     overlap,
     parts,
     shown,
 )
-from modelcheck.language.resolve.symbols.types import spelled
 from modelcheck.language.resolve.symbols.variables import is_member
 from modelcheck.support.diagnostics import Collector, Label, Severity
 from modelcheck.support.lazy_attrs import define
@@ -91,7 +91,7 @@ class Ownership:
                 for other_use in self._uses_by_other_processes(processes)
                 if _also_claims(other_use, use)
             ]
-            if not use.writes and any(r.writes and isinstance(r.shape, Known) for r in rivals):
+            if not use.writes and any(r.writes and isinstance(r.pattern, Known) for r in rivals):
                 continue  # it only looks at the connection of another process
             rivals += (
                 other_use
@@ -109,28 +109,30 @@ class Ownership:
                 self._reject_overlap(crash, use, other)
                 return []
             else:
-                owned.append(OwnedConnection(origin, use.shape))
+                owned.append(OwnedConnection(origin, use.pattern))
         if crash.member is None:
             undecided += ((use, None) for use in self._possible_uses_by_group(crash))
 
         named = [c.member for c in self.crashes if c.member and c.is_beside(crash)]
         # The file settles an undecided use by a `lose` of that value beside this one.
         for use, rival in undecided:
-            shapes = (shape for _, shape in self._loses_beside(crash, use.type))
-            if not any(overlap(shape, use.shape) for shape in shapes):
+            patterns = (pattern for _, pattern in self._loses_beside(crash, use.type))
+            if not any(overlap(pattern, use.pattern) for pattern in patterns):
                 self._reject(crash, use, rival)
                 return []
         # An `on lose` block must not run twice for a connection that the file crashes itself.
-        written = [(origin_of(member.type), self._finder.shape(member, {})) for member in named]
+        written = [
+            (origin_of(member.type), self._finder.pattern_of(member, {})) for member in named
+        ]
         return [connection for connection in dict.fromkeys(owned) if connection not in written]
 
     def _is_sometimes_named(self, use: ClientUse, crash: Crash) -> bool:
         """Return true if a value has its own `lose` beside a crash, which may not be executed."""
-        for other, shape in self._loses_beside(crash, use.type):
+        for other, pattern in self._loses_beside(crash, use.type):
             # It must be in the same block or one around it, and no named rule that a check can
             # remove.
             is_certain = other.block.contains(crash.block) and other.statement.rule is None
-            if shape == use.shape and not is_certain:
+            if pattern == use.pattern and not is_certain:
                 return True
         return False
 
@@ -140,18 +142,18 @@ class Ownership:
         To crash the connection as well could run its `on lose` block twice, and not to crash it
         could let its state survive.
         """
-        for other, shape in self._loses_beside(crash, use.type):
-            if overlap(shape, use.shape):
-                is_same_value = shape == use.shape and not _has_part(use, Unknown.ANY)
+        for other, pattern in self._loses_beside(crash, use.type):
+            if overlap(pattern, use.pattern):
+                is_same_value = pattern == use.pattern and not _has_part(use, Unknown.ANY)
                 if not is_same_value:
                     return other
         return None
 
-    def _loses_beside(self, crash: Crash, type_: Type) -> Iterator[tuple[Crash, Shape]]:
-        """Yield each `lose` of a value of a type beside a crash, with the shape of that value."""
+    def _loses_beside(self, crash: Crash, type_: Type) -> Iterator[tuple[Crash, ValuePattern]]:
+        """Yield each `lose` of a value of a type beside a crash, with the pattern of that value."""
         for other in self.crashes:
             if other.member and other.is_beside(crash) and is_member(other.member.type, type_):
-                yield other, self._finder.shape(other.member, {})
+                yield other, self._finder.pattern_of(other.member, {})
 
     @cached_property
     def _uses_by_process(self) -> dict[ProcessEntity, list[ClientUse]]:
@@ -189,7 +191,7 @@ class Ownership:
         """Yield the calls of modules whose client is a constant that no process or member owns."""
         of_processes = [use for uses in self._uses_by_process.values() for use in uses]
         for action, use in self._uses_by_plain_actions:
-            if not use.module or not isinstance(use.shape, Known) or self._belongs_to_member(use):
+            if not use.module or not isinstance(use.pattern, Known) or self._belongs_to_member(use):
                 continue
             if not any(
                 process_use.writes and _also_claims(process_use, use)
@@ -207,13 +209,13 @@ class Ownership:
     def _belongs_to_member(self, use: ClientUse) -> bool:
         """Return true if a value is or contains a member, whose `lose` applies to it anyway."""
         lost = [crash.member.type for crash in self.crashes if crash.member]
-        for position, (shape, type_) in enumerate(parts(use.shape, use.type)):
+        for position, (pattern, type_) in enumerate(parts(use.pattern, use.type)):
             if self._has_owner(type_):
                 return True
             # A fault that cuts any connection says nothing about whose the connection is.
             is_connection = position == 0 and isinstance(type_, Union)
             is_lost = any(is_member(lost_type, type_) for lost_type in lost)
-            if shape is Unknown.ANY and is_lost and not is_connection:
+            if pattern is Unknown.ANY and is_lost and not is_connection:
                 return True
         return False
 
@@ -221,10 +223,10 @@ class Ownership:
         target = shortened(crash.statement.owner.span)
         value = f"a `{spelled(use.type)}`"
         statement = "a `lose` of that value"
-        if isinstance(use.shape, Known):
-            value = f"`{shown(use.shape, use.type)}`"
-        if all(isinstance(shape, Known) for shape, _ in parts(use.shape, use.type)):
-            statement = f"`lose {shown(use.shape, use.type)}`"
+        if isinstance(use.pattern, Known):
+            value = f"`{shown(use.pattern, use.type)}`"
+        if all(isinstance(pattern, Known) for pattern, _ in parts(use.pattern, use.type)):
+            statement = f"`lose {shown(use.pattern, use.type)}`"
         labels = [Label(one_line(use.span), "used here")] if use.span else []
         if rival is not None and rival.span is not None and rival.span != use.span:
             labels.append(Label(one_line(rival.span), "and by another process or action here"))
@@ -247,7 +249,7 @@ class Ownership:
 
     def _reject_overlap(self, crash: Crash, use: ClientUse, other: Crash) -> None:
         target = shortened(crash.statement.owner.span)
-        value = shown(use.shape, use.type)
+        value = shown(use.pattern, use.type)
         self.collector.error(
             "ambiguous-connection",
             f"`lose {target}` crashes `{value}`, which another `lose` may crash too",
@@ -269,15 +271,15 @@ def _is_definite(use: ClientUse, crash: Crash) -> bool:
     if _has_part(use, Unknown.VARYING):
         return False
     if crash.member is None:
-        return isinstance(use.shape, Known)
+        return isinstance(use.pattern, Known)
     return _has_part(use, Unknown.MEMBER)
 
 
 def _has_part(use: ClientUse, unknown: Unknown) -> bool:
-    return any(shape is unknown for shape, _ in parts(use.shape, use.type))
+    return any(pattern is unknown for pattern, _ in parts(use.pattern, use.type))
 
 
 def _also_claims(other: ClientUse, use: ClientUse) -> bool:
     """Return true if another process or action has as good a claim to a value."""
-    is_claim = other.writes or (not use.writes and isinstance(other.shape, Known))
-    return is_claim and is_member(other.type, use.type) and overlap(other.shape, use.shape)
+    is_claim = other.writes or (not use.writes and isinstance(other.pattern, Known))
+    return is_claim and is_member(other.type, use.type) and overlap(other.pattern, use.pattern)

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from attrs import Factory, evolve
 
-from modelcheck.language.resolve.symbols.shapes import OwnedConnection
+from modelcheck.language.resolve.symbols.value_patterns import OwnedConnection
 from modelcheck.support.lazy_attrs import define, frozen
 from modelcheck.support.source import Span
 

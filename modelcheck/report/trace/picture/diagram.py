@@ -7,7 +7,7 @@ from itertools import groupby
 
 from rich.cells import cell_len
 
-from modelcheck.report.trace.picture import shapes
+from modelcheck.report.trace.picture import primitives
 from modelcheck.report.trace.picture.activity import Condition, Marker
 from modelcheck.report.trace.picture.arrows import ArrowKind, DrawnArrow, arrows_of
 from modelcheck.report.trace.picture.geometry import Point
@@ -37,9 +37,11 @@ def heads(layout: Layout) -> Iterator[str]:
     for lane, x in layout.x.items():
         name, sort = layout.head(lane)
         width = LETTER * cell_len(name) + 16
-        yield shapes.element("rect", "plate", x=x - width / 2, y=-25, width=width, height=22, rx=6)
-        yield shapes.text("head", x, -14, name)
-        yield shapes.text("small soft", x, -35, sort)
+        yield primitives.element(
+            "rect", "plate", x=x - width / 2, y=-25, width=width, height=22, rx=6
+        )
+        yield primitives.text("head", x, -14, name)
+        yield primitives.text("small soft", x, -35, sort)
 
 
 def lanes(layout: Layout) -> Iterator[str]:
@@ -53,13 +55,13 @@ def lanes(layout: Layout) -> Iterator[str]:
     joints = [arrow for arrow in reversed(arrows) if arrow.kind == "joint"]
     for arrow in (*joints, *(arrow for arrow in arrows if arrow.kind != "joint")):
         label = labels.pop(arrow, None)
-        words = shapes.text("small", *label.centre, label.text, label.angle) if label else ""
-        yield shapes.arrow(arrow, words)
+        words = primitives.text("small", *label.centre, label.text, label.angle) if label else ""
+        yield primitives.arrow(arrow, words)
     for number in layout.texts:
         colour = "bad" if number in layout.picture.blamed else ""
         for lane, kind in layout.summary.steps[number].markers.items():
             if lane in layout.x:
-                yield shapes.marker(kind, Point(layout.x[lane], layout.y[number]), colour)
+                yield primitives.marker(kind, Point(layout.x[lane], layout.y[number]), colour)
     if layout.picture.loops:
         yield _loop(layout)
 
@@ -72,15 +74,15 @@ def legend(layout: Layout) -> Iterator[tuple[str, str]]:
     conditions = {step.conditions.get(lane) for step in steps for lane in layout.x}
     for kind, words in _ARROWS.items():
         if kind in arrows:
-            yield shapes.arrow(DrawnArrow(kind, Point(-11, 0), Point(9, 0))), words
+            yield primitives.arrow(DrawnArrow(kind, Point(-11, 0), Point(9, 0))), words
     for marker, words in _MARKERS.items():
         if marker in markers:
-            yield shapes.marker(marker, Point(3, 0)), words
+            yield primitives.marker(marker, Point(3, 0)), words
     for condition, words in _CONDITIONS.items():
         if condition in conditions:
-            yield shapes.lifeline(condition, Point(6, -9), 9), words
+            yield primitives.lifeline(condition, Point(6, -9), 9), words
     if layout.picture.operations:
-        yield shapes.element("rect", "operation", y=-8, width=10, height=16, rx=5), "operation"
+        yield primitives.element("rect", "operation", y=-8, width=10, height=16, rx=5), "operation"
 
 
 def _lifeline(layout: Layout, lane: str) -> Iterator[str]:
@@ -89,7 +91,7 @@ def _lifeline(layout: Layout, lane: str) -> Iterator[str]:
     firsts = [(next(numbers), condition) for condition, numbers in stretches]
     edges = [-3, *(layout.y[number] for number, _ in firsts[1:]), layout.bottom]
     for (_, condition), top, bottom in zip(firsts, edges, edges[1:], strict=False):
-        yield shapes.lifeline(condition, Point(layout.x[lane], top), bottom)
+        yield primitives.lifeline(condition, Point(layout.x[lane], top), bottom)
 
 
 def _operations(layout: Layout) -> Iterator[str]:
@@ -100,8 +102,8 @@ def _operations(layout: Layout) -> Iterator[str]:
             bottom = layout.y[operation.ended] + 8 if operation.ended else layout.bottom
             classes = "operation" if operation.placed else "operation bad"
             x = layout.x[operation.lane] - 7
-            about = shapes.tooltip(operation.text)
-            yield shapes.element(
+            about = primitives.tooltip(operation.text)
+            yield primitives.element(
                 "rect", classes, about, x=x, y=top, width=14, height=bottom - top, rx=7
             )
 
@@ -110,6 +112,6 @@ def _loop(layout: Layout) -> str:
     """Draw an arrow in the left margin, from the last step back to the first of the loop."""
     top = layout.y[(layout.picture.loop or 0) + 1] - 5
     bottom = layout.y[layout.picture.last] + 5
-    line = shapes.element("path", "shaft", d=f"M17,{bottom}h-5q-5,0 -5,-5V{top + 5}q0,-5 5,-5")
-    tip = shapes.path("tip", Point(19, top), Point(12, top - 4), Point(12, top + 4))
-    return shapes.element("g", "loop bad", line + tip)
+    line = primitives.element("path", "shaft", d=f"M17,{bottom}h-5q-5,0 -5,-5V{top + 5}q0,-5 5,-5")
+    tip = primitives.path("tip", Point(19, top), Point(12, top - 4), Point(12, top + 4))
+    return primitives.element("g", "loop bad", line + tip)

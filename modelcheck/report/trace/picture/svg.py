@@ -10,7 +10,7 @@ from typing import Literal, TypeAlias
 
 from rich.cells import cell_len
 
-from modelcheck.report.trace.picture import diagram, shapes
+from modelcheck.report.trace.picture import diagram, primitives
 from modelcheck.report.trace.picture.data import Finding, Picture, Row, SourceLine
 from modelcheck.report.trace.picture.geometry import Point
 from modelcheck.report.trace.picture.layout import HEADS, LETTER, NAMES, Layout
@@ -104,7 +104,7 @@ class _Document:
     def markup(self, first: str) -> str:
         """Return the whole `svg` element, which begins with the markup `first`."""
         height = round(self._y + _PAD / 2)
-        paper = shapes.element(
+        paper = primitives.element(
             "rect", "paper", x=0.5, y=0.5, width=self._width - 1, height=height - 1, rx=8
         )
         size = f'viewBox="0 0 {self._width} {height}" width="{self._width}" height="{height}"'
@@ -139,16 +139,18 @@ class _Document:
         backticks = 0
         for line in wrap(truncated(text, 600), int((self._width - 2 * _PAD) / _PROSE_LETTER)):
             parts = enumerate(line.split("`"), backticks)
-            markup = "".join(shapes.span("code", p) if n % 2 else escape(p) for n, p in parts)
+            markup = "".join(primitives.span("code", p) if n % 2 else escape(p) for n, p in parts)
             backticks += line.count("`")
             self._out.append(
-                shapes.element("text", f"prose {classes}", markup, x=_PAD, y=self._y + 14)
+                primitives.element("text", f"prose {classes}", markup, x=_PAD, y=self._y + 14)
             )
             self._y += _LINE
 
     def add_heading(self, finding: Finding, subtitle: str) -> None:
         """Add the verdict, the property's message and the deciding step."""
-        self._out.append(shapes.text("title", _PAD, self._y + 10, truncated(_title(finding), 90)))
+        self._out.append(
+            primitives.text("title", _PAD, self._y + 10, truncated(_title(finding), 90))
+        )
         self._y += 22
         self._paragraph(visible(subtitle), "soft")
         self._y += 8
@@ -164,39 +166,39 @@ class _Document:
         parts = [self._row(row) for row in self._picture.rows if row.number in self._layout.texts]
         for number, text in self._layout.folds.items():
             y = self._layout.y[number]
-            parts.append(shapes.text("number", NAMES - 12, y, "⋮"))
+            parts.append(primitives.text("number", NAMES - 12, y, "⋮"))
             parts.append(
-                shapes.text("soft", self._layout.right, y, truncated(text, _FEWEST_COLUMNS))
+                primitives.text("soft", self._layout.right, y, truncated(text, _FEWEST_COLUMNS))
             )
         parts += [*diagram.lanes(self._layout), *diagram.heads(self._layout)]
         markup = "\n".join(filter(None, parts))
-        self._out.append(shapes.element("g", "", markup, transform=f"translate(0 {self._y})"))
+        self._out.append(primitives.element("g", "", markup, transform=f"translate(0 {self._y})"))
         self._y += self._layout.bottom + 14
 
     def _row(self, row: Row) -> str:
         text = self._layout.texts[row.number]
         y = self._layout.y[row.number]
-        name = escape(text.name) + shapes.span("soft", text.arguments)
+        name = escape(text.name) + primitives.span("soft", text.arguments)
         facts = SEPARATOR.join(
-            shapes.span("soft", phrase.prefix) + shapes.span(phrase.style, phrase.text)
+            primitives.span("soft", phrase.prefix) + primitives.span(phrase.style, phrase.text)
             for phrase in self._phrases[row.number]
         )
         parts = [
-            shapes.tooltip("\n".join([row.label, *(p.prefix + p.text for p in text.phrases)])),
+            primitives.tooltip("\n".join([row.label, *(p.prefix + p.text for p in text.phrases)])),
             self._background(row.number),
-            shapes.text("number", NAMES - 12, y, str(row.number)),
-            shapes.element("text", "label" if row.number else "soft", name, x=NAMES, y=y + 4),
-            facts and shapes.element("text", "facts", facts, x=self._layout.right, y=y + 4),
+            primitives.text("number", NAMES - 12, y, str(row.number)),
+            primitives.element("text", "label" if row.number else "soft", name, x=NAMES, y=y + 4),
+            facts and primitives.element("text", "facts", facts, x=self._layout.right, y=y + 4),
         ]
         x = self._width - 4 - sum(map(_tag_width, text.tags))
         for tag in text.tags:
             width = _tag_width(tag) - 6
-            plate = shapes.element("rect", "", x=x, y=y - 8.5, width=width, height=17, rx=8.5)
-            words = shapes.text("", x + width / 2, y - 0.5, tag)
+            plate = primitives.element("rect", "", x=x, y=y - 8.5, width=width, height=17, rx=8.5)
+            words = primitives.text("", x + width / 2, y - 0.5, tag)
             classes = "pill filled" if tag == "deciding step" else "pill"
-            parts.append(shapes.element("g", classes, plate + words))
+            parts.append(primitives.element("g", classes, plate + words))
             x += _tag_width(tag)
-        return shapes.element("g", " ".join(["row", *text.styles]), "".join(parts))
+        return primitives.element("g", " ".join(["row", *text.styles]), "".join(parts))
 
     def _background(self, number: int) -> str:
         styles = self._layout.texts[number].styles
@@ -206,15 +208,15 @@ class _Document:
         markup = ""
         if is_tinted or number % 2:
             classes = "tint" if is_tinted else "stripe"
-            markup = shapes.element(
+            markup = primitives.element(
                 "rect", classes, x=1, y=top, width=self._width - 2, height=height
             )
         if "deciding" in styles:
-            markup += shapes.element("rect", "solid bad", y=top, width=4, height=height)
+            markup += primitives.element("rect", "solid bad", y=top, width=4, height=height)
         if "exit" in styles:
             # The line leaves out the lanes, where it would look like an arrow.
             y = top + height - 1
-            markup += shapes.path(
+            markup += primitives.path(
                 "shaft dashed bad", Point(self._layout.right, y), Point(self._width, y)
             )
         return markup
@@ -235,14 +237,14 @@ class _Document:
         y = self._y + 14
         filled = list[float]()  # how far each line of values is written
         for x, text, value in _pieces(line):
-            self._out.append(shapes.text("", x, y, text))
+            self._out.append(primitives.text("", x, y, text))
             if value is not None:
                 end = x + LETTER * cell_len(text)
-                self._out.append(shapes.path("shaft bad", Point(x, y + 9), Point(end, y + 9)))
+                self._out.append(primitives.path("shaft bad", Point(x, y + 9), Point(end, y + 9)))
             if value:
                 free = next((i for i, until in enumerate(filled) if until < x), len(filled))
                 filled[free : free + 1] = [x + LETTER * (cell_len(value) + 1)]
-                self._out.append(shapes.text("bad", x, y + _LINE * (free + 1), value))
+                self._out.append(primitives.text("bad", x, y + _LINE * (free + 1), value))
         self._y = y + _LINE * len(filled) + 12
 
     def add_legend(self) -> None:
@@ -260,7 +262,7 @@ class _Document:
         if not symbols:
             return
         self._y += 10.5
-        self._out.append(shapes.path("rule", Point(0, self._y), Point(self._width, self._y)))
+        self._out.append(primitives.path("rule", Point(0, self._y), Point(self._width, self._y)))
         self._y += 17.5
         x = _PAD
         for symbol, words in symbols:
@@ -269,9 +271,9 @@ class _Document:
                 x = _PAD
                 self._y += 22
             self._out.append(
-                shapes.element("g", "", symbol, transform=f"translate({x + 13} {self._y})")
+                primitives.element("g", "", symbol, transform=f"translate({x + 13} {self._y})")
             )
-            self._out.append(shapes.text("key soft", x + 31, self._y, words))
+            self._out.append(primitives.text("key soft", x + 31, self._y, words))
             x += width
         self._y += 8
 

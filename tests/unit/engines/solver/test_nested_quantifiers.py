@@ -234,7 +234,7 @@ def holders(action: str, name: str, line: int, field: str = "old") -> Situation:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("field", "is_preserved"), [("old", True), ("new", False)])
-def test_a_parameter_of_many_shapes_has_one_step(field: str, is_preserved: bool) -> None:
+def test_a_parameter_of_many_skeletons_has_one_step(field: str, is_preserved: bool) -> None:
     situation = holders("arrive", "Goal", 0, field)
     assert len(situation.ends) == 1
     answer = ask(situation.query, ProofOptions(effort=SolverEffort.LITTLE))

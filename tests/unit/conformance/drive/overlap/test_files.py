@@ -45,8 +45,8 @@ def test_an_operation_is_a_contact_that_names_its_file(name, tmp_path, monkeypat
     (path := tmp_path / "data").write_text("1")
     seen = {}
 
-    def contact(kind, shape, describe):
-        seen[shape.split()[0]] = kind, describe()
+    def contact(kind, signature, describe):
+        seen[signature.split()[0]] = kind, describe()
 
     monkeypatch.setattr(files, "contact", contact)
     monkeypatch.setattr(files, "is_in_system", lambda: True)

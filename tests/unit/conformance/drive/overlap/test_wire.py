@@ -83,11 +83,17 @@ def test_a_line_of_code_or_a_reply_is_shown_without_its_secret(text):
     assert "hunter2" not in hidden(text)
 
 
-def test_the_shape_of_a_statement_has_its_names_but_not_its_values():
-    def shape(*values):
-        return statement("savepoint s{}; select * from t{} where a in ({})".format(*values)).shape
+def test_the_signature_of_a_statement_has_its_names_but_not_its_values():
+    def signature(*values):
+        return statement(
+            "savepoint s{}; select * from t{} where a in ({})".format(*values)
+        ).signature
 
-    assert shape("1403_x1", 1, "1, 2") == shape("2816_x2", 1, "'a'") != shape("1403_x1", 2, "1")
+    assert (
+        signature("1403_x1", 1, "1, 2")
+        == signature("2816_x2", 1, "'a'")
+        != signature("1403_x1", 2, "1")
+    )
 
 
 @pytest.mark.parametrize("size", [1, 2, 3, 7, 50, 1000])

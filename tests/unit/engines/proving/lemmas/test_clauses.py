@@ -13,7 +13,7 @@ from modelcheck.core.model.terms import Name, Term
 from modelcheck.core.model.values import State
 from modelcheck.core.model.visit import walk
 from modelcheck.engines.proving.lemmas.atoms import HEAVIEST
-from modelcheck.engines.proving.lemmas.clauses import Clause, ClauseShape
+from modelcheck.engines.proving.lemmas.clauses import Clause, ClauseSchema
 from modelcheck.engines.proving.lemmas.columns import Columns
 from modelcheck.engines.proving.lemmas.rows import Rows, Sample
 from modelcheck.engines.proving.lemmas.separate import Separator
@@ -40,20 +40,20 @@ def some_clauses(vocabulary: Vocabulary, number: int) -> list[Clause]:
     random = Random(0)
     every = [k for size in range(4) for k in combinations_with_replacement(vocabulary.kinds, size)]
     chosen = random.sample(every, min(len(every), 8))
-    shapes = [ClauseShape(vocabulary, kinds, min(HEAVIEST, 3 - len(kinds))) for kinds in chosen]
+    schemas = [ClauseSchema(vocabulary, kinds, min(HEAVIEST, 3 - len(kinds))) for kinds in chosen]
     found = []
-    for shape in random.choices([each for each in shapes if each.atoms], k=number):
-        part = sum({1 << random.randrange(len(shape.atoms)) for _ in range(random.randint(1, 4))})
-        found.append(Clause(shape, part, part & random.getrandbits(len(shape.atoms))))
+    for schema in random.choices([each for each in schemas if each.atoms], k=number):
+        part = sum({1 << random.randrange(len(schema.atoms)) for _ in range(random.randint(1, 4))})
+        found.append(Clause(schema, part, part & random.getrandbits(len(schema.atoms))))
     return found
 
 
-def all_rows(state: Rows, shape: ClauseShape) -> set[int]:
-    return {state.row(shape, chosen) for chosen in state.choices(shape.kinds)}
+def all_rows(state: Rows, schema: ClauseSchema) -> set[int]:
+    return {state.row(schema, chosen) for chosen in state.choices(schema.kinds)}
 
 
 def is_in_a_row(clause: Clause, state: Rows) -> bool:
-    return any(row & clause.part == clause.row for row in all_rows(state, clause.shape))
+    return any(row & clause.part == clause.row for row in all_rows(state, clause.schema))
 
 
 @pytest.mark.nightly
@@ -127,22 +127,22 @@ def test_short_clauses_are_found_exactly_where_there_are_some() -> None:
     vocabulary = Vocabulary(proof)
     separator = Separator(vocabulary, [Sample(vocabulary, instance, states)])
     reachable = [Rows(vocabulary, instance, each) for each in states]
-    shapes = [
-        ClauseShape(vocabulary, kinds, 0) for kinds in [(), *((k,) for k in vocabulary.kinds)]
+    schemas = [
+        ClauseSchema(vocabulary, kinds, 0) for kinds in [(), *((k,) for k in vocabulary.kinds)]
     ]
-    allowed = {e: {row for each in reachable for row in all_rows(each, e)} for e in shapes}
+    allowed = {e: {row for each in reachable for row in all_rows(each, e)} for e in schemas}
     costs = set()
     for state in strangers(states, 60):
         bad = Rows(vocabulary, instance, state)
         right = [
-            Clause(shape, part, row & part).cost
-            for shape in shapes
-            for row in all_rows(bad, shape)
-            for length in range(1, 4 - len(shape.kinds))
+            Clause(schema, part, row & part).cost
+            for schema in schemas
+            for row in all_rows(bad, schema)
+            for length in range(1, 4 - len(schema.kinds))
             for part in (
-                sum(1 << i for i in c) for c in combinations(range(len(shape.atoms)), length)
+                sum(1 << i for i in c) for c in combinations(range(len(schema.atoms)), length)
             )
-            if all((row ^ each) & part for each in allowed[shape])
+            if all((row ^ each) & part for each in allowed[schema])
         ]
         found = next((c for cost in (1, 2, 3) if (c := list(separator.clauses(bad, cost, 0)))), [])
         for clause in found:
@@ -159,9 +159,9 @@ def test_one_state_has_a_nearest_row_exactly_if_one_of_its_rows_agrees() -> None
     vocabulary = Vocabulary(proof)
     state, said = Rows(vocabulary, instance, states[-1]), set()
     for clause in some_clauses(vocabulary, 20):
-        rows = all_rows(state, clause.shape)
+        rows = all_rows(state, clause.schema)
         agreeing = {row for row in rows if row & clause.part == clause.row}
-        assert state.nearest(clause.shape, clause.row, clause.part) in (agreeing or {None})
+        assert state.nearest(clause.schema, clause.row, clause.part) in (agreeing or {None})
         said.add(bool(agreeing))
     assert said == {True, False}
 

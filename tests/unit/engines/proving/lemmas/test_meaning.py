@@ -15,7 +15,7 @@ from modelcheck.core.model.proof import Proof, ProofStep
 from modelcheck.core.model.terms import Term
 from modelcheck.core.model.values import values_of
 from modelcheck.engines.proving.lemmas.atoms import HEAVIEST
-from modelcheck.engines.proving.lemmas.clauses import Clause, ClauseShape
+from modelcheck.engines.proving.lemmas.clauses import Clause, ClauseSchema
 from modelcheck.engines.proving.lemmas.instance import FiniteInstance
 from modelcheck.engines.proving.lemmas.text import declaration, term_of
 from modelcheck.engines.proving.lemmas.units import Units
@@ -34,11 +34,11 @@ def candidates(proof: Proof) -> list[Term]:
     vocabulary = Vocabulary(proof)
     found = []
     for kinds in ((), *((kind,) for kind in vocabulary.kinds)):
-        shape = ClauseShape(vocabulary, kinds, 1)
-        for number, (atom, block) in enumerate(shape.atoms):
+        schema = ClauseSchema(vocabulary, kinds, 1)
+        for number, (atom, block) in enumerate(schema.atoms):
             is_nested = kinds and atom.body is not None  # there are hundreds of these
             if len(block.positions) == len(kinds) and not is_nested:
-                found.append(term_of(Clause(shape, 1 << number, 0), vocabulary, proof.names))
+                found.append(term_of(Clause(schema, 1 << number, 0), vocabulary, proof.names))
     return found
 
 
@@ -165,11 +165,11 @@ def test_a_pasted_exists_over_a_conditional_collection_keeps_its_meaning(name: s
     text = alarm("s.armed", CONDITIONAL[name][0], BATCHES)
     proof, instance, _ = small(text, False)
     vocabulary = Vocabulary(proof)
-    shapes = [ClauseShape(vocabulary, (kind,), HEAVIEST) for kind in vocabulary.kinds]
+    schemas = [ClauseSchema(vocabulary, (kind,), HEAVIEST) for kind in vocabulary.kinds]
     nested = (
-        term_of(Clause(shape, 1 << number, 0), vocabulary, proof.names)
-        for shape in shapes
-        for number, (atom, _) in enumerate(shape.atoms)
+        term_of(Clause(schema, 1 << number, 0), vocabulary, proof.names)
+        for schema in schemas
+        for number, (atom, _) in enumerate(schema.atoms)
         if atom.body is not None
     )
     lines = [line for line in nested if "else {})" in printed(proof, line)]

@@ -13,7 +13,7 @@ from modelcheck.core.model.terms import Majority, Truth
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.engines.proving.lemmas.any_size import with_lemmas
 from modelcheck.engines.proving.lemmas.atoms import type_name
-from modelcheck.engines.proving.lemmas.clauses import Clause, ClauseShape
+from modelcheck.engines.proving.lemmas.clauses import Clause, ClauseSchema
 from modelcheck.engines.proving.lemmas.rows import Rows, Sample
 from modelcheck.engines.proving.lemmas.search import LemmaSearch
 from modelcheck.engines.proving.lemmas.separate import Separator
@@ -148,7 +148,7 @@ use Panel(Owner = bool) as desk
 """
     proof = small(alarm("desk.any_lit", more=part), False)[0]
     vocabulary = Vocabulary(proof)
-    clause = Clause(ClauseShape(vocabulary, (0,), 0), 1, 1)
+    clause = Clause(ClauseSchema(vocabulary, (0,), 0), 1, 1)
     text = declaration(Invariant("Found", (term_of(clause, vocabulary, proof.names),)), proof)
     assert text.startswith("lemma Found  # needs names from a module or another file: `Colour`\n")
 
@@ -190,14 +190,14 @@ def test_a_huge_range_is_not_gone_through() -> None:
 def test_all_long_work_ends_at_the_deadline() -> None:
     proof, instance, states = small(TICKETS)
     vocabulary = Vocabulary(proof)
-    shape = ClauseShape(vocabulary, (0, 0), 0)
+    schema = ClauseSchema(vocabulary, (0, 0), 0)
 
     late = StopCondition(lambda: True)
     late.next_check = 0
     for work in (
-        lambda: ClauseShape(vocabulary, (1, 1), 0),
-        lambda: Rows(vocabulary, instance, states[0]).row(shape, ((0,), (1,))),
-        lambda: Sample(vocabulary, instance, states).allows(Clause(shape, 0, 0)),
+        lambda: ClauseSchema(vocabulary, (1, 1), 0),
+        lambda: Rows(vocabulary, instance, states[0]).row(schema, ((0,), (1,))),
+        lambda: Sample(vocabulary, instance, states).allows(Clause(schema, 0, 0)),
     ):
         with late.applied(), pytest.raises(OutOfTime):
             work()
@@ -275,9 +275,9 @@ def test_a_lemma_can_speak_of_the_elements_that_a_message_carries() -> None:
 def test_a_clause_must_read_each_of_its_elements() -> None:
     vocabulary = Vocabulary(small(TICKETS)[0])
     for kind in vocabulary.kinds:
-        shape = ClauseShape(vocabulary, (kind,), 0)
-        for number, (_, block) in enumerate(shape.atoms):
-            assert Clause(shape, 1 << number, 0).has_unread_element == (not block.positions)
+        schema = ClauseSchema(vocabulary, (kind,), 0)
+        for number, (_, block) in enumerate(schema.atoms):
+            assert Clause(schema, 1 << number, 0).has_unread_element == (not block.positions)
 
 
 @pytest.mark.slow

@@ -1,6 +1,6 @@
-"""Shapes: partly known values, for the analysis of which clients of a module a process owns.
+"""Patterns: partly known values, for the analysis of which clients of a module a process owns.
 
-A shape says what the text shows about a value before a check sets any parameter. With
+A pattern says what the text shows about a value before a check sets any parameter. With
 `type Client = Relay | Pooled(slot: Slot, busy: bool)`:
 
     Relay              Known(0)
@@ -30,27 +30,27 @@ class Unknown(Enum):
 
 
 class Known(NamedTuple):
-    """A number, a Boolean as 0 or 1, or the position of a variant with the shapes of its fields.
+    """A number, a Boolean as 0 or 1, or the position of a variant with the patterns of its fields.
 
     An option is `Known(0)` if it is `none`, and otherwise has its item as the field of `Known(1)`.
     """
 
     tag: int
-    fields: tuple[Shape, ...] = ()
+    fields: tuple[ValuePattern, ...] = ()
 
 
-Shape: TypeAlias = Unknown | Known
+ValuePattern: TypeAlias = Unknown | Known
 
 
 class OwnedConnection(NamedTuple):
     """The values of a declared type that a crash of a process also applies to."""
 
     type: TypeOrigin
-    shape: Shape
+    pattern: ValuePattern
 
 
-def merged(left: Shape, right: Shape) -> Shape:
-    """Return the most specific shape that has the values of both."""
+def merged(left: ValuePattern, right: ValuePattern) -> ValuePattern:
+    """Return the most specific pattern that has the values of both."""
     if left == right:
         return left
     if isinstance(left, Known) and isinstance(right, Known) and left.tag == right.tag:
@@ -58,41 +58,41 @@ def merged(left: Shape, right: Shape) -> Shape:
     return Unknown.ANY if Unknown.ANY in (left, right) else Unknown.VARYING
 
 
-def overlap(left: Shape, right: Shape) -> bool:
-    """Return true if some value may have both shapes."""
+def overlap(left: ValuePattern, right: ValuePattern) -> bool:
+    """Return true if some value may match both patterns."""
     if isinstance(left, Unknown) or isinstance(right, Unknown):
         return True
     return left.tag == right.tag and all(map(overlap, left.fields, right.fields, strict=False))
 
 
-def typed_fields(shape: Known, type_: Type) -> list[tuple[Shape, Type]]:
-    """Return the fields of a shape with their types."""
+def typed_fields(pattern: Known, type_: Type) -> list[tuple[ValuePattern, Type]]:
+    """Return the fields of a pattern with their types."""
     if isinstance(type_, Union):
-        types = (field.type for field in type_.variants[shape.tag].fields)
-        return list(zip(shape.fields, types, strict=True))
-    return [(field, type_.item) for field in shape.fields if isinstance(type_, Option)]
+        types = (field.type for field in type_.variants[pattern.tag].fields)
+        return list(zip(pattern.fields, types, strict=True))
+    return [(field, type_.item) for field in pattern.fields if isinstance(type_, Option)]
 
 
-def parts(shape: Shape, type_: Type) -> Iterator[tuple[Shape, Type]]:
-    """Yield a shape, and then all shapes inside it, with their types."""
-    yield shape, type_
-    if isinstance(shape, Known):
-        for typed_field in typed_fields(shape, type_):
+def parts(pattern: ValuePattern, type_: Type) -> Iterator[tuple[ValuePattern, Type]]:
+    """Yield a pattern, and then all patterns inside it, with their types."""
+    yield pattern, type_
+    if isinstance(pattern, Known):
+        for typed_field in typed_fields(pattern, type_):
             yield from parts(*typed_field)
 
 
-def shown(shape: Shape, type_: Type) -> str:
-    """Write a shape as a pattern, with `_` for what is not constant."""
-    if isinstance(shape, Unknown):
+def shown(pattern: ValuePattern, type_: Type) -> str:
+    """Write a pattern as in a model, with `_` for what is not constant."""
+    if isinstance(pattern, Unknown):
         return "_"
-    fields = ", ".join(shown(*typed_field) for typed_field in typed_fields(shape, type_))
+    fields = ", ".join(shown(*typed_field) for typed_field in typed_fields(pattern, type_))
     match type_:
         case Union(_, variants):
-            name = variants[shape.tag].name
+            name = variants[pattern.tag].name
             return f"{name}({fields})" if fields else name
         case Option():
             return fields or "none"
         case Bool():
-            return "true" if shape.tag else "false"
+            return "true" if pattern.tag else "false"
         case _:
-            return str(shape.tag)
+            return str(pattern.tag)
