@@ -116,7 +116,7 @@ class CallMonitor:
     ) -> Future[None] | None:
         """Record a contact. If it is the next stop, return the gate that the call must wait for.
 
-        contact   its kind, such as SEND
+        contact    its kind, such as SEND
         signature  the statement or command, without the values that vary from run to run
         describe   returns `Hold.description`
         """

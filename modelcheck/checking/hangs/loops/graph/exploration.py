@@ -13,7 +13,7 @@ from math import inf
 from random import Random
 
 from modelcheck.checking.hangs.loops.graph.graph import ShapeGraph
-from modelcheck.checking.hangs.loops.graph.schedulers import Choice, Choose, scheduler
+from modelcheck.checking.hangs.loops.graph.schedulers import Choose, ScheduledEdge, scheduler
 
 _WORK_OF_A_RUN = 3_000
 _MOST_VISITS = 3
@@ -89,7 +89,11 @@ class Explorer:
             self._runs += 1
 
     def _run(
-        self, goal: int, choices: Callable[[int, int, bool], list[Choice]], choose: Choose, end: int
+        self,
+        goal: int,
+        choices: Callable[[int, int, bool], list[ScheduledEdge]],
+        choose: Choose,
+        end: int,
     ) -> None:
         graph = self._graph
         node = self._random.choice(list(graph.initial))
@@ -103,13 +107,13 @@ class Explorer:
             node = choose(possible).edge.target
             pending = graph.is_pending(node, goal, pending)
 
-    def _choices(self, node: int, goal: int, is_pending: bool) -> list[Choice]:
+    def _choices(self, node: int, goal: int, is_pending: bool) -> list[ScheduledEdge]:
         """Return the steps from a shape that a run may take in order to miss a goal."""
         graph = self._graph
         edges = [arrow.edge for arrow in graph.steps(node) if arrow.target != node]
         missing = [edge for edge in edges if not graph.marks(edge.target, goal).is_met]
         return [
-            Choice.of(edge, graph.actions[edge.action])
+            ScheduledEdge.of(edge, graph.actions[edge.action])
             for edge in (missing if is_pending and missing else edges)
             if not graph.is_settled(edge.target, goal)
         ]

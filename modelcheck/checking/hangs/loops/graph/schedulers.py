@@ -15,7 +15,7 @@ from modelcheck.core.model.types import Union
 from modelcheck.core.results.graph import Edge
 
 
-class Choice(NamedTuple):
+class ScheduledEdge(NamedTuple):
     """An edge, with what the schedulers tell it from others by.
 
     kind  the action and the variants of its arguments, which tell messages apart
@@ -28,7 +28,7 @@ class Choice(NamedTuple):
     turn: Hashable
 
     @classmethod
-    def of(cls, edge: Edge, action: Action) -> Choice:
+    def of(cls, edge: Edge, action: Action) -> ScheduledEdge:
         """Describe an edge of this action."""
         pairs = zip(action.binders, edge.arguments, strict=True)
         variants = (v[0] for b, v in pairs if isinstance(b.type, Union) and isinstance(v, tuple))
@@ -36,7 +36,7 @@ class Choice(NamedTuple):
         return cls(edge, action.fairness is not None, kind, (kind, edge.process))
 
 
-Choose: TypeAlias = Callable[[list[Choice]], Choice]
+Choose: TypeAlias = Callable[[list[ScheduledEdge]], ScheduledEdge]
 
 _FAIR_WEIGHTS = (1, 8, 64)
 _OTHER_WEIGHTS = (0.01, 1, 8)
@@ -56,17 +56,17 @@ class _Schedulers:
         self._weights: dict[Hashable, float] = {}
         self._turn = 0
         self._last_turn: dict[Hashable, int] = {}
-        self._burst: list[Choice] = []
+        self._burst: list[ScheduledEdge] = []
 
-    def at_random(self, choices: list[Choice]) -> Choice:
+    def at_random(self, choices: list[ScheduledEdge]) -> ScheduledEdge:
         """Choose at random."""
         return self._random.choices(choices, self._weights_of(choices))[0]
 
-    def round_robin(self, choices: list[Choice]) -> Choice:
+    def round_robin(self, choices: list[ScheduledEdge]) -> ScheduledEdge:
         """Choose the most overdue kind of step of any process."""
         return self._most_overdue(choices, [choice.turn for choice in choices])
 
-    def in_lockstep(self, choices: list[Choice]) -> Choice:
+    def in_lockstep(self, choices: list[ScheduledEdge]) -> ScheduledEdge:
         """Take all steps of one kind before another kind has its turn, as in a split vote."""
         kinds = {choice.kind for choice in self._burst[:1]}
         taken = {choice.edge.arguments for choice in self._burst}
@@ -77,7 +77,7 @@ class _Schedulers:
         self._burst.append(chosen)
         return chosen
 
-    def _most_overdue(self, choices: list[Choice], whose: list[Hashable]) -> Choice:
+    def _most_overdue(self, choices: list[ScheduledEdge], whose: list[Hashable]) -> ScheduledEdge:
         self._turn += 1
         turn, last = self._turn, self._last_turn
         pairs = zip(whose, self._weights_of(choices), strict=True)
@@ -86,10 +86,10 @@ class _Schedulers:
         last[whose[chosen]] = turn
         return choices[chosen]
 
-    def _weights_of(self, choices: list[Choice]) -> list[float]:
+    def _weights_of(self, choices: list[ScheduledEdge]) -> list[float]:
         return [self._weights.get(choice.kind) or self._drawn_weight(choice) for choice in choices]
 
-    def _drawn_weight(self, choice: Choice) -> float:
+    def _drawn_weight(self, choice: ScheduledEdge) -> float:
         weight = self._random.choice(_FAIR_WEIGHTS if choice.is_fair else _OTHER_WEIGHTS)
         self._weights[choice.kind] = weight
         return weight
