@@ -191,7 +191,7 @@ class _Stages:
         self.monitor.so_far = AuditProgress("checks", done, total)
         options = SearchOptions(threads=self.settings.processes, unexpected_only=True)
         check = recording(self.file[name], self.bounds[name])
-        # Mutants are compared with the real states, so kept messages must not stand in for them.
+        # Mutants are compared with the real states, so the covering search must not stand in.
         real = CheckOptions(search=options, needs_real_states=True)
         deadline = self.monitor.deadline
         outcome = explained(decide(check, real, deadline=deadline), deadline)

@@ -45,7 +45,7 @@ def stored_states(outcome: Outcome) -> int:
 def work_of(outcome: Outcome, *, is_shared: bool = False) -> int:
     """Return the cost of a search in states. `is_shared` if its code had been compiled before.
 
-    The cost of a single long search is estimated more closely by `work.WorkMeter`, in word steps.
+    The cost of a single long search is estimated more closely in word steps.
     """
     if outcome.stats.measured is None:
         return _INTERPRETING * outcome.stats.distinct + COMPILING // 20

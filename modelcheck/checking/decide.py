@@ -49,7 +49,10 @@ class May(Flag):
 
 
 class Row(NamedTuple):
-    """One turn of a phase. `when` and `budget` say in words what `is_due` and `run` do."""
+    """One turn of a phase. `when` and `budget` say in words what `is_due` and `run` do.
+
+    alternates  true if it takes turns with the row before it, for as long as it is due
+    """
 
     phase: Phase
     when: str
@@ -57,6 +60,7 @@ class Row(NamedTuple):
     budget: str
     run: Callable[[Deciding], None]
     may: May
+    alternates: bool = False
 
 
 PHASES = (
@@ -89,25 +93,27 @@ PHASES = (
         Phase.SEARCH,
         "the check is not sampled",
         Deciding.is_searched,
-        "`WORK_BEFORE_ATTEMPT`, about 20 seconds; it then waits at a level, unless it has failed",
+        "`WORK_ALONE`, about a second, if the model has a set of messages; otherwise none",
         Deciding.begin_search,
         May.FAIL | May.HOLD,
     ),
     Row(
-        Phase.KEPT_MESSAGES,
-        "the search waits",
-        Deciding.is_waiting,
-        "`WORK_OF_ATTEMPT`, about 10 seconds",
-        Deciding.keep_messages,
-        May.HOLD,
+        Phase.COVERING,
+        "the search waits at a level, has not failed, and its levels do not shrink yet",
+        Deciding.may_cover,
+        "as much work as the search has had, up to eight times that while its levels grow fast; "
+        "a quarter if the check needs liveness too",
+        Deciding.cover,
+        May.FAIL | May.HOLD,
     ),
     Row(
         Phase.SEARCH,
         "the search waits",
         Deciding.is_waiting,
-        "none; if kept messages have decided the rest, it ends once its goals are reached",
-        Deciding.finish_search,
+        "until the next turn of the covering search; it ends if that has decided the check",
+        Deciding.continue_search,
         May.FAIL | May.HOLD,
+        alternates=True,
     ),
     Row(
         Phase.REAL_HANGS,
@@ -130,7 +136,7 @@ PHASES = (
         Phase.TRAPS,
         "a goal is still missed at a limit",
         Deciding.needs_traps,
-        "`_SOLVER_WORK`, a few seconds, and up to five searches for each property",
+        "`_SOLVER_WORK`, about ten seconds, and up to five searches for each property",
         Deciding.seek_traps,
         May.FAIL,
     ),
@@ -161,12 +167,12 @@ PHASES = (
         May.FAIL | May.HOLD | May.DOUBT,
     ),
     Row(
-        Phase.KEPT_MESSAGES,
-        "a limit has stopped the search, or it was long and has ended without waiting",
-        Deciding.needs_kept_messages,
-        "`WORK_OF_ATTEMPT`; after `--states` or `--seconds`, that limit again, at most a minute",
-        Deciding.finish_kept_messages,
-        May.HOLD,
+        Phase.COVERING,
+        "`--states` or the memory has stopped the search, or `--seconds` has before its first turn",
+        Deciding.may_finish_covering,
+        "those limits again, but at most a minute for `--seconds`",
+        Deciding.finish_covering,
+        May.FAIL | May.HOLD,
     ),
     Row(
         Phase.STOPPED_FAULTS,
@@ -212,8 +218,8 @@ def decide(
     1. Every scenario that the check expects can be followed, and violates no safety property on the
        way (`scenarios.py`).
     2. The search has expanded every reachable state, and found no violation, deadlock or runtime
-       error (`search.py`). Or else the search in which messages stay has, its conditions are met,
-       and the check's own search has reached every `reachable` goal (`kept_messages.py`).
+       error (`search.py`). Or else the covering search has, and one of the two has a real run to
+       every `reachable` goal (`covering.py`).
     3. The model has an initial state and a step (`empty_check.py`).
     4. Wherever a `limit` may have ended an endless retry, the search for that loop has used up its
        budget of work, not its time, and has found none (`hangs/hang_proofs.py`).
@@ -239,11 +245,13 @@ def decide(
     work = Deciding(check, options, monitor, label or check.name, deadline or Deadline(), decide)
     with closing(work):
         work.start()
-        for row in PHASES:
-            if not row.is_due(work):
-                continue
-            if row.phase in options.skipped:
+        position = 0
+        while position < len(PHASES):
+            row = PHASES[position]
+            is_due = row.is_due(work)
+            if is_due and row.phase in options.skipped:
                 work.skip(row.phase)
-            else:
+            elif is_due:
                 work.take_turn(row.phase, row.run, may_hold=May.HOLD in row.may)
+            position += -1 if row.alternates and row.is_due(work) else 1
         return work.final_result()

@@ -3,32 +3,34 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from contextlib import ExitStack
+from functools import partial
 
 from attrs import evolve
 
+from modelcheck.checking.covering import CoveringTurns, may_be_covered
 from modelcheck.checking.hangs.hang_proofs import HangProofs
 from modelcheck.checking.hangs.real_hangs import hangs_at_limits
-from modelcheck.checking.long_search import KeptMessagesAttempt
 from modelcheck.checking.monitor import CountsOnly, PhaseProgress, SearchMonitor
 from modelcheck.checking.neighbours import has_neighbours, neighbours_of
 from modelcheck.checking.options import CheckOptions
+from modelcheck.checking.phase_log import PhaseLog
 from modelcheck.checking.resumable import Resumable
 from modelcheck.checking.search import Search
 from modelcheck.checking.sibling_sizes import note_sizes, with_sizes_of_siblings
 from modelcheck.checking.stopped_faults import faults_in_doubt, stopped_faults
+from modelcheck.checking.too_large import allowance_after
 from modelcheck.checking.triggers import lacks_triggers, note_triggers, with_untriggered
 from modelcheck.checking.variants.variants import Variants
 from modelcheck.core.model.model import Check, sampling_of
 from modelcheck.core.model.settings import Settings
-from modelcheck.core.results.caveats import Gap
 from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.control import Control, unchanged
 from modelcheck.core.results.expectations import expecting_only
-from modelcheck.core.results.outcome import Verdict
-from modelcheck.core.results.phase import Phase, PhaseDone
+from modelcheck.core.results.phase import Phase
 from modelcheck.core.results.reasons import UndecidedReason
+from modelcheck.engines.native.options import SearchOptions
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.limits import INTERRUPTION, Stop, StopReason
 
@@ -60,11 +62,10 @@ class Deciding:
         self._progress = PhaseProgress(monitor, deadline)
         self._time_limit = ExitStack()
         self._resumable: Resumable | None = None
-        self._attempt: KeptMessagesAttempt | None = None
+        self._covering: CoveringTurns | None = None
         self._hangs: HangProofs | None = None
         self._result: CheckResult | None = None
-        self._done: dict[Phase, PhaseDone] = {}
-        self._skipped: dict[Phase, Gap] = {}
+        self._log = PhaseLog()
         self._is_broken_off = False
 
     # --- for the loop ---
@@ -73,17 +74,19 @@ class Deciding:
         """Begin the time limit that the search shares with the phases about its hangs."""
         options = self._options
         control = self._limit_time("", options.limits.seconds)
-        if not (self._sampling or options.needs_real_states or options.search.start):
-            self._attempt = KeptMessagesAttempt(self._check, options, control)
+        # The check's own search decides no less without it, so skipping it leaves no gap.
+        is_on = not self._sampling and Phase.COVERING not in options.skipped
+        if is_on and may_be_covered(self._check, options):
+            self._covering = CoveringTurns(self._check, options, self._has_failed_in_runs)
         if not self._sampling:
-            view = self._attempt.with_findings if self._attempt else unchanged
+            view = self._covering.with_findings if self._covering else unchanged
             self._search = Search(self._check, options.search, control, view)
 
     def take_turn(self, phase: Phase, run: Callable[[Deciding], None], *, may_hold: bool) -> None:
         """Run a phase, and note its time and what it has decided."""
         if self._is_broken_off:
             return
-        before, began = set(_findings(self._result)), time.monotonic()
+        began = time.monotonic()
         self._progress.begin(phase)
         try:
             run(self)
@@ -94,18 +97,11 @@ class Deciding:
             if not ((has_failed or will_conclude) and self._control.deadline.is_interrupted()):
                 raise
             self._is_broken_off = has_failed  # a search that waits must still conclude
-        new = [finding for finding in _findings(self._result) if finding not in before]
-        assert may_hold or not any(what == "holds" for _, what in new), f"{phase} cannot prove"
-        earlier = self._done.get(phase, PhaseDone(phase, 0.0))
-        self._done[phase] = PhaseDone(
-            phase,
-            earlier.seconds + time.monotonic() - began,
-            (*earlier.decided, *(f"{subject} {what}" for subject, what in new)),
-        )
+        self._log.note_turn(phase, time.monotonic() - began, self._result, may_hold=may_hold)
 
     def skip(self, phase: Phase) -> None:
         """Note that a phase was due, but is switched off."""
-        self._skipped[phase] = Gap(None, f"the phase `{phase}`, which `--skip` names")
+        self._log.note_skip(phase)
         if phase is Phase.REAL_HANGS:
             self._after_search()
 
@@ -115,8 +111,9 @@ class Deciding:
         if not self._sampling:
             note_sizes(self._check, result)
             note_triggers(result, self._options)
-        phases = tuple(self._with_hunt(result))
-        result = evolve(result, phases=phases, skipped=tuple(self._skipped.values()))
+        hunt = None if self._sampling else self._search.hunt
+        phases = self._log.phases(result, hunt.seconds if hunt and hunt.has_begun else None)
+        result = evolve(result, phases=tuple(phases), skipped=tuple(self._log.gaps.values()))
         if self._sampling:
             return result
         return CheckResult.of(expecting_only(result, self._options.search.until))
@@ -124,6 +121,8 @@ class Deciding:
     def close(self) -> None:
         """End a search that still waits, and the progress line."""
         with self._time_limit:
+            if self._covering is not None:
+                self._covering.close()
             if self._resumable is not None:
                 self._resumable.close()
 
@@ -133,16 +132,6 @@ class Deciding:
         limited = self._progress.limited(f"{self._label} {suffix}".rstrip(), seconds)
         self._control = self._time_limit.enter_context(limited)
         return self._control
-
-    def _with_hunt(self, result: CheckResult) -> Iterator[PhaseDone]:
-        """Yield what each phase has done. The random runs have had a thread, and not a turn."""
-        hunt = None if self._sampling else self._search.hunt
-        found = tuple(f"{r.name} fails" for r in result.results if hunt and r.origin)
-        for done in self._done.values():
-            if done.phase is not Phase.RANDOM_RUNS:
-                yield done._replace(decided=tuple(d for d in done.decided if d not in found))
-            elif hunt is not None and hunt.has_begun:
-                yield PhaseDone(done.phase, hunt.seconds, found)
 
     @property
     def _found(self) -> CheckResult:
@@ -185,34 +174,37 @@ class Deciding:
         """Let the search start them."""
         self._search.hunts = True
 
+    def _has_failed_in_runs(self) -> bool:
+        return self._search.hunt is not None and self._search.hunt.has_failed
+
     def begin_search(self) -> None:
-        """Search until kept messages are due, or to the end."""
+        """Search until it is the turn of the covering search, or to the end."""
         self._resumable = Resumable(self._search.explore)
-        attempt = self._attempt
-        self._resumable.advance(lambda so_far: attempt is not None and attempt.is_due(so_far))
-        if not self._resumable.is_waiting:
-            self._after_search(is_last=False)
+        self.continue_search()
 
     def is_waiting(self) -> bool:
         """Return true if the search has returned at a level."""
         return self._resumable is not None and self._resumable.is_waiting
 
-    def keep_messages(self) -> None:
-        """Search the variant in which messages stay."""
-        assert self._attempt is not None and self._resumable is not None
-        self._attempt.make(self._resumable.so_far)
+    def may_cover(self) -> bool:
+        """Return true if the search waits for the covering search."""
+        return self.is_waiting() and self._covering is not None and self._covering.is_due()
 
-    def finish_search(self) -> None:
-        """Let the search go on."""
-        attempt, search = self._attempt, self._resumable
-        assert attempt is not None and search is not None
-        if not attempt.has_decided_all_but_goals():
-            search.advance()
-        elif search.so_far.goals:
-            search.advance(lambda so_far: not so_far.goals)
-        if search.is_waiting:
-            search.end(UndecidedReason.DECIDED_WITH_KEPT_MESSAGES)
-        self._after_search(is_last=False)
+    def cover(self) -> None:
+        """Give the covering search its turn."""
+        assert self._covering is not None
+        self._covering.take_turn(self._search.control.child())
+
+    def continue_search(self) -> None:
+        """Let the search go on as in `begin_search`, or end it if the check is decided."""
+        covering, search = self._covering, self._resumable
+        assert search is not None
+        if covering is not None and covering.has_decided():
+            search.end(UndecidedReason.DECIDED_BY_COVERING)
+        else:
+            search.advance(lambda so_far: covering is not None and covering.must_wait(so_far))
+        if not search.is_waiting:
+            self._after_search(is_last=False)
 
     def _after_search(self, *, is_last: bool = True) -> None:
         """Take over the outcome of the check's search, or of the second one for real hangs."""
@@ -232,7 +224,7 @@ class Deciding:
         search, hangs = self._search, self._hangs
         stop = Stop(StopReason.SKIPPED) if Phase.LOOPS in self._options.skipped else INTERRUPTION
         self._own = search.with_scenarios(search.outcome if hangs is None else hangs.outcome(stop))
-        self._result = (self._attempt.added_to if self._attempt else CheckResult.of)(self._own)
+        self._result = (self._covering.added_to if self._covering else CheckResult.of)(self._own)
 
     # --- hangs that a limit hides, or may have caused ---
 
@@ -263,7 +255,7 @@ class Deciding:
         self._examine(HangProofs.seek_traps)
 
     def has_given_up(self) -> bool:
-        """Return true if the hasty proof of an open goal has met a graph that grows too fast."""
+        """Return true if the proof of an open goal has given up at a graph that grows too fast."""
         return self._hangs is not None and self._hangs.has_given_up
 
     def refute_given_up(self) -> None:
@@ -287,19 +279,19 @@ class Deciding:
 
     # --- the phases with a time limit of their own ---
 
-    def needs_kept_messages(self) -> bool:
-        """Return true if kept messages may still decide an unfinished search."""
-        return self._attempt is not None and self._attempt.needs_finish(self._own)
+    def may_finish_covering(self) -> bool:
+        """Return true if the covering search may still decide an unfinished check."""
+        return self._covering is not None and self._covering.can_finish(self._own)
 
-    def finish_kept_messages(self) -> None:
-        """Search the variant in which messages stay, after the check's own search."""
-        attempt = self._attempt
-        assert attempt is not None
-        seconds = (attempt.limits_after(self._own) or self._options.limits).seconds
-        control = self._limit_time("(messages stay)", seconds)
-        with self._monitor.guard_optional(f"kept messages of {self._label}"):
-            attempt.finish(self._own, control)
-        self._result = attempt.added_to(self._own)
+    def finish_covering(self) -> None:
+        """Let the covering search go on alone."""
+        assert self._covering is not None
+        limits = self._options.limits
+        seconds = limits.seconds and allowance_after(self._own, limits).seconds
+        control = self._limit_time("(covering)", seconds)
+        with self._monitor.guard_optional(f"covering search of {self._label}"):
+            self._covering.finish(control.child().part(seconds=seconds))
+        self._result = self._covering.added_to(self._own)
 
     def has_faults_in_doubt(self) -> bool:
         """Return true if a limit may keep every run from using up a fault's budget."""
@@ -308,8 +300,17 @@ class Deciding:
 
     def count_faults(self) -> None:
         """Add a gap for each such fault."""
-        result = self._found
-        gaps = stopped_faults(result, faults_in_doubt(result), self._variants("(faults)"))
+        result, variants = self._found, self._variants("(faults)")
+        faults = faults_in_doubt(result)
+        if not result.stats.covered:
+            gaps = stopped_faults(result, faults, variants)
+        else:  # the plain search has not finished, and does not know the bounds either
+            options = evolve(self._options, vacuity="off", tries_neighbours=False)
+
+            def covered(check: Check, search: SearchOptions) -> CheckResult:
+                return self._decide_aside(check, evolve(options, search=search), variants)
+
+            gaps = stopped_faults(evolve(result, check=self._check), faults, variants, covered)
         self._result = evolve(result, stopped_faults=tuple(gaps))
 
     def has_neighbours(self) -> bool:
@@ -332,12 +333,12 @@ class Deciding:
         # The seed of a sampled check must not change the verdict of one that is searched.
         as_written = evolve(options, settings=Settings(), vacuity="off", tries_neighbours=False)
         as_written = evolve(as_written, seed=0).with_search(keep_going=False, until=(), traced=())
-
-        def whole(other: Check) -> CheckResult:
-            monitor = CountsOnly(self._control)
-            return self._decide(other, as_written, monitor, deadline=variants.deadline)
-
+        whole = partial(self._decide_aside, options=as_written, variants=variants)
         self._result = with_untriggered(self._found, options, variants, whole)
+
+    def _decide_aside(self, check: Check, options: CheckOptions, variants: Variants) -> CheckResult:
+        """Decide another check as a part of the phase that has these searches."""
+        return self._decide(check, options, CountsOnly(self._control), deadline=variants.deadline)
 
     def _variants(self, suffix: str) -> Variants:
         """Return the searches of a phase, which share a new time limit."""
@@ -345,20 +346,3 @@ class Deciding:
         control = self._limit_time(suffix, seconds)
         deadline = control.deadline.within(seconds)
         return Variants(self._options.search, deadline, progress=control.forward)
-
-
-def _findings(result: CheckResult | None) -> Iterator[tuple[str, str]]:
-    """Yield the subject and the predicate of each statement that a result makes."""
-    if result is None:
-        return
-    own = {prop.name for prop in result.check.model.properties}
-    for found in result.results:
-        if found.is_refuted:
-            yield found.name, "fails"
-        elif found.verdict is Verdict.HOLDS and found.name in own:
-            yield found.name, "holds"
-    if result.stopped_faults:
-        yield "a fault", "is stopped by a limit"
-    yield from ((str(n.change), "fails") for n in result.neighbours if n.violation is not None)
-    if result.untriggered:
-        yield "a property", "is never triggered"

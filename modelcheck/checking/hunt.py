@@ -156,6 +156,11 @@ class Hunt:
         """True if the search was long enough for random runs."""
         return self._thread is not None
 
+    @property
+    def has_failed(self) -> bool:
+        """True if a run has made the check fail."""
+        return self._grace is not None
+
     def take_turn(self, so_far: Snapshot, control: Control) -> None:
         """Start the runs if they are due, and end the search if they have decided the check."""
         self.start_if_due(so_far)

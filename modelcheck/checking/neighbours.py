@@ -76,7 +76,7 @@ def has_neighbours(outcome: Outcome) -> bool:
     """Return true if a check holds, is small, and has no comment that accepts its size."""
     check = outcome.check
     is_small_pass = outcome.verdict == "holds" and outcome.stats.distinct <= MOST_STATES
-    if not (is_small_pass and outcome.as_expected) or outcome.stats.with_kept_messages:
+    if not (is_small_pass and outcome.as_expected) or outcome.stats.covered:
         return False
     if not isinstance(check, LoadedCheck) or check.settings is None or check.span is None:
         return False

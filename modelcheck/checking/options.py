@@ -34,7 +34,7 @@ class CheckOptions:
     base      the Git revision with whose merge base a failure is compared
     seed      selects the random runs of the checks that ask for some
     all_traces  false to leave out the traces that the text of a report does not show
-    needs_real_states  true if no search with kept messages may stand in for that of the check
+    needs_real_states  true if the covering search must not stand in for that of the check
     tries_neighbours   false for an instance that gets a verdict, but neither passes nor fails
     notes_neighbours   false to leave out the neighbours that can only give a note
     skipped   the phases that `--skip` names

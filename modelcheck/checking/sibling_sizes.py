@@ -20,7 +20,8 @@ from modelcheck.language.loading.file import LoadedCheck
 
 def note_sizes(check: Check, outcome: Outcome) -> None:
     """Record in its file the sizes with which a search has visited every state of a check."""
-    if isinstance(check, LoadedCheck) and outcome.complete and outcome.sizes:
+    is_exhaustive = outcome.complete and not outcome.stats.covered
+    if isinstance(check, LoadedCheck) and is_exhaustive and outcome.sizes:
         check.file.needed_sizes[frozenset(_extent(check).items())] = dict(outcome.sizes)
 
 

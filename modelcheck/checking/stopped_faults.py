@@ -18,6 +18,7 @@ from modelcheck.core.model.variables import Owner, Variable
 from modelcheck.core.results.caveats import Gap
 from modelcheck.core.results.outcome import Outcome, Verdict
 from modelcheck.core.results.sample import SimulationResult
+from modelcheck.engines.native.options import SearchOptions
 from modelcheck.support.acceptances import acceptance_of
 
 _COUNTS = Owner(".faults", "single")  # no name in a file begins with a dot
@@ -28,10 +29,8 @@ _MOST_STATES = 50_000
 
 def faults_in_doubt(outcome: Outcome) -> list[Action]:
     """Return the faults of a passing check whose budgets a `limit` may have cut short."""
-    is_exhaustive = outcome.complete and not outcome.stats.with_kept_messages
-    if not (
-        is_exhaustive and outcome.as_expected and outcome.says_holds and outcome.reached_limits
-    ):
+    has_passed = outcome.complete and outcome.as_expected and outcome.says_holds
+    if not (has_passed and outcome.reached_limits):
         return []
     if _is_accepted(outcome.check):
         return []
@@ -39,16 +38,26 @@ def faults_in_doubt(outcome: Outcome) -> list[Action]:
     return [fault for fault in faults if outcome.used_budgets.get(fault.name) != 1]
 
 
-def stopped_faults(outcome: Outcome, faults: Sequence[Action], variants: Variants) -> Iterator[Gap]:
+def stopped_faults(
+    outcome: Outcome,
+    faults: Sequence[Action],
+    variants: Variants,
+    search: Callable[[Check, SearchOptions], Outcome] | None = None,
+) -> Iterator[Gap]:
     """Yield a gap for each of the faults that no run uses up because of a limit.
 
     That is so if a limit stops the fault itself, or if a run without the limits uses it up.
     Cost: one search, which ends as soon as each budget is used up; otherwise a short second one.
+
+    search  makes the first search in place of `variants`
     """
     names = [fault.name for fault in faults]
     counting = narrowed_to(outcome.check, ()).with_model(partial(_with_counts, names=names))
     variants = variants.with_options(keep_going=False, until=tuple(map(_used_up, names)), traced=())
-    found = variants.search(counting, outcome.stats.distinct)
+    if search is None:
+        found = variants.search(counting, outcome.stats.distinct)
+    else:
+        found = search(counting, variants.options)
 
     def is_used_up(fault: Action, searched: Outcome | None) -> bool:
         return searched is not None and searched[_used_up(fault.name)].verdict is Verdict.HOLDS

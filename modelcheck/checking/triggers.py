@@ -123,8 +123,6 @@ class TriggerSearch:
 
 def _record(file: File, outcome: Outcome, states: int) -> None:
     """Remember what a search of a check as it is written has triggered."""
-    if outcome.stats.with_kept_messages:  # a trigger may need a message that was in fact removed
-        return
     before = _known(file).get(outcome.check.name, _Triggered())
     is_repeatable = outcome.stop_reasons <= {StopReason.STATES}  # other limits may differ next time
     _known(file)[outcome.check.name] = _Triggered(

@@ -13,14 +13,13 @@ from modelcheck.explaining.adviser_loop import AdviceContext, Adviser, run_advis
 from modelcheck.explaining.diagnose.after_error import after_error_notes
 from modelcheck.explaining.diagnose.fair_loop import fairness_of_loops
 from modelcheck.explaining.diagnose.idle_faults import idle_fault_notes
-from modelcheck.explaining.diagnose.limit_notes import limit_notes, unseen_limit_notes
+from modelcheck.explaining.diagnose.limit_notes import limit_notes
 from modelcheck.explaining.diagnose.removed_rules import removed_rule_notes, shared_rule_notes
 from modelcheck.support.deadline import Deadline
 
 # Each reads an outcome and returns only its notes, which are printed in this order.
 _NOTES = (
     limit_notes,
-    unseen_limit_notes,
     after_error_notes,
     removed_rule_notes,
     shared_rule_notes,

@@ -15,7 +15,7 @@ from modelcheck.core.results.trace import Step, Trace
 from modelcheck.support.diagnostics import Diagnostic, Label
 from modelcheck.support.source import Span
 
-SCHEMA = 2
+SCHEMA = 3
 
 
 def document(diagnostics: Iterable[Diagnostic], results: dict[str, Any]) -> dict[str, Any]:

@@ -20,7 +20,6 @@ class StopReason(Enum):
     SECONDS = auto()
     MEMORY = auto()
     INTERRUPTED = auto()
-    WORK = auto()  # only a search on the side has a budget of work
     SKIPPED = auto()  # a phase of a check, by `--skip`
     MACHINE_LOST = auto()
     # A search that went on to disk has one of these after its MEMORY.

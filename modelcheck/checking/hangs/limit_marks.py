@@ -32,7 +32,7 @@ def with_limit_marks(outcome: Outcome) -> Outcome:
         if result.origin is not None:
             return marked_run(result)
         if result.kind == "reachable":
-            return _unreached(outcome, result)
+            return marked_goal(outcome, result)
         if result.trace is None and not matters(outcome.check, result.name):
             return result  # a mark would be a guess, and no verdict depends on it
         return _marked(result, outcome.check.model, outcome.reached_limits)
@@ -42,7 +42,7 @@ def with_limit_marks(outcome: Outcome) -> Outcome:
     return with_results(outcome, results) if is_changed else outcome
 
 
-def _unreached(outcome: Outcome, result: PropertyResult) -> PropertyResult:
+def marked_goal(outcome: Outcome, result: PropertyResult) -> PropertyResult:
     """Leave a `reachable` goal undecided if a limit or the constraint may have cut it off.
 
     A check that expects the goal to be missed claims an invariant. Like any other, that is checked

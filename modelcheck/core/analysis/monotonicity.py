@@ -16,6 +16,7 @@ from typing import TypeAlias, assert_never
 from attrs import Factory
 
 from modelcheck.core.model import terms as core
+from modelcheck.core.model.types import Set, Type
 from modelcheck.core.model.visit import children
 from modelcheck.support.lazy_attrs import define
 
@@ -85,6 +86,12 @@ class Monotonicity:
                 return along(whole)
             case core.Not(operand) | core.IsEmpty(operand):
                 return against(operand)
+            case core.Equal(operand, core.SetOf(())) | core.Equal(
+                (core.Size() | core.Count()) as operand, core.Number(0)
+            ):
+                return against(operand)
+            case core.Equal(operand, core.Universe(of)) if _is_set_of(of, operand):
+                return along(operand)
             case (
                 core.Combine("union" | "intersect", left, right)
                 | core.Arithmetic("+", left, right)
@@ -139,3 +146,7 @@ class Monotonicity:
             names = dict(zip((name for name, _ in function.parameters), arguments, strict=True))
             self._calls[key] = self.of(function.body, names)
         return self._calls[key]
+
+
+def _is_set_of(element: Type, term: core.Term) -> bool:
+    return isinstance(term.type, Set) and term.type.element == element

@@ -7,14 +7,14 @@ from typing import TypeAlias
 
 from attrs import asdict, evolve, field
 
+from modelcheck.core.analysis.covering.refusal import Refusal
 from modelcheck.core.model.model import (
     ExpectCount,
 )
 from modelcheck.core.model.settings import Settings
-from modelcheck.core.model.statements import Change
 from modelcheck.core.results.caveats import Caveats, Gap
 from modelcheck.core.results.neighbour import Neighbour
-from modelcheck.core.results.outcome import Outcome
+from modelcheck.core.results.outcome import Outcome, Stats
 from modelcheck.core.results.phase import PhaseDone
 from modelcheck.core.results.result import Status
 from modelcheck.core.results.sample import SimulationResult
@@ -30,7 +30,7 @@ class CheckResult(Outcome):
 
     causes             of each unexpected violation whose trace has a fault; None if not searched
     symptom_causes     the faults behind each unexpected violation in a sink of a pipeline
-    kept_messages      the search in which messages stay; None if there was none
+    covering           the covering search; None unless it ran and the own search is unfinished
     simulation         the random runs of a check that asks for them in place of a search
     neighbours         the instances that are larger by one, if it is small and holds
     smaller_instances  None if none was tried
@@ -47,7 +47,7 @@ class CheckResult(Outcome):
 
     causes: tuple[Causes, ...] | None = None
     symptom_causes: tuple[SymptomCause, ...] = ()
-    kept_messages: KeptMessages | None = None
+    covering: Covering | None = None
     simulation: SimulationResult | None = None
     neighbours: tuple[Neighbour, ...] = ()
     smaller_instances: SmallerInstances | None = None
@@ -83,16 +83,6 @@ class CheckResult(Outcome):
         vacuity = () if self.vacuity_gap is None else (self.vacuity_gap,)
         gaps = (*self.stopped_faults, *self.untriggered, *self.skipped, *vacuity)
         return evolve(super().caveats, gaps=gaps)
-
-    @property
-    def reached_limits(self) -> list[str]:
-        """The `limit` guards that have blocked a step, or may have if messages were kept."""
-        reached = super().reached_limits
-        if self.kept_messages is not None:
-            reached += self.kept_messages.outcome.reached_limits
-            if self.kept_messages.excludes_errors:  # a `limit` excuses a state without steps
-                reached += self.kept_messages.unseen_limits
-        return [text for text in self.check.model.limits if text in reached]
 
     def _restrictions(self) -> Iterator[str]:
         yield from super()._restrictions()
@@ -203,21 +193,14 @@ class SmallerInstances:
 
 
 @frozen
-class KeptMessages:
-    """What holds in a check that was too large, because it holds if messages are never removed.
+class Covering:
+    """What the covering search has added to a check.
 
-    holding          the names of these invariants and step properties; () if it has decided none
-    excludes_errors  true if all of them hold, and the check has no deadlock and no runtime error,
-                     except perhaps in one of its `whole_graph_properties`
-    removals         the statements that were deleted, apart from those of `losses`
-    losses           the names of the faults that only remove messages
-    unseen_limits    the `limit` guards that may block a step, although none in that variant
-    outcome          the search of that variant. Its other verdicts say nothing about the check
+    stats     its counts; None unless it was complete
+    refusals  why each set of messages that it has left in the states is not covered
+    decided   the names of the results that it has decided
     """
 
-    holding: tuple[str, ...]
-    excludes_errors: bool
-    removals: tuple[Change, ...] = field(repr=False)
-    losses: tuple[str, ...]
-    unseen_limits: tuple[str, ...]
-    outcome: Outcome = field(repr=False)
+    stats: Stats | None
+    refusals: tuple[Refusal, ...]
+    decided: tuple[str, ...]

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from attrs import evolve
+
 from modelcheck.core.model.capacities import Inferred
 from modelcheck.core.model.model import ERROR_KINDS, Check, Liveness, Model
 from modelcheck.core.results.expectations import check_expectations
@@ -48,11 +50,18 @@ def conclude(
     outside  the number of states that the constraint cut off
     """
     as_expected, unmet = check_expectations(check, results, stats, complete=complete)
-    if stats.with_kept_messages and outside:  # the model itself may have no such state
-        warnings = tuple(_warnings(check.model, results, 0, complete=False))
-    else:
-        warnings = tuple(_warnings(check.model, results, outside, complete=complete))
+    warnings = tuple(_warnings(check.model, results, outside, complete=complete))
     return Outcome(check, stats, complete, limits, results, as_expected, unmet, warnings, outside)
+
+
+def with_constraint_note(covered: Outcome) -> Outcome:
+    """Replace the note about the constraint, once the covering search has given the verdict."""
+    if covered.check.model.constraint is None:
+        return covered
+    # Its states outside the constraint may be unreachable, so the note does not count them.
+    new = _constraint_note(0, complete=not covered.outside)
+    others = (warning for warning in covered.warnings if warning.id != "within-constraint")
+    return evolve(covered, warnings=(*others, new))
 
 
 def broken_off(check: Check, so_far: Snapshot, limit: Stop = INTERRUPTION) -> Outcome:

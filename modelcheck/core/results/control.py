@@ -1,7 +1,7 @@
 """`Control` owns a running search, and `StoppingRule` says when that has found enough.
 
 These are all the ways in which a search ends, pauses or restarts. Only the first makes a safety
-property hold, unless a search with kept messages was complete. A hit in a cache begins none.
+property hold, unless the covering search was complete. A hit in a cache begins none.
 
 The engine ends it by itself:
 
@@ -22,8 +22,8 @@ Its `Control` ends it, and `Control.reason` says why:
 7. The deadline is interrupted: by Ctrl-C, SIGTERM, `--total-seconds`, a saved file under `--watch`,
    `Reporter.should_stop`, a proof's limit on memory, or a caller that no longer needs the result,
    as `browse` does when a page is closed, another is wanted first, or the file is saved.
-8. Someone has called `Control.stop`. Kept messages and random runs do so when they have decided
-   the check, and `WorkBudget` when a search on the side has used up its work.
+8. Someone has called `Control.stop`. The covering search and random runs do so when they have
+   decided the check.
 
 An exception ends it:
 

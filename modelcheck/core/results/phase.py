@@ -13,7 +13,7 @@ class Phase(StrEnum):
     SCENARIOS = "scenarios"
     SEARCH = "search"
     RANDOM_RUNS = "random runs"
-    KEPT_MESSAGES = "kept messages"
+    COVERING = "covering search"
     REAL_HANGS = "real hangs"
     EXACT_GRAPH = "proof without limits"
     TRAPS = "traps"

@@ -6,12 +6,13 @@ The search is breadth-first, and a *level* is the set of states at one depth.
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
-from attrs import evolve
+from attrs import evolve, field
 
+from modelcheck.core.model.model import Model
 from modelcheck.core.results.estimate import Estimate
-from modelcheck.core.results.outcome import Machines, PropertyResult
+from modelcheck.core.results.outcome import Coverage, Machines, PropertyResult
 from modelcheck.support.lazy_attrs import frozen
 
 _LONG_SECONDS = 20
@@ -20,16 +21,28 @@ _LONG_SECONDS = 20
 
 @frozen
 class Decided:
-    """What a search with kept messages has decided while the check's own search goes on.
+    """What the covering search has decided while the check's own search goes on.
 
     holding    the names of the properties that hold
-    only_open  if deadlock and runtime errors are ruled out too, the properties that are left
+    only_open  if deadlock is ruled out too, the properties that are left
     listed     those of them for which the check has an expectation of its own
     """
 
     holding: tuple[str, ...]
     only_open: tuple[str, ...] | None = None
     listed: tuple[str, ...] = ()
+
+
+class Exercised(NamedTuple):
+    """The parts of a model that some runs have used.
+
+    coverage  that of each of its properties
+    counts    of each action's enabled instances, followed by `Stats.at_limits`
+    """
+
+    model: Model
+    coverage: tuple[tuple[Coverage, ...], ...]
+    counts: tuple[int, ...]
 
 
 @frozen
@@ -48,9 +61,10 @@ class Snapshot:
     seen      the names of all that the finished levels violate, whether expected or not
     sampled   the violations that random runs beside the search have found, with their traces
     disk      the size in bytes of the file of states; 0 while the search is in memory
-    words     the size of a state in 64-bit words; 0 if unknown
+    work      that of a native search's finished levels, in word steps; 0 if unknown
     goals     the names of the `reachable` properties that the finished levels have not reached
-    decided   what a search with kept messages has shown meanwhile; None if nothing
+    decided   what the covering search has shown meanwhile; None if nothing
+    exercised  what the finished levels of a native search have used; None if unknown
     runs      for a check that asks for random runs: how many are made, and how many are wanted
     phase     the phase of the check, unless this is its own search or its sampling
     """
@@ -70,11 +84,12 @@ class Snapshot:
     seen: tuple[str, ...] = ()
     sampled: tuple[PropertyResult, ...] = ()
     disk: int = 0
-    words: int = 0
+    work: int = 0
     goals: tuple[str, ...] = ()
     decided: Decided | None = None
     runs: tuple[int, int] | None = None
     phase: str | None = None
+    exercised: Exercised | None = field(default=None, repr=False)
 
     @property
     def is_long(self) -> bool:

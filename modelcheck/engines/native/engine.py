@@ -55,6 +55,7 @@ from modelcheck.core.results.outcome import (
     Stats,
     Verdict,
 )
+from modelcheck.core.results.progress import Exercised, Snapshot
 from modelcheck.core.results.reasons import (
     IN_INIT,
     NoTimeForTrace,
@@ -156,7 +157,8 @@ class NativeRun:
         control = control or Control()
         self.control = control.child(self.rule.with_findings)
         # Only the search itself has side work, which must not stop the passes or the traces.
-        searching = control.part(self.rule.with_findings)
+        searching = control.part(self._with_exercised)
+        self._search: BreadthFirstSearch | None = None
         self.trace_cut: tuple[Stop, ...] = ()
         try:
             with stopping_when(self.control.deadline.is_over):
@@ -236,7 +238,9 @@ class NativeRun:
             self._fallback(),
         )
         self._opened.callback(search.close)
+        self._search = search
         explored = search.run(initial, has_failed=self.rule.has_failed)
+        self._search = None
         if checkpoint is not None and explored.limits:
             checkpoint.log_saved_levels()
         return explored
@@ -363,6 +367,15 @@ class NativeRun:
     def history_bytes(self) -> int:
         """Return the bytes used outside the state store, which is by the history tracker."""
         return 0 if self.model.history is None else histories_of(self.model.history).tracker.bytes
+
+    def _with_exercised(self, so_far: Snapshot) -> Snapshot:
+        so_far = self.rule.with_findings(so_far)
+        if self._search is None:
+            return so_far
+        first_hit, counts = self._search.finished
+        numbers = range(len(self.model.properties))
+        coverage = (self.events.coverage_of(n, lambda e: first_hit[e] != NEVER) for n in numbers)
+        return evolve(so_far, exercised=Exercised(self.model, tuple(coverage), counts.enabled))
 
     def _decided(self, first_hit: Sequence[int]) -> bool:
         is_over = self.rule.is_over(lambda name: self._steps(name, first_hit))

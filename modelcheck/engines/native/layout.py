@@ -51,7 +51,7 @@ from modelcheck.support.source import Span
 
 WORD = 64
 WIDEST_BIT_SET = 256
-"""A bounded set over more possible elements than this is always stored as a list."""
+"""A set over more possible elements than this is stored as a list, unless all of them fit."""
 
 WIDEST_VALUE = 1 << 20
 """The limit on the bits of a value or a state. No search of wider states would ever finish."""
@@ -152,7 +152,7 @@ def is_bit_set(set_: Set) -> bool:
     """Return true if the set is stored as one bit per possible element, and not as a list."""
     bits = width(set_.element)
     count = cardinality(set_.element)
-    if count <= WORD or set_.bound is None:
+    if count <= WORD or set_.bound is None or set_.bound >= count:
         return True
     if count > WIDEST_BIT_SET:
         return False
@@ -301,8 +301,7 @@ def unpack(type_: Type, code: int) -> Value:
             fields = zip(variants[variant].fields, offsets, strict=True)
             return (variant, *(unpack(f.type, _cut(code, at, width(f.type))) for f, at in fields))
         case Set(element) if is_bit_set(type_):
-            members = values_of(element)
-            return tuple(members[i] for i in range(len(members)) if code >> i & 1)
+            return tuple(map(values_of(element).__getitem__, set_bits(code)))
         case Set(element) | Bag(element) | Seq(element):
             length = _cut(code, length_offset(type_), length_width(type_))
             bits = width(element)
@@ -317,6 +316,14 @@ def unpack(type_: Type, code: int) -> Value:
             )
         case _:
             assert_never(type_)
+
+
+def set_bits(code: int) -> Iterator[int]:
+    """Yield the positions of the bits that are set in a number, ascending."""
+    while code:
+        lowest = code & -code
+        yield lowest.bit_length() - 1
+        code ^= lowest
 
 
 def _cut(code: int, offset: int, bits: int) -> int:

@@ -13,8 +13,9 @@ from __future__ import annotations
 
 import atexit
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Future
+from contextlib import contextmanager
 from ctypes import c_uint64
 from threading import Thread, get_ident
 from typing import NamedTuple
@@ -77,6 +78,7 @@ class TieredCode:
     write   lowers the model again for a higher level; None if the code is never replaced
     constants  those of the kernel file that are not in `shape`
     first   the code to begin with, if `module` has been compiled already
+    lines   the size of the unoptimised IR
     native  the best code so far. Earlier code stays loaded, because it may still be called
     exported_step  the address of the function that `native` exports to passes, or 0
     spent   the processor seconds for which the code has run, in all searches that share it
@@ -103,8 +105,8 @@ class TieredCode:
         self._part = part
         self._write = write
         self._constants = constants
-        self._lines = text.count("\n")
-        self._is_small = self._lines <= _MOST_SMALL_LINES
+        self.lines = text.count("\n")
+        self._is_small = self.lines <= _MOST_SMALL_LINES
         self._job: _Job | None = None
         self._source: _Source | None = None
         self._levels = list[int]()  # those that are still to come
@@ -122,7 +124,7 @@ class TieredCode:
     @property
     def cost(self) -> float:
         """The estimated processor seconds of the next optimisation; for large code, of the last."""
-        full = _KERNEL_SECONDS + self._lines / _LINES_PER_SECOND
+        full = _KERNEL_SECONDS + self.lines / _LINES_PER_SECOND
         return full * _LIGHT_SHARE if self._is_small and LIGHT in self._levels else full
 
     @property
@@ -219,6 +221,15 @@ class TierUp:
         now = time.process_time()
         for code in self._codes:
             code.spent += now - self._charged
+        self._charged = now
+
+    @contextmanager
+    def paused(self) -> Iterator[None]:
+        """Leave out the time of a block, in which other work may run."""
+        self.charge()
+        yield
+        now = time.process_time()
+        self._began += now - self._charged
         self._charged = now
 
     def tick(self, factor: float = 1.0) -> None:

@@ -9,8 +9,8 @@ compilation, on the user's own processor. It does not cover:
 
 - a bug that only a few states show, or a state or trace that takes the interpreter more than a
   fixed amount of work;
-- what both engines share: the parser, the resolver, the search by stages, the argument for messages
-  that stay, and the numbering of histories;
+- what both engines share: the parser, the resolver, the search by stages, and the numbering of
+  histories;
 - the generated code that chooses a representative under symmetry reduction;
 - the verdict `holds` of liveness, `always possible` and `refines`, and that the goal is unreachable
   at the end of a blocked trace;

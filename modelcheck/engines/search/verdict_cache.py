@@ -60,6 +60,7 @@ _CLASSES = {
     )
 }
 
+_COVERED = "covering search with "
 _REFUTED = "refuted by random runs"
 
 
@@ -85,6 +86,20 @@ def cached_search(
     return outcome
 
 
+def load_covered(check: Check, options: SearchOptions) -> Outcome | None:
+    """Return what the covering search has concluded about an equal check, if that is cached."""
+    if options.cache is None:
+        return None
+    kept = _load(options.cache, check, _COVERED + options.cache_key())
+    return None if kept is None else _marked(kept)
+
+
+def store_covered(check: Check, options: SearchOptions, outcome: Outcome) -> None:
+    """Cache what the covering search has concluded, unless that has a trace."""
+    if options.cache is not None and not any(result.trace for result in outcome.results):
+        _store(options.cache, check, _COVERED + options.cache_key(), outcome)
+
+
 def refute_cached_searches(folder: Path, check: Check) -> None:
     """Note that random runs have found a violation of a check which its search does not show."""
     for key in _refutation_keys(check):
@@ -98,11 +113,6 @@ def _refutation_keys(_whole: Check) -> set[tuple[str, ...]]:
     They describe what the engine was given, so no edit loses the mark and still finds the entry.
     """
     return set()
-
-
-def are_cached_searches_refuted(folder: Path, check: Check) -> bool:
-    """Return true if a search of exactly this check is marked by `refute_cached_searches`."""
-    return load(folder, _Parts(check).key(_REFUTED)) is not None
 
 
 def cached_runs(

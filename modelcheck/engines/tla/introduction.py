@@ -41,7 +41,7 @@ def _violation(result: PropertyResult) -> str:
 
 
 def _counts(outcome: Outcome, *, by_stages: bool) -> str:
-    if not outcome.complete or outcome.stats.with_kept_messages:
+    if not outcome.complete or outcome.stats.covered:
         return "The search did not visit every state, so there are no counts to compare."
     stats = outcome.stats
     counts = (

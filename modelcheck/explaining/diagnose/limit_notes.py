@@ -22,7 +22,10 @@ def limit_notes(outcome: Outcome) -> list[Diagnostic]:
         return []
     reached = {text: count for text, count in zip(model.limits, counts[1:], strict=True) if count}
     notes = []
-    if outcome.complete:
+    if outcome.stats.covered:  # its counts are not those of states
+        parts = [f"`{text}`" for text in reached]
+        notes.append(note("at-limit", f"checked only within the limit {', '.join(parts)}"))
+    elif outcome.complete:
         if len(reached) > 1:
             parts = [f"`{text}` ({count:,})" for text, count in reached.items()]
         else:
@@ -31,14 +34,3 @@ def limit_notes(outcome: Outcome) -> list[Diagnostic]:
         headline = f"checked only within the limit {', '.join(parts)}; {states} reached it"
         notes.append(note("at-limit", headline))
     return [*notes, *(note("at-limit", text) for text in notes_beyond_limits(outcome))]
-
-
-def unseen_limit_notes(outcome: Outcome) -> list[Diagnostic]:
-    """Return a note on each `limit` that may block a step, although none if messages stay."""
-    counted = dict(zip(outcome.check.model.limits, outcome.stats.at_limits[1:], strict=False))
-    unseen = outcome.reached_limits if outcome.stats.with_kept_messages else ()
-    return [
-        note("at-limit", f"checked only within the limit `{text}`")
-        for text in unseen
-        if not counted.get(text)
-    ]

@@ -8,7 +8,6 @@ from functools import partial
 
 from attrs import evolve
 
-from modelcheck.checking.kept_messages import may_be_decided
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.control import Control
@@ -84,11 +83,9 @@ class TerminalReporter(RunReporter):
                 report = _with_trace_command(report, file, outcome, self.options)
             self._has_report = True
             self.out.add(report, is_final=False)
-            is_plain_search = (
-                not (outcome.kept_messages or outcome.began) and outcome.simulation is None
-            )
-            if outcome.was_interrupted and is_plain_search:
-                self.out.say(interruption_line(can_keep_messages=may_be_decided(outcome)))
+            has_own_help = outcome.covering or outcome.began or outcome.simulation is not None
+            if outcome.was_interrupted and not has_own_help:
+                self.out.say(interruption_line())
         if self.options.grow is not None and outcome.verdict != "holds" and outcome:
             self.out.emit(Remark("`--grow` skipped the checks that do not expect `holds`"))
 
@@ -107,7 +104,7 @@ class TerminalReporter(RunReporter):
         has_news = outcome is not self._shown
         self.out.count(outcome)
         try:
-            if has_news or outcome.kept_messages or outcome.smaller_instances or outcome.began:
+            if has_news or outcome.covering or outcome.smaller_instances or outcome.began:
                 with self.guard_optional(stage):
                     self._show_new_causes(outcome)
                     self._show_other_sizes(file, outcome)

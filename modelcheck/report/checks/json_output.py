@@ -17,7 +17,7 @@ from modelcheck.core.model.values import show
 from modelcheck.core.results.check_result import (
     Causes,
     CheckResult,
-    KeptMessages,
+    Covering,
     LargerInstances,
     Proposal,
     SmallerInstances,
@@ -42,6 +42,7 @@ from modelcheck.core.results.start import Began
 from modelcheck.core.results.trace import LoopFairness
 from modelcheck.core.results.without_limits import WithoutLimits
 from modelcheck.report.checks import modules, simulation, summary
+from modelcheck.report.checks.covering import OBSTACLES
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.neighbours import neighbour_records
 from modelcheck.report.checks.recorded import loop_record, trap_record
@@ -103,7 +104,7 @@ def check(outcome: Outcome, fairness: Iterable[FairnessNeeded] | None = None) ->
         "estimate": _estimate(outcome),
         "sample": _sample(outcome),
         "smaller_instances": outcome.smaller_instances and _smaller(outcome.smaller_instances),
-        "kept_messages": outcome.kept_messages and _kept(outcome.kept_messages, stats),
+        "covering": outcome.covering and _covering(outcome.covering, stats),
     }
     return entry if outcome.simulation is None else simulation.with_runs(entry, outcome.simulation)
 
@@ -350,11 +351,17 @@ def _estimate(outcome: Outcome) -> dict[str, Any] | None:
     return {"distinct": guess.states(outcome.stats.distinct), "early": guess.early}
 
 
-def _kept(kept: KeptMessages, stats: Stats) -> dict[str, Any]:
+def _covering(covering: Covering, stats: Stats) -> dict[str, Any]:
+    own = covering.stats
     return {
-        "holding": list(kept.holding),
-        "distinct": kept.outcome.stats.distinct,
-        "gave_verdict": stats.with_kept_messages,
+        "sets": [] if own is None else list(own.covered),
+        "distinct": None if own is None else own.distinct,
+        "decided": list(covering.decided),
+        "gave_counts": bool(stats.covered),
+        "not_covered": [
+            {"name": name, "reason": OBSTACLES[obstacle], "at": span and place(span)}
+            for name, obstacle, span in covering.refusals
+        ],
     }
 
 

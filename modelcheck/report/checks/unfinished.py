@@ -6,11 +6,9 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from pathlib import PurePath
 
 from attrs import evolve
 
-from modelcheck.core.analysis.possible_errors import errors_of
 from modelcheck.core.model.model import (
     ERROR_KINDS,
     Check,
@@ -19,15 +17,12 @@ from modelcheck.core.model.model import (
     ExpectHolds,
     ExpectProperty,
     ExpectScenario,
-    Model,
-    Refinement,
     Sampling,
 )
 from modelcheck.core.model.settings import FINITE, Settings
-from modelcheck.core.model.statements import Change
 from modelcheck.core.results.check_result import (
     CheckResult,
-    KeptMessages,
+    Covering,
     Proposal,
     SmallerInstances,
 )
@@ -38,13 +33,16 @@ from modelcheck.core.results.progress import Snapshot
 from modelcheck.core.results.selection import relevant_results, unexpected_violations
 from modelcheck.core.results.spread import VariableSpread
 from modelcheck.report.checks import summary
+from modelcheck.report.checks.covering import covered_states, refusal_lines
 from modelcheck.report.checks.words import expectation, few, finding
 from modelcheck.report.status import INDENT
 from modelcheck.support.limits import StopReason
-from modelcheck.support.text import listed, plural, visible
+from modelcheck.support.text import listed, visible
 
 _MAY_NEED_LARGER_SIZE = "  note: this may be a bug, or the design may need the larger size"
 _EXPLAIN = "`modelcheck explain does-not-finish`"
+
+_ERRORS = "runtime errors"
 
 _MOST_VARIABLES = 3
 
@@ -107,8 +105,7 @@ def sampling_lines(outcome: Outcome) -> list[str]:
     if outcome.as_expected is not None or not (stops and is_large) or outcome.began is not None:
         return []
     lines = []
-    kept = CheckResult.of(outcome).kept_messages
-    if kept is None or not (kept.holding or kept.excludes_errors):  # or else its lines say this
+    if not _covered_holding(outcome):  # or else `unfinished_lines` say this
         results = (r for r in relevant_results(outcome) if r.verdict is not Verdict.UNDECIDED)
         decided = ", ".join(few([finding(result) for result in results])) or "nothing"
         lines.append(f"decided: {decided}; not decided: {', '.join(few(_undecided(outcome)))}")
@@ -165,16 +162,14 @@ def _sampled_expectation(outcome: Outcome) -> Expectation | None:
     return None
 
 
-def interruption_line(*, can_keep_messages: bool) -> str:
+def interruption_line() -> str:
     """Return the next step for a user who has interrupted a search."""
     steps = "try `modelcheck prove`, run with `--seconds 60` to look for a smaller instance"
-    if can_keep_messages:
-        steps = "run with `--seconds 60` to try the invariants with messages that stay"
     return f"{INDENT}help: {steps}, or see {_EXPLAIN}"
 
 
 def decided_note(so_far: Snapshot, otherwise: str) -> str | None:
-    """Say what kept messages have decided during a search; None if nothing, or everything.
+    """Say what the covering search has decided beside another; None if nothing, or everything.
 
     otherwise  the end of the note, unless it can name all that is still open
     """
@@ -194,32 +189,27 @@ def decided_note(so_far: Snapshot, otherwise: str) -> str | None:
 
 def unfinished_lines(first: CheckResult) -> list[str]:
     """Return the lines about the searches that have followed an unfinished one; [] if none has."""
-    if first.stats.with_kept_messages:
-        return []
     if first.began is not None and first.limits and first.as_expected is None:
         return [f"{INDENT}help: give more of the steps, or try `modelcheck simulate` with `--from`"]
-    kept = first.kept_messages
-    lines = [] if kept is None else _kept_messages_lines(first, kept)
+    covering = first.covering if first.as_expected is None and not first.complete else None
+    lines = [] if covering is None else _covering_lines(first, covering)
     if first.smaller_instances is not None:
         lines += _smaller_instances_lines(first, first.smaller_instances)
     is_unfinished = not first.complete and first.simulation is None
-    if kept is not None or (first.smaller_instances is not None and is_unfinished):
-        lines.append(f"help: {_next_step(first, kept)}")
+    if covering is not None or (first.smaller_instances is not None and is_unfinished):
+        lines.append(f"help: {_next_step(first)}")
     return [INDENT + visible(line) for line in lines]
 
 
-def _next_step(first: Outcome, kept: KeptMessages | None) -> str:
-    if kept is None or _expected_to_fail(first, kept):
-        return f"{_EXPLAIN} says what to try"
-    if kept.excludes_errors:
-        undecided = _undecided(first, kept)
-        if undecided and set(undecided) <= set(whole_graph_properties(first.check.model)):
-            expected = [name for name in undecided if is_listed(first.check, name)]
-            return _leave_out(undecided, expected)
-        return f"{_EXPLAIN} says what to try"
-    if kept.holding:
-        return f"{_EXPLAIN} shows how to make this a check that passes"
-    return f"try `modelcheck prove` or `modelcheck simulate`, or see {_EXPLAIN}"
+def _next_step(first: CheckResult) -> str:
+    undecided = _undecided(first)
+    whole_graph = whole_graph_properties(first.check.model)
+    # Such a property leaves the runtime errors open that its own expressions may have.
+    is_all_else_decided = first["deadlock"].verdict is Verdict.HOLDS
+    if is_all_else_decided and set(undecided) <= {*whole_graph, _ERRORS} and undecided != [_ERRORS]:
+        names = [name for name in undecided if name in whole_graph]
+        return _leave_out(names, [name for name in names if is_listed(first.check, name)])
+    return f"{_EXPLAIN} says what to try"
 
 
 def _leave_out(names: Sequence[str], expected: Sequence[str], goals: Sequence[str] = ()) -> str:
@@ -239,55 +229,35 @@ def _holding_clause(names: Sequence[str]) -> str:
     return f"{listed(names)} {'holds' if len(names) == 1 else 'hold'} at this size"
 
 
-def _kept_messages_lines(first: Outcome, kept: KeptMessages) -> list[str]:
-    if not (kept.holding or kept.excludes_errors):
-        return []
-    removals = dict.fromkeys(_removal(removal, first.check) for removal in kept.removals)
-    changes = ", ".join([*removals, *(f"`faults {name} = 0`" for name in kept.losses)])
-    variant = f"messages are never removed ({changes})"
-    states = plural(kept.outcome.stats.distinct, "state")
-    # The variant's own deadlocks were not looked for, so "even if" would claim too much of them.
-    link = "even if" if kept.holding else "by a search in which"
-    lines = [f"{_holding_clause(kept.holding)}, {link} {variant}: {states}"]
-    if refuted := _expected_to_fail(first, kept):
-        lines.append(f"  note: the check expects {listed(refuted)} to fail")
-    if idle := [name for name in kept.holding if not kept.outcome[name].triggered]:
+def _covering_lines(first: CheckResult, covering: Covering) -> list[str]:
+    if covering.stats is None or not (holding := _covered_holding(first)):
+        return list(refusal_lines(covering.refusals, first.check))
+    names = [name for name in holding if name != "deadlock"]
+    lines = [f"{_holding_clause(names)}: {covered_states(covering.stats)}"]
+    if idle := [name for name in names if not first[name].triggered]:
         lines.append(f"  note: never triggered at this size: {', '.join(idle)}")
-    undecided = _undecided(first, kept)
-    if kept.excludes_errors and (unsafe := _may_have_errors(first.check.model)):
-        undecided.append(f"runtime errors in {listed(unsafe)}")
-    return [*lines, f"not decided: {', '.join(undecided)}"] if undecided else lines
+    if undecided := _undecided(first):
+        lines.append(f"not decided: {', '.join(undecided)}")
+    if "deadlock" in undecided:
+        lines += refusal_lines(covering.refusals, first.check)
+    return lines
 
 
-def _may_have_errors(model: Model) -> list[str]:
-    """Return the properties that kept messages do not evaluate, if they may be undefined."""
-    props = map(model.property, whole_graph_properties(model))
-    return [prop.name for prop in props if isinstance(prop, Refinement) or errors_of(prop)]
+def _covered_holding(outcome: Outcome) -> list[str]:
+    """Return the safety properties that the covering search has proved, and perhaps `deadlock`."""
+    covering = CheckResult.of(outcome).covering
+    results = (outcome[name] for name in (covering.decided if covering else ()))
+    holding = (result for result in results if result.verdict is Verdict.HOLDS)
+    return [result.name for result in holding if result.kind not in ("reachable", *ERROR_KINDS)]
 
 
-def _undecided(first: Outcome, kept: KeptMessages | None = None) -> list[str]:
-    excluded = ("deadlock", *ERROR_KINDS) if kept and kept.excludes_errors else ()
-    holding = kept.holding if kept else ()
+def _undecided(first: Outcome) -> list[str]:
     names = (
-        "runtime errors" if result.kind in ERROR_KINDS else result.name
+        _ERRORS if result.kind in ERROR_KINDS else result.name
         for result in relevant_results(first)
-        if result.verdict is Verdict.UNDECIDED and result.name not in (*holding, *excluded)
+        if result.verdict is Verdict.UNDECIDED
     )
     return list(dict.fromkeys(names))
-
-
-def _expected_to_fail(first: Outcome, kept: KeptMessages) -> list[str]:
-    return [name for name in expected_failures(first.check.expectations) if name in kept.holding]
-
-
-def _removal(removal: Change, check: Check) -> str:
-    """Name a statement by its line; one in another file by its named rule, if it has one."""
-    assert removal.span is not None
-    if check.span is None or removal.span.source is check.span.source:
-        return f"line {removal.span.line}"
-    if removal.rule:
-        return f"`without {removal.rule}`"
-    return f"line {removal.span.line} of {PurePath(removal.span.source.path).name}"
 
 
 def _smaller_instances_lines(first: Outcome, smaller: SmallerInstances) -> list[str]:

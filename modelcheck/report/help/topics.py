@@ -85,6 +85,12 @@ TOPICS: Final = (
         "What do I do when a check does not finish?",
         "finish, unfinished, slow, hang, memory, explosion, too large, too many states",
     ),
+    Topic(
+        "covering-search",
+        "The covering search",
+        "apart from, covered, each subset, messages in flight",
+        "how-to/scale.md",
+    ),
     Topic("undecided", "Why is my check UNDECIDED?", "inconclusive", "how-to/undecided.md"),
     Topic("tla", "How do I translate from TLA+?", "tlaplus, tlc, unchanged"),
     Topic("promela", "How do I translate from Promela?", "spin, chan, proctype"),

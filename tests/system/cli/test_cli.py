@@ -273,7 +273,7 @@ def test_json_is_one_document_and_the_same_every_time(here: Path) -> None:
     first, second = (run("check", "counter.model", "--format", "json") for _ in range(2))
     assert first.code == 0
     document = json.loads(first.out)
-    assert document["schema"] == 2
+    assert document["schema"] == 3
     (file,) = document["files"]
     small, large = file["checks"]
     assert (small["verdict"], small["distinct"], small["as_expected"]) == ("holds", 3, True)

@@ -32,7 +32,7 @@ SECTIONS = {
     "neighbours": SIZES,
     "larger_instances": SIZES,
     "smaller_instances": SIZES,
-    "kept_messages": SIZES,
+    "covering": SIZES,
     "estimate": SIZES,
     "causes": "Causes",
     "tla": "Exported modules",

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import shutil
+from math import inf
 from pathlib import Path
 
 import pytest
 
 import modelcheck
 from modelcheck import Status
-from modelcheck.checking import long_search
+from modelcheck.checking import covering
 from modelcheck.frontends.browse.server import Server
 from tests.command import run
 
@@ -17,7 +18,7 @@ MODELS = Path(__file__).parent / "verdicts"
 FEW_STATES = 2000
 
 STATUSES = {
-    "kept_messages": Status.PASS,
+    "covered_sets": Status.PASS,
     "hang_at_a_limit": Status.UNDECIDED,
     "failed_scenario": Status.FAIL,
     "empty_check": None,  # an error
@@ -77,10 +78,11 @@ def test_the_browser(stem, status, monkeypatch: pytest.MonkeyPatch) -> None:
         server.server_close()
 
     monkeypatch.setattr(Server, "serve", serve_one)
-    monkeypatch.setattr(long_search, "WORK_BEFORE_ATTEMPT", 1)  # it has no limit on states
+    monkeypatch.setattr(covering, "WORK_ALONE", 0)  # it has no limit on states
+    monkeypatch.setattr(covering.CoveringTurns, "_share", lambda *_: inf)
     run("browse", copied(stem), "main", "--no-open")
     wanted = {
-        Status.PASS: "if messages are never removed",
+        Status.PASS: "states apart from",
         Status.UNDECIDED: "at the limit",
         Status.FAIL: "`enter` is disabled",
         None: "error[no-step]",

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
+from math import inf
 from unittest.mock import patch
 
 import pytest
 
-from modelcheck.checking import long_search
+from modelcheck.checking import covering
 from modelcheck.core.results import control
 from modelcheck.engines.search import native
 from modelcheck.report.checks import report as check_report
 from modelcheck.support.stopping import poll
-from tests.system.cli.test_kept_messages import OVER_NETWORK
+from tests.system.cli.test_covering import OVER_NETWORK
 
 BRIGHT = "lamp.model::bright"
 
@@ -78,11 +79,12 @@ def test_a_long_search_says_at_once_what_holds(
     prop: str, notes: list[str], project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(control, "_BETWEEN_REPORTS_SECONDS", -1)
-    monkeypatch.setattr(long_search, "WORK_BEFORE_ATTEMPT", 0)
+    monkeypatch.setattr(covering, "WORK_ALONE", 0)
+    monkeypatch.setattr(covering.CoveringTurns, "_share", lambda *_: inf)
     project.makefile(".model", pings=OVER_NETWORK.replace("check main", f"{prop}check main"))
     result = project.runpytest_inprocess("pings.model", "-rP")
     result.assert_outcomes(passed=1)
-    assert ("243 states if messages are never removed" in result.stdout.str()) == (not prop)
+    assert ("1 state apart from" in result.stdout.str()) == (not prop)
     assert [line for line in result.errlines if line.startswith("note: main")] == notes
 
 

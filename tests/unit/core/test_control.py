@@ -11,13 +11,13 @@ from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.limits import INTERRUPTION, Stop, StopReason
 
-OUT_OF_WORK = Stop(StopReason.WORK)
+OUT_OF_STATES = Stop(StopReason.STATES, 1)
 DECIDED = UndecidedReason.DECIDED_BY_RUNS
 
 
 @pytest.mark.parametrize(
     ("first", "second"),
-    [(OUT_OF_WORK, INTERRUPTION), (OUT_OF_WORK, DECIDED), (DECIDED, OUT_OF_WORK)],
+    [(OUT_OF_STATES, INTERRUPTION), (OUT_OF_STATES, DECIDED), (DECIDED, OUT_OF_STATES)],
 )
 def test_the_first_reason_stays(
     first: Stop | UndecidedReason, second: Stop | UndecidedReason
@@ -35,8 +35,8 @@ def test_a_stop_reaches_further_searches_but_not_the_caller() -> None:
     part, child = control.part(), control.child()
     control.child().stop(INTERRUPTION)
     assert control.reason is None
-    control.stop(OUT_OF_WORK)
-    assert part.reason == child.reason == control.child().reason == OUT_OF_WORK
+    control.stop(OUT_OF_STATES)
+    assert part.reason == child.reason == control.child().reason == OUT_OF_STATES
     assert not callers.is_over()
 
 

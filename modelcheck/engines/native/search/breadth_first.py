@@ -9,7 +9,7 @@ Every search begins in memory. When that is full, another `LevelStore` may take 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Sequence
 from typing import NamedTuple, Protocol
 
 from attrs import evolve
@@ -19,7 +19,7 @@ from modelcheck.core.results.control import STATES_OF_A_FAILED_CHECK, Control
 from modelcheck.core.results.estimate import Estimate
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.core.results.reasons import Stopped, UndecidedReason
-from modelcheck.core.results.word_steps import QUICK_WORK, word_steps
+from modelcheck.core.results.word_steps import QUICK_WORK, word_steps, work_of_step
 from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.search.advance import (
     FINISHED,
@@ -110,7 +110,8 @@ class BreadthFirstSearch:
         self._decided = decided
         self._control = control
         self._fallback = fallback
-        self._shape = program.shape
+        self._shape = shape = program.shape
+        self._step_work = work_of_step(program.lines, shape.words, shape.symmetry.members)
         self._has_failed: Callable[[], bool] = never
         self._has_found_enough = False  # within a level
         self._tally = LevelTally(program.shape)
@@ -176,7 +177,8 @@ class BreadthFirstSearch:
                 most_states = min(most_states, STATES_OF_A_FAILED_CHECK)
             if stops := self._limits_reached():
                 return Stopped(stops)
-            self._control.pass_level(self._snapshot)
+            with self._memory.searcher.tier_up.paused():
+                self._control.pass_level(self._snapshot)
             if self._control.decided is not None:
                 return _ENDED_EARLY
             if (distinct := self._tally.exact.distinct) >= most_states:  # it has work left
@@ -201,8 +203,15 @@ class BreadthFirstSearch:
             stops.append(Stop(StopReason.DEPTH, self._limits.depth))
         return tuple(stops)
 
+    @property
+    def finished(self) -> tuple[Sequence[int], Counts]:
+        """The first level of each event, and the counts, for the levels that are finished."""
+        return self._tally.first_hit, self._tally.exact
+
     def _snapshot(self) -> Snapshot:
-        return evolve(self._store.snapshot(), words=self._shape.words)
+        counts = self._tally.exact
+        work = self._step_work * word_steps(counts.generated, counts.stored, counts.distinct, 1, 1)
+        return evolve(self._store.snapshot(), work=work)
 
     def _ending(self) -> Stop | None:
         """Report progress; return the reason to stop within a level, if there is one."""

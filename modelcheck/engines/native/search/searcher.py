@@ -127,7 +127,7 @@ class Searcher:
         self._started = time.monotonic()
         threads = min(threads, threads_that_fit(program.shape, budget))
         self.pool = ThreadPool(threads, self._stop, self.tick)
-        self._tier_up = TierUp(budget, [program], self._stop)  # the next call has the new code
+        self.tier_up = TierUp(budget, [program], self._stop)  # the next call has the new code
         self._store: Store | None = None
         self.levels = Levels()
         self.job = job_of([], 1)
@@ -147,7 +147,7 @@ class Searcher:
 
     def close(self) -> None:
         """Stop the search threads. The stored states remain."""
-        self._tier_up.charge()
+        self.tier_up.charge()
         if self._was_interrupted or sys.exception() is not None:
             stop_optimising()  # the user expects that nothing keeps running
         self.pool.close()
@@ -301,7 +301,7 @@ class Searcher:
         # nor counts one twice, even with newly optimised code.
         while left:
             # `tick` is called only during a long call, and a search may have none but short ones.
-            self._tier_up.tick()
+            self.tier_up.tick()
             store.use_latest_code()
             store.c.stop = 0
             store.c.alone = int(len(calls) == 1)
@@ -407,7 +407,7 @@ class Searcher:
         """Stop the threads if time or memory has run out. Call it regularly while waiting."""
         self._on_tick()
         if not self._is_growing:  # otherwise the table would be left half filled
-            self._tier_up.tick(self._expected_factor())
+            self.tier_up.tick(self._expected_factor())
             if self.is_full():
                 self._stop()
         if (stop := self._ending()) is None:

@@ -158,7 +158,7 @@ def test_a_file_that_cannot_be_used_is_refused_and_the_others_are_proved(solver:
 def test_the_document_has_what_the_report_has(solver: Solver) -> None:
     solver.answers = not_inductive()
     document = json.loads(prove("tokens.model", "--format", "json").both)
-    assert document["schema"] == 2
+    assert document["schema"] == 3
     (file,) = document["files"]
     (proof,) = file["proofs"]
     assert (file["path"], proof["name"]) == ("tokens.model", "Fencing")

@@ -108,7 +108,7 @@ def test_a_document_has_the_whole_trace() -> None:
         "estimate",
         "sample",
         "smaller_instances",
-        "kept_messages",
+        "covering",
     ]
     assert check["seconds"] == 1.235
     assert check["settings"]["FRESH_TOKENS"] == "false"
@@ -148,4 +148,4 @@ def test_diagnostics_are_plain_data() -> None:
 def test_the_document_is_the_same_every_time() -> None:
     once = json.dumps(document([], {"checks": [check_as_json(OUTCOME)]}))
     assert once == json.dumps(document([], {"checks": [check_as_json(OUTCOME)]}))
-    assert json.loads(once)["schema"] == 2
+    assert json.loads(once)["schema"] == 3

@@ -35,6 +35,7 @@ from modelcheck.engines.native.shape import Tuning
 from modelcheck.engines.native.simulation.simulate import SimulationOptions
 from modelcheck.language.loading import loader
 from modelcheck.support.limits import Limits
+from tests.covering_alone import covering_search, differences, whole_search
 from tests.in_process import InProcess
 from tests.outcomes import written_once
 from tests.searching import plain_search
@@ -131,11 +132,20 @@ def run(name: str, checks: int, limits: Limits) -> None:
     run_simulation(check, SimulationOptions(runs=200, threads=2))
 
 
+def cover(name: str) -> None:
+    """The covering search of a file's first check."""
+    file = loader.load(name)
+    check = file.instance(next(iter(file)))
+    covering = covering_search(check)
+    assert covering.work and differences(covering, whole_search(check)) == [], name
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("files", nargs="+")
     parser.add_argument("--checks", type=int, default=1, help="how many of each file")
     parser.add_argument("--states", type=int, default=20_000, help="the limit of each search")
+    parser.add_argument("--covering", action="store_true", help="make only the covering search")
     parser.add_argument("--cflags", default="")
     parser.add_argument("--source", type=Path, default=FOLDER, help="another copy of the kernel")
     options = parser.parse_args()
@@ -158,7 +168,10 @@ def main() -> None:
         }.items():
             patch(f"modelcheck.engines.native.{name}", value).start()
         for name in options.files:
-            run(name, options.checks, Limits(states=options.states))
+            if options.covering:
+                cover(name)
+            else:
+                run(name, options.checks, Limits(states=options.states))
 
 
 if __name__ == "__main__":

@@ -21,7 +21,10 @@ SOME = [
     corpus.QUORUM_REGISTER,
     "tests/cases/wide_states_with_loops.model",
 ]
-"""Together they use every part of the kernel."""
+"""Together they use every part of the kernel but the covering search."""
+
+COVERED = ["unions_invent_two_leaders", "deadlock_needs_a_blocking_message", "wide_messages"]
+"""These use its renamings, its test for deadlock, and its lists."""
 
 SANITIZERS = {"asan": "address,undefined", "tsan": "thread"}
 
@@ -52,6 +55,12 @@ def drive(sanitizer: str, *arguments: str) -> subprocess.CompletedProcess[str]:
 @pytest.mark.parametrize("sanitizer", SANITIZERS)
 def test_the_kernel_is_clean(sanitizer: str) -> None:
     done = drive(sanitizer, "--checks=2", "--states=4000", *SOME)
+    assert (done.returncode, done.stderr) == (0, ""), done.stdout
+
+
+@pytest.mark.nightly
+def test_the_covering_search_is_clean() -> None:
+    done = drive("asan", "--covering", *(f"tests/cases/network/{name}.model" for name in COVERED))
     assert (done.returncode, done.stderr) == (0, ""), done.stdout
 
 

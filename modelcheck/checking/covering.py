@@ -1,0 +1,290 @@
+"""Gives the covering search its turns beside a check's own search, and joins their results.
+
+Turns are measured in work, and change only between levels. So without a time limit, and with enough
+memory, the same search gives the verdict on every machine.
+"""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Callable, Generator
+from functools import cached_property
+from math import inf
+from typing import TYPE_CHECKING
+
+from attrs import evolve
+
+from modelcheck.checking.hangs.limit_marks import marked_goal
+from modelcheck.checking.options import CheckOptions
+from modelcheck.checking.too_large import has_memory_to_compile, is_too_large
+from modelcheck.core.model.model import Check, ExpectCount, has_only_scenarios
+from modelcheck.core.results.check_result import CheckResult, Covering
+from modelcheck.core.results.conclude import all_undecided, with_constraint_note
+from modelcheck.core.results.control import ANY_VIOLATION, Control
+from modelcheck.core.results.disagreement import EnginesDisagree
+from modelcheck.core.results.expectations import (
+    expects_length,
+    is_listed,
+    matters,
+    should_hold,
+    with_results,
+)
+from modelcheck.core.results.notes import note
+from modelcheck.core.results.outcome import (
+    VIOLATED,
+    Outcome,
+    PropertyResult,
+    Stats,
+    Verdict,
+    whole_graph_properties,
+)
+from modelcheck.core.results.progress import NOTHING, Decided, Exercised, Snapshot
+from modelcheck.engines.native.budget import Budget, OutOfMemory
+from modelcheck.engines.native.layout import Unsupported
+from modelcheck.support.diagnostics import SpecError
+from modelcheck.support.limits import StopReason
+from modelcheck.support.stopping import OutOfTime, stopping_when
+
+if TYPE_CHECKING:
+    from modelcheck.engines.search.covering.rounds import CoveringSearch
+
+WORK_ALONE = 60_000_000
+"""In word steps (`core/results/word_steps.py`), about a second. A shorter search keeps its own counts."""
+
+_WORK_AT_EQUAL_SHARES = 6_000_000_000
+"""After about a minute, the one thread of the covering search gets no more than each of several."""
+
+_SHARE_WITHOUT_A_PASS = 1 / 4
+_SHARE_PER_GROWTH = 5
+_LARGEST_SHARE = 8
+
+_NOT_SHORTEST = "the covering search found `{}`; a shorter trace may exist"
+
+_log = logging.getLogger("modelcheck")
+
+
+class CoveringTurns:
+    """The covering search of one check, if it has a set of messages. Call `close` in any case.
+
+    has_failed  returns true once random runs have made the check fail
+    """
+
+    def __init__(self, check: Check, options: CheckOptions, has_failed: Callable[[], bool]) -> None:
+        self._check = check
+        self._has_failed = has_failed
+        self._options = options.search
+        self._needs_all_states = _needs_all_states(check, options)
+        self._search: CoveringSearch | None = None
+        self._slices: Generator[None] | None = None
+        self._is_over = False
+        self._plain = NOTHING
+        self._allowed = 0.0
+        self._seconds = 0.0
+
+    # --- beside the check's own search ---
+
+    def must_wait(self, so_far: Snapshot) -> bool:
+        """Note a level of the check's own search; return true if that must wait, or may end."""
+        growth = so_far.frontier / max(1, self._plain.frontier)
+        self._plain = so_far
+        work = so_far.work
+        if work < WORK_ALONE or self._needs_all_states or not self._has_messages:
+            return False
+        self._allowed = self._share(growth) * (
+            min(work, _WORK_AT_EQUAL_SHARES)
+            + max(0, work - _WORK_AT_EQUAL_SHARES) / max(1, self._options.threads / 2)
+        )
+        return self.is_due() or self.has_decided()
+
+    def _share(self, growth: float) -> float:
+        if growth < 1:  # the levels have begun to shrink, so the end is in sight
+            return 0
+        if any(matters(self._check, name) for name in whole_graph_properties(self._check.model)):
+            return _SHARE_WITHOUT_A_PASS
+        # The faster its levels grow, the more of its work a search has before it.
+        return min(growth**_SHARE_PER_GROWTH, _LARGEST_SHARE)
+
+    def is_due(self) -> bool:
+        """Return true if the covering search has had less than its share, and may still help."""
+        has_failed = self._plain.violated or self._has_failed()
+        work = self._search.work if self._search else 0
+        return work < self._allowed and not (has_failed or self._is_over or self.has_decided())
+
+    def take_turn(self, control: Control) -> None:
+        """Search until that share is used up, or the check is decided."""
+        if self._search is None and not has_memory_to_compile():
+            self._is_over = True
+            return
+        began = time.monotonic() - self._seconds
+        search, slices = self._started()
+
+        def so_far() -> Snapshot:
+            seconds = time.monotonic() - began
+            return evolve(NOTHING, distinct=search.cores, seconds=seconds, checking="messages")
+
+        try:
+            with stopping_when(control.deadline.is_over), Budget(control.deadline).applied():
+                for _ in slices:
+                    control.report(so_far)
+                    if not self.is_due() or control.deadline.has_expired:
+                        return
+        except OutOfTime, OutOfMemory, MemoryError, SpecError, Unsupported:
+            pass  # the check's own search goes on, or says why it cannot
+        except EnginesDisagree:
+            raise
+        except Exception as error:  # a long search is worth more than this one
+            _log.warning(f"a bug in modelcheck has ended the covering search: {error!r}")
+        finally:
+            self._seconds = time.monotonic() - began
+        self._is_over = True
+
+    def _started(self) -> tuple[CoveringSearch, Generator[None]]:
+        """Return the covering search, which need not look for what the other one has found."""
+        from modelcheck.engines.search.covering.events import facts_in
+        from modelcheck.engines.search.covering.rounds import CoveringSearch
+
+        exercised = self._plain.exercised or Exercised(self._check.model, (), ())
+        if self._search is None or self._slices is None:
+            self._search = CoveringSearch(self._check, self._options, exercised)
+            self._slices = self._search.slices()
+        self._search.real |= {*facts_in(exercised), *self._found_by_plain()}
+        return self._search, self._slices
+
+    def _found_by_plain(self) -> set[str]:
+        if self._plain.exercised is None:
+            return set()
+        results = all_undecided(self._check.model, None)
+        goals = {result.name for result in results if result.kind == "reachable"}
+        return {*self._plain.seen, *goals.difference(self._plain.goals)}
+
+    def has_decided(self) -> bool:
+        """Return true if the check's own search has nothing left to find."""
+        check, options, results = self._check, self._options, self._results()
+        if not results or self._needs_all_states:
+            return False
+        failed = (r for r in results.values() if r.verdict in VIOLATED and r.kind != "reachable")
+        has_failed = any(should_hold(check, result.name) for result in failed)
+        stops_at_failure = options.stop_at_failure and not check.model.reports_all_violations
+        if has_failed and (ANY_VIOLATION in options.until if options.until else stops_at_failure):
+            return True
+        # Only the check's own search can tell the length of a shortest trace.
+        known = (r for r in results.values() if r.shortest or not expects_length(check, r.name))
+        settled = {*self._found_by_plain(), *(result.name for result in known)}
+        names = (r.name for r in all_undecided(check.model, None) if matters(check, r.name))
+        return settled.issuperset(
+            names if ANY_VIOLATION in options.until else options.until or names
+        )
+
+    def with_findings(self, so_far: Snapshot) -> Snapshot:
+        """Add to a progress report of the check's own search what is known to hold."""
+        if self._search is None or (outcome := self._search.outcome) is None:
+            return so_far
+        own = outcome.results[: len(self._check.model.properties)]
+        holding = tuple(r.name for r in own if r.verdict is Verdict.HOLDS and r.kind != "reachable")
+        if outcome["deadlock"].verdict is not Verdict.HOLDS:
+            return evolve(so_far, decided=Decided(holding) if holding else None)
+        goals = (name for name in so_far.goals if outcome[name].verdict is Verdict.UNDECIDED)
+        only_open = (*whole_graph_properties(self._check.model), *goals)
+        listed = tuple(name for name in only_open if is_listed(self._check, name))
+        return evolve(so_far, decided=Decided(holding, only_open, listed))
+
+    # --- after it ---
+
+    def can_finish(self, outcome: Outcome) -> bool:
+        """Return true if a limit has stopped the check's own search, and this one may go on."""
+        has_had_time = StopReason.SECONDS in outcome.stop_reasons and self._search is not None
+        is_open = is_too_large(self.added_to(outcome)) and not (self._is_over or has_had_time)
+        return is_open and self._has_messages
+
+    def finish(self, control: Control) -> None:
+        """Search alone, within the check's limits."""
+        self._allowed = inf
+        self.take_turn(control)
+
+    def added_to(self, outcome: Outcome) -> CheckResult:
+        """Return the result of the check, given the outcome of its own search."""
+        if self._search is None or outcome.complete:
+            return CheckResult.of(outcome)
+        own, concluded = self._results(), self._search.outcome
+        for result in (r for r in outcome.results if r.name in own and r.steps is not None):
+            if own[result.name].steps is None and not (result.origin and result.origin.after):
+                raise EnginesDisagree(
+                    self._check, f"the covering search has missed `{result.name}`"
+                )
+        added = {r.name: own[r.name] for r in outcome.results if r.name in own and _is_open(r)}
+        if concluded is not None:
+            added = {name: marked_goal(concluded, result) for name, result in added.items()}
+        results = tuple(added.get(result.name, result) for result in outcome.results)
+        notes = (
+            note("maybe-not-shortest", _NOT_SHORTEST.format(name), name)
+            for name, result in added.items()
+            if result.trace is not None and result.verdict in VIOLATED
+        )
+        joined = evolve(outcome, results=results, warnings=(*outcome.warnings, *notes))
+        if concluded is not None:
+            is_whole = not (_has_count(self._check) or any(map(_is_open, results)))
+            joined = _with_counts(joined, concluded, is_whole=is_whole)
+        stats = None if concluded is None else concluded.stats
+        covering = Covering(stats, self._search.refusals, tuple(added))
+        return evolve(CheckResult.of(with_results(joined, results)), covering=covering)
+
+    def close(self) -> None:
+        """Release the states and the optimiser."""
+        if self._slices is not None:
+            from modelcheck.engines.native.tier_up import stop_optimising
+
+            self._slices.close()
+            stop_optimising()
+
+    def _results(self) -> dict[str, PropertyResult]:
+        """Return what the covering search has decided."""
+        if self._search is None:
+            return {}
+        results = self._search.outcome.results if self._search.outcome is not None else ()
+        return {r.name: r for r in results if not _is_open(r)} | self._search.found
+
+    @cached_property
+    def _has_messages(self) -> bool:
+        from modelcheck.core.analysis.covering.variant import sets_of_messages
+
+        return bool(sets_of_messages(self._check.model))
+
+
+def may_be_covered(check: Check, options: CheckOptions) -> bool:
+    """Return false for a check or options for which the covering search is of no use."""
+    search = options.search
+    is_usual = search.engine == "native" and search.start is None and search.limits.depth is None
+    # A pipeline is searched by stages.
+    is_searched = not (has_only_scenarios(check.expectations) or check.model.pipeline.stages)
+    return is_usual and is_searched and not options.needs_real_states
+
+
+def _needs_all_states(check: Check, options: CheckOptions) -> bool:
+    """Return true if the check or an option asks for what only the check's own search can tell."""
+    return _has_count(check) or options.search.keep_going or options.grow is not None
+
+
+def _has_count(check: Check) -> bool:
+    return any(isinstance(expectation, ExpectCount) for expectation in check.expectations)
+
+
+def _is_open(result: PropertyResult) -> bool:
+    return result.verdict is Verdict.UNDECIDED
+
+
+def _with_counts(outcome: Outcome, concluded: Outcome, *, is_whole: bool) -> Outcome:
+    """Add the counts of a complete covering search, or if it decides all, put them in place."""
+    own, covered = outcome.stats, concluded.stats
+    if is_whole:
+        stats: Stats = evolve(covered, seconds=own.seconds, effort=own.effort)
+        whole = evolve(outcome, stats=stats, complete=True, limits=(), outside=concluded.outside)
+        return with_constraint_note(whole)
+    # What holds is qualified by all the limits and faults that any run meets.
+    counts = dict(own.enabled)
+    enabled = counts | {name: counts.get(name) or count for name, count in covered.enabled}
+    reached = own.at_limits or covered.at_limits
+    at_limits = tuple(
+        mine or theirs for mine, theirs in zip(reached, covered.at_limits, strict=True)
+    )
+    return evolve(outcome, stats=evolve(own, enabled=tuple(enabled.items()), at_limits=at_limits))
