@@ -35,10 +35,12 @@ class Output:
 
     text     its standard output
     written  the total size of the files in `WRITTEN`, in bytes
+    is_cut   whether it was killed because its `patience` had run out
     """
 
     text: str
     written: int = 0
+    is_cut: bool = False
 
 
 @frozen
@@ -50,6 +52,8 @@ class Program:
     before   commands that fill the cache before the first run, and are not timed
     needs    executables without which the program is left out
     is_ours  whether it runs modelcheck, and so is also run with the commit of `--against`
+    patience the command is killed after this many times the processor time of the latest run of the
+             case's first program, and what it has printed is read; it has no repeated run
     """
 
     label: str
@@ -59,6 +63,7 @@ class Program:
     needs: tuple[str, ...] = ()
     is_ours: bool = False
     before: tuple[Command, ...] = ()
+    patience: float | None = None
 
 
 def _no_files(directory: Path) -> None:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import math
 import os
 import shutil
+import signal
 import tempfile
 from pathlib import Path
 
@@ -66,22 +68,32 @@ def measure(case: Case, settings: Settings) -> list[Series]:
         for _ in range(settings.rounds):
             for series in every:
                 if series.problem is None:
-                    _add_round(series, case.expected, Path(inputs), settings)
+                    cpu_limit = _cpu_limit(series.program, every[0])
+                    _add_round(series, case.expected, Path(inputs), settings, cpu_limit)
     return every
 
 
-def _add_round(series: Series, expected: Figures, inputs: Path, settings: Settings) -> None:
+def _cpu_limit(program: Program, base: Series) -> int | None:
+    """Return the processor seconds that a program with `patience` gets, if `base` has a time."""
+    if program.patience is None or base.program is program or not base.first:
+        return None
+    return max(1, math.ceil(program.patience * (base.repeated or base.first)[-1].cpu))
+
+
+def _add_round(
+    series: Series, expected: Figures, inputs: Path, settings: Settings, cpu_limit: int | None
+) -> None:
     """Run the program in a new directory, where only `before` fills the cache, and then again."""
     program = series.program
     wanted = [(series.first, program.build)]
-    if settings.repeats:
+    if settings.repeats and cpu_limit is None:
         wanted.append((series.repeated, ()))
     with tempfile.TemporaryDirectory(prefix="benchmark-") as scratch:
         directory = Path(shutil.copytree(inputs, scratch, symlinks=True, dirs_exist_ok=True))
         try:
             _prepare(program.before, series.version, directory, settings.limit)
             for runs, build in wanted:
-                run = _run(program, build, series.version, directory, settings.limit)
+                run = _run(program, build, series.version, directory, settings.limit, cpu_limit)
                 _compare(run.figures, expected, must_report=program.is_ours)
                 runs.append(run)
         except Failed as failure:
@@ -108,15 +120,24 @@ def _prepare(
 
 
 def _run(
-    program: Program, build: tuple[Command, ...], version: Version, directory: Path, limit: float
+    program: Program,
+    build: tuple[Command, ...],
+    version: Version,
+    directory: Path,
+    limit: float,
+    cpu_limit: int | None,
 ) -> Run:
     shutil.rmtree(directory / WRITTEN, ignore_errors=True)
     steps = _prepare(build, version, directory, limit)
-    last = processes.run(program.command, directory, _environment(version, directory), limit)
+    environment = _environment(version, directory)
+    last = processes.run(program.command, directory, environment, limit, cpu_limit)
+    # The system also kills a process that exhausts the memory. Its clock for the limit is coarse.
+    is_late = cpu_limit is not None and last.cpu > 0.9 * cpu_limit
+    is_cut = is_late and last.code == -signal.SIGKILL
     steps.append(last)
     written = sum(e.stat().st_size for e in (directory / WRITTEN).rglob("*") if e.is_file())
     try:
-        figures = program.read(Output(last.stdout, written))
+        figures = program.read(Output(last.stdout, written, is_cut))
     except (ValueError, LookupError) as error:
         raise Failed(f"cannot read its output ({error!r}):\n{last.last_output}") from error
     return Run(figures, sum(e.cpu for e in steps), sum(e.wall for e in steps), last.peak)

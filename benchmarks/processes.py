@@ -40,10 +40,15 @@ class Finished:
 
 
 def run(
-    command: Command, directory: Path, environment: Mapping[str, str], limit: float
+    command: Command,
+    directory: Path,
+    environment: Mapping[str, str],
+    limit: float,
+    cpu_limit: int | None = None,
 ) -> Finished:
     """Run a command to its end, and then kill the processes that it has left in its group.
 
+    After `cpu_limit` processor seconds it is killed, and that is no failure.
     Raises Failed if it cannot be started, or takes longer than `limit` seconds of wall time.
     """
     with tempfile.TemporaryFile() as stdout, tempfile.TemporaryFile() as stderr:
@@ -63,6 +68,8 @@ def run(
         timer = threading.Timer(limit, _kill_group, [process.pid])
         timer.start()
         try:
+            if cpu_limit is not None:
+                _limit_cpu(process.pid, cpu_limit)
             # Unlike `getrusage`, `wait4` gives the resources of this child alone.
             _, status, usage = os.wait4(process.pid, 0)
             wall = time.perf_counter() - start
@@ -82,6 +89,13 @@ def run(
             wall=wall,
             peak=usage.ru_maxrss * 1024,
         )
+
+
+def _limit_cpu(process: int, seconds: int) -> None:
+    import resource
+
+    with suppress(ProcessLookupError):
+        resource.prlimit(process, resource.RLIMIT_CPU, (seconds, seconds))
 
 
 def _kill_group(leader: int) -> None:

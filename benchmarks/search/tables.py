@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from functools import partial
 from pathlib import Path
 
@@ -16,6 +17,7 @@ from benchmarks.search.tools import (
     failing_check,
     fair_spin,
     has_promela,
+    limited_spin,
     peers,
     pipeline_audit,
     reducing_spin,
@@ -26,8 +28,9 @@ from benchmarks.search.waiting import waiting_cases
 from benchmarks.search.watch import EDITS
 
 INSTANCES = known()
-KEPT = MODELS.with_name("kept_messages")
 OTHER_MODEL = MODELS.with_name("first_runs") / "fills_the_cache.model"
+NO_COVERING = "--skip covering-search"
+BY_PLAIN_SEARCH = {"status": "pass", "ended by": "plain search"}
 TIMED = (
     "twophase-n9",
     "paxos-a3b4v2",
@@ -44,9 +47,9 @@ STARTERS = sorted(
 )
 
 
-def attempt(name: str, *arguments: object) -> Case:
-    """Return the case for the cost of the attempt with kept messages in a long search."""
-    return Case(name, (script("benchmarks.search.attempt", *arguments),))
+def _path_of(file: str) -> Path:
+    """Return the path of a model in models/, or of a shipped protocol if its name has a folder."""
+    return (ROOT / "protocols" if "/" in file else MODELS) / f"{file}.model"
 
 
 def _quick(case: Case) -> Case:
@@ -111,6 +114,36 @@ def against_fair_spin(protocol: str, parameter: str, size: int) -> Case:
     return Case(f"{protocol}-{size}", (ours, theirs), {"verdict": "holds"})
 
 
+def with_network(design: str, name: str = "repair", **sizes: int) -> Case:
+    """Return the case in which Spin has a hundred times our time for a check of peers/covering/."""
+    source = PEERS / "covering" / design
+    settings = "".join(f" -D {parameter}={size}" for parameter, size in sizes.items())
+    ours = check(source.with_suffix(".model"), name + settings)
+    macros = (f"-D{parameter}={size}" for parameter, size in sizes.items())
+    programs = (
+        evolve(ours, before=(all_checks(OTHER_MODEL).command,)),
+        limited_spin(source.with_suffix(".pml"), *macros, f"-DBUG={int(name == 'bug')}"),
+    )
+    return Case(f"{design}-{name}", programs, {"verdict": "violated" if name == "bug" else "holds"})
+
+
+def in_vain(file: str, arguments: str) -> Case:
+    """Return the case of a check that the plain search decides, without and with covering.
+
+    An expected count would switch the covering search off, so the check runs in a copy without any.
+    """
+    path = _path_of(file)
+
+    def write_copy(directory: Path) -> None:
+        text = re.sub(r"(?m)^ +expect distinct .*\n", "", path.read_text("utf-8"))
+        (directory / path.name).write_text(text, "utf-8")
+
+    alone = check(Path(path.name), f"{arguments} {NO_COVERING}", f"`{NO_COVERING}`")
+    both = check(Path(path.name), arguments)
+    programs = tuple(evolve(e, before=(all_checks(OTHER_MODEL).command,)) for e in (alone, both))
+    return Case(f"{path.stem}-{arguments.split()[0]}", programs, BY_PLAIN_SEARCH, write_copy)
+
+
 def with_options(name: str, common: str, *options: str) -> Case:
     """Return the case that searches an instance with `common`, and then with each option added."""
     instance = INSTANCES[name]
@@ -139,9 +172,9 @@ def in_partitions(name: str, hand_over: int = 20_000) -> Case:
 
 
 def alone(file: str, name: str, options: str = "-j 1") -> Case:
-    """Return the case of one check that must pass. `file` is below models/ or protocols/."""
-    path = (ROOT / "protocols" if "/" in file else MODELS) / f"{file}.model"
-    return Case(f"{path.stem}-{name}", (check(path, f"{name} {options}"),), {"status": "pass"})
+    """Return the case of one check that the plain search must pass."""
+    path = _path_of(file)
+    return Case(f"{path.stem}-{name}", (check(path, f"{name} {options}"),), BY_PLAIN_SEARCH)
 
 
 def with_hidden_cause(name: str, without_faults: int) -> Case:
@@ -301,14 +334,26 @@ TABLES = (
         ),
     ),
     Table(
-        "attempt",
-        ("before s", "attempt s", "of two minutes", "decided"),
+        "covering",
+        ("verdict", "ended by", "stored"),
         (
-            attempt("five", KEPT / "quorum_write.model", "five"),
-            attempt("seven", KEPT / "quorum_write.model", "seven"),
-            attempt("seven-no-symmetry", KEPT / "quorum_write.model", "seven", "--no-symmetry"),
-            attempt("election", KEPT / "election.model", "seven"),
-            attempt("lock", KEPT / "quorum_lock.model", "eight"),
+            _quick(with_network("vote_reset", MAX=1)),
+            with_network("stale_promotion", MAX=2, WRITES=2),
+            with_network("vote_reset", MAX=3),
+            with_network("early_release", MAX=4),
+        ),
+    ),
+    Table(
+        "covering_cost",
+        ("stored", "covering s"),
+        (
+            _quick(in_vain("twophase", "n3")),
+            in_vain("filter", "n5"),
+            in_vain("consensus/raft", "three_terms"),
+            in_vain("kafka", "p2r2e4t2l3"),
+            in_vain("paxos", "a3b4v2"),
+            in_vain("fenced_fair", "one -D LOG=4"),
+            in_vain("fenced_fair", "large"),
         ),
     ),
     Table(
@@ -409,7 +454,11 @@ TABLES = (
             alone("consensus/raft", "three_terms", "-D LENGTH=2 --memory 8G"),
             alone("consensus/raft", "late_start", "-D TERMS=3 -D READS=1 -D LENGTH=2 --memory 8G"),
             alone("consensus/zab", "many_faults", "-D EPOCHS=3 -D LENGTH=2 --memory 8G"),
-            alone("consensus/viewstamped", "correct", "-D VIEWS=2 -D LENGTH=2 --memory 8G"),
+            alone(
+                "consensus/viewstamped",
+                "correct",
+                f"-D VIEWS=2 -D LENGTH=2 --memory 8G {NO_COVERING}",
+            ),
         ),
     ),
 )

@@ -3,7 +3,7 @@
 The readers share the names of their figures. `distinct`, `generated` and `depth` are the counts of
 the language reference, `stored` is what is left after a reduction, and `search s` is the time of
 the search alone. A reader raises Failed or ValueError unless the search was complete and found no
-error; ours reports the verdict instead.
+error; ours and `read_limited_spin` report the verdict instead.
 """
 
 from __future__ import annotations
@@ -15,11 +15,16 @@ import shutil
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from attrs import evolve
+
 from benchmarks.cases import Command, Failed, Figure, Figures, Output, Program, python
 from benchmarks.search.instances import PEERS, Instance
 
 _TLA_MODULES = {"twophase": "TwoPhase", "paxos": "Paxos", "fenced": "Fenced", "kafka": "KafkaTxn"}
 _TLC_UNITS = {"ms": 0.001, "s": 1.0, "min": 60.0, "h": 3600.0, "d": 86400.0}
+
+# modelcheck asks the kernel for huge pages. This setting makes glibc's malloc do the same.
+_HUGE_PAGES = ("env", "GLIBC_TUNABLES=glibc.malloc.hugetlb=1")
 
 
 def peers(instance: Instance) -> Iterator[Program]:
@@ -135,11 +140,18 @@ def read_check(output: Output) -> Figures:
         "generated": stats["generated"],
         "depth": stats["depth"],
         "stored": stored,
-        "words": stats["words_per_state"],
-        "bytes/state": float(stats["bytes_per_state"]),
         "search s": float(stats["seconds"]),
-        "liveness s": float(stats["liveness_seconds"]),
     }
+    if (covering := result.get("covering")) and covering["gave_counts"]:
+        figures["ended by"] = "covering search"
+    else:
+        figures["ended by"] = "plain search"
+        figures["words"] = stats["words_per_state"]
+        figures["bytes/state"] = float(stats["bytes_per_state"])
+        figures["liveness s"] = float(stats["liveness_seconds"])
+    for phase in stats.get("phases", ()):
+        if phase["name"] == "covering search":
+            figures["covering s"] = float(phase["seconds"])
     if disk := stats.get("disk"):
         figures["disk MiB"] = disk["bytes"] >> 20
         figures["reads"] = disk["read"] / disk["bytes"]
@@ -168,10 +180,17 @@ def tuned_spin(instance: Instance) -> Program:
     options = "-march=native -DNOREDUCE -DNOFAIR -DNOCOMP -DNOBOUNDCHECK -DMEMLIM=16000"
     # The hash table has a slot for every state from the start, so it never has to grow.
     slots = f"-w{instance.counts.distinct.bit_length()}"
-    # modelcheck asks the kernel for huge pages. This setting makes glibc's malloc do the same.
-    huge_pages = ("env", "GLIBC_TUNABLES=glibc.malloc.hugetlb=1")
-    search = (*huge_pages, "./pan", "-E", "-m2000000", slots)
+    search = (*_HUGE_PAGES, "./pan", "-E", "-m2000000", slots)
     return _spin(_promela_file(instance), macros, ["-DSAFETY", *options.split()], search)
+
+
+def limited_spin(source: Path, *macros: str) -> Program:
+    """Return tuned Spin with 8 GiB, and a hundred times the time of the case's first program."""
+    options = "-DSAFETY -march=native -DNOREDUCE -DNOFAIR -DNOCOMP -DNOBOUNDCHECK -DMEMLIM=8192"
+    # The hash table takes 1 GiB, and has about a slot for each state that fits into the rest.
+    search = (*_HUGE_PAGES, "./pan", "-E", "-n", "-m1000000", "-w27")
+    program = _spin(source, macros, options.split(), search)
+    return evolve(program, read=read_limited_spin, patience=100)
 
 
 def reducing_spin(source: Path, *macros: str) -> Program:
@@ -203,6 +222,21 @@ def read_spin(output: Output) -> Figures:
     if transitions.isdigit():  # a large count is rounded, as in 1.235584e+08
         figures["generated"] = int(transitions)
     return figures
+
+
+def read_limited_spin(output: Output) -> Figures:
+    """Read Spin's verdict, or else the limit that has ended its search, and how far that came."""
+    if "depth too small" in output.text:
+        raise Failed("Spin's stack was too small")
+    if output.is_cut:  # it reports its progress after each million states
+        counts = re.findall(r"(?m)^Depth=\s*\d+ States=\s*(\S+) T", output.text)
+        return {"ended by": "time limit", "stored": int(float(counts[-1])) if counts else 0}
+    stored = int(float(_find(r"^\s*(\S+) states, stored", output)[1]))
+    if "reached -DMEMLIM bound" in output.text:
+        return {"ended by": "memory limit", "stored": stored}
+    if re.search(r"(?m)^pan:1: assertion violated", output.text):
+        return {"verdict": "violated", "stored": stored}
+    return {"verdict": "holds", **read_spin(output)}
 
 
 # --- Rumur --------------------------------------------------------------------------------

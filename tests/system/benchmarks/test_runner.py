@@ -110,6 +110,24 @@ def test_a_command_that_takes_too_long_is_stopped() -> None:
     assert series.problem == "`sh` took longer than 0.1 s"
 
 
+def with_patience(text: str) -> Series:
+    """Run a script with the least limit, a processor second, beside one that takes no time."""
+    program = shell(text, patience=1)
+    program = evolve(program, read=lambda output: {"text": output.text, "cut": output.is_cut})
+    return measure(Case("case", (prints({}), program)), Settings(limit=60))[1]
+
+
+def test_a_program_that_outlasts_its_patience_is_read_and_not_repeated() -> None:
+    series = with_patience("printf begun; while :; do :; done")
+    assert [run.figures for run in series.first] == [{"text": "begun", "cut": True}]
+    assert (series.problem, series.repeated) == (None, [])
+
+
+@pytest.mark.parametrize("text", ["true", "kill -KILL $$"])
+def test_a_program_that_ends_earlier_has_not_reached_that_limit(text: str) -> None:
+    assert values(with_patience(text).first, "cut") == [False]
+
+
 def test_a_program_that_is_not_installed_or_not_wanted_is_left_out(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
