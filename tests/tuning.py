@@ -1,6 +1,6 @@
 """A tuning of the search kernel that makes its rare paths common."""
 
-from modelcheck.engines.native.shape import Tuning
+from modelcheck.engines.native.kernel_config import Tuning
 
 SANITY = Tuning(
     buffer=2,

@@ -41,7 +41,7 @@ _LLVM_MODULES = (
     "engines.native.jit",
     "engines.native.kernel.",
     "engines.native.link",
-    "engines.native.shape",
+    "engines.native.kernel_config",
 )
 """They handle only LLVM IR and C."""
 

@@ -70,6 +70,7 @@ from modelcheck.core.results.trace import Trace
 from modelcheck.engines.native import record
 from modelcheck.engines.native.budget import Budget, OutOfMemory
 from modelcheck.engines.native.histories import histories_of
+from modelcheck.engines.native.kernel_config import KernelConfig, Tuning
 from modelcheck.engines.native.lower.events import Events
 from modelcheck.engines.native.lower.properties import MOST_CONJUNCTS
 from modelcheck.engines.native.options import SearchOptions
@@ -92,7 +93,6 @@ from modelcheck.engines.native.search.stepper import Stepper, StepRecord
 from modelcheck.engines.native.search.store import Store
 from modelcheck.engines.native.search.tally import NEVER
 from modelcheck.engines.native.search.trace import Backtracker, ShortestPath, step_failures
-from modelcheck.engines.native.shape import KernelShape, Tuning
 from modelcheck.engines.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
 from modelcheck.engines.native.tier_up import stop_optimising
 from modelcheck.support.limits import INTERRUPTION, Stop, StopReason
@@ -297,7 +297,7 @@ class NativeRun:
             raise OrderMatters
 
     def _order_matters(self, kinds: Collection[ErrorKind]) -> bool:
-        symmetry = self.shape.symmetry
+        symmetry = self.config.symmetry
         if not (kinds and symmetry):
             return False
         # In a history, operations take effect caller by caller.
@@ -569,9 +569,9 @@ class NativeRun:
         return store
 
     @property
-    def shape(self) -> KernelShape:
+    def config(self) -> KernelConfig:
         """The sizes and options for which the search's machine code was compiled."""
-        return self.prepared.program.shape
+        return self.prepared.program.config
 
     def codes(self, depth: int) -> Iterator[int]:
         """Yield the packed states stored at one depth of the search, in arena order."""
@@ -595,10 +595,10 @@ class NativeRun:
         """Return a stepper, made on first use. Only one that lists errors compiles the model."""
         if lists_errors not in self._steppers:
             make = partial(
-                Stepper, shape=self.shape, search=None if lists_errors else self.prepared
+                Stepper, config=self.config, search=None if lists_errors else self.prepared
             )
             with Budget().applied():  # no memory limit here; `in_time` limits the time
-                made = self.compiled(("stepper", self.shape, lists_errors), make)
+                made = self.compiled(("stepper", self.config, lists_errors), make)
             self._steppers[lists_errors] = made
         return self._steppers[lists_errors]
 

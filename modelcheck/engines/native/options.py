@@ -18,7 +18,7 @@ from modelcheck.support.limits import NOT_IN_CACHE_KEY, Limits
 if TYPE_CHECKING:
     from modelcheck.core.results.start import Start
     from modelcheck.engines.native.cluster.exchange import Exchange
-    from modelcheck.engines.native.shape import Tuning
+    from modelcheck.engines.native.kernel_config import Tuning
     from modelcheck.engines.native.shared_code import SharedCode
 
 HAND_OVER = 1_000_000

@@ -25,11 +25,11 @@ from modelcheck.engines.native.budget import Budget
 from modelcheck.engines.native.compiler import LIGHT
 from modelcheck.engines.native.ir import Module
 from modelcheck.engines.native.jit import Native, cache_key
+from modelcheck.engines.native.kernel_config import KernelConfig
 from modelcheck.engines.native.link import text_for_kernel, with_kernel
 from modelcheck.engines.native.lower import exported_steps
 from modelcheck.engines.native.lower.program import Program
 from modelcheck.engines.native.memory import available_memory
-from modelcheck.engines.native.shape import KernelShape
 from modelcheck.support.cache import cached, is_cached
 from modelcheck.support.callbacks import do_nothing
 from modelcheck.support.stopping import OutOfTime
@@ -76,7 +76,7 @@ class TieredCode:
 
     module  the model's IR, which is compiled at `level`
     write   lowers the model again for a higher level; None if the code is never replaced
-    constants  those of the kernel file that are not in `shape`
+    constants  those of the kernel file that are not in `config`
     first   the code to begin with, if `module` has been compiled already
     lines   the size of the unoptimised IR
     native  the best code so far. Earlier code stays loaded, because it may still be called
@@ -87,7 +87,7 @@ class TieredCode:
     def __init__(
         self,
         part: str,
-        shape: KernelShape,
+        config: KernelConfig,
         module: Module,
         write: Callable[[int], Program] | None,
         level: int = 0,
@@ -95,9 +95,9 @@ class TieredCode:
         first: Native | None = None,
     ) -> None:
         constants = constants or {}
-        self.shape = shape
+        self.config = config
         self.exported_step = c_uint64()
-        self.first = first or with_kernel(part, module, shape, level, **constants)
+        self.first = first or with_kernel(part, module, config, level, **constants)
         self._loaded = list[Native]()
         self._use(self.first)
         text = module.text()
@@ -190,7 +190,7 @@ class TieredCode:
         assert self._write is not None
         if self._source is None:
             module = self._write(FOR_LONG_SEARCHES).module
-            text = text_for_kernel(module, self.shape, **self._constants)
+            text = text_for_kernel(module, self.config, **self._constants)
             self._source = _Source(text, (self._part, *module.parts), module.addresses)
         return self._source
 

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.checking import long_search, monitor, neighbours
+from modelcheck.checking import covering, monitor, neighbours
 from modelcheck.checking.decide import PHASES, decide
 from modelcheck.checking.hangs import hang_proofs, real_hangs
 from modelcheck.checking.hangs.loops import absence
@@ -293,9 +293,10 @@ def test_a_search_that_waits_concludes_after_such_an_exception(monkeypatch):
         deadline.cancel()
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(long_search, "WORK_BEFORE_ATTEMPT", 1)
-    monkeypatch.setattr(long_search.KeptMessagesAttempt, "make", interrupted)
-    assert decided(COUNTERS, "c", deadline=deadline).was_interrupted
+    monkeypatch.setattr(covering.CoveringTurns, "must_wait", lambda *_: True)
+    monkeypatch.setattr(covering.CoveringTurns, "is_due", lambda _: True)
+    monkeypatch.setattr(covering.CoveringTurns, "take_turn", interrupted)
+    assert decided(COUNTERS, "c", search=SearchOptions(), deadline=deadline).was_interrupted
 
 
 def test_a_failure_survives_an_exception_that_interrupts_a_later_phase(monkeypatch):

@@ -414,7 +414,10 @@ class ClusterLevelStore:
         if self._memory.limits.memory is None:  # a partition may have taken what was free
             searcher.lower_budget(store.bytes + int(SHARE * available_memory()))
         self.reason = NeedsOneMachine(searcher.budget)
-        if self._outgrown or self._ends[-1] * (store.shape.stride + _TABLE_BYTES) > searcher.budget:
+        if (
+            self._outgrown
+            or self._ends[-1] * (store.config.stride + _TABLE_BYTES) > searcher.budget
+        ):
             return False
         for record in self._records:
             result = self._copy(record)

@@ -49,13 +49,13 @@ class Owners:
 
         Raises OutOfMemory.
         """
-        shape = store.shape
+        config = store.config
         box = struct("Outbox", own=own, enough=enough, capacity=capacity)
-        box.point("mask", state_words(self.mask % (1 << 64 * shape.words), shape.words))
+        box.point("mask", state_words(self.mask % (1 << 64 * config.words), config.words))
         table = (ctypes.c_uint32 * C.BUCKETS)(*self.partitions)
         as_bytes(box.allocate("owners", C.BUCKETS // 2))[:] = bytes(table)
-        box.allocate("states", capacity * shape.words)
-        box.allocate("recent", shape.compressed * shape.recent * (shape.words + 1))
+        box.allocate("states", capacity * config.words)
+        box.allocate("recent", config.compressed * config.recent * (config.words + 1))
         return box
 
 
@@ -77,7 +77,7 @@ def learned(
     each partition should get. Four equal shares ask for groups of at most 1/32 of the sample.
     """
     groups = round(_GROUPS_PER_PARTITION / min(shares))
-    bits = store.shape.bits
+    bits = store.config.bits
     size = min(max(_LEAST_SAMPLE, _SAMPLES_PER_GROUP * groups), _MOST_SAMPLE_BITS // max(1, bits))
     indices = _evenly(ranges, size)
     if len(indices) < _SAMPLES_PER_GROUP // 4 * groups:
@@ -88,7 +88,7 @@ def learned(
     if mask == ALL_BITS:
         return by_all_bits(shares)
     bucket = store.program.native.function("bucket", 2)
-    words = store.shape.words
+    words = store.config.words
     chooses, *arrays = (state_words(code, words) for code in (mask, *states))
     seen = Counter(bucket(ctypes.addressof(array), ctypes.addressof(chooses)) for array in arrays)
     unseen = len(states) / C.BUCKETS / 4  # with weight 0, they would all go to one partition
@@ -105,8 +105,8 @@ def _changes(store: Store, indices: Sequence[int], *, polls: bool) -> list[int]:
 
     The steps are taken by a thread that owns no state, so every successor lands in its outbox.
     """
-    worker = Worker(store.c, store.shape)
-    size = 8 * store.shape.words
+    worker = Worker(store.c, store.config)
+    size = 8 * store.config.words
     box = Owners(0, [0] * C.BUCKETS).outbox(_NOBODY, store, _NOBODY, _MOST_STEPS)
     worker.c.outbox = box.address
     changes = list[int]()

@@ -73,7 +73,7 @@ class Code:
         self.prepared = prepared
         self.is_copy = False
         self.model = prepared.lowered.model
-        self.shape = prepared.program.shape
+        self.config = prepared.program.config
         self.stepper = cache(self._stepper)
 
     def refinement(self, name: str) -> Refinement:
@@ -85,13 +85,13 @@ class Code:
     def _stepper(self, mappings: Sequence[str]) -> Stepper:
         predicates = tuple(Predicate(evaluated(self.refinement(name))) for name in mappings)
         write = partial(lower_claims, self.model, predicates, detailed=True)
-        return Stepper(self.model, self.shape, write if predicates else None)
+        return Stepper(self.model, self.config, write if predicates else None)
 
     def __getstate__(self) -> tuple[Any, ...]:
         model = self.model
-        shape = self.shape
+        config = self.config
         known = {} if model.history is None else histories_of(model.history).answers()
-        return model, shape.tuning, shape.symmetry, known, self._digest(), sys.getrecursionlimit()
+        return model, config.tuning, config.symmetry, known, self._digest(), sys.getrecursionlimit()
 
     def __setstate__(self, state: tuple[Any, ...]) -> None:
         model, tuning, symmetry, self.answers, digest, depth = state
@@ -189,9 +189,9 @@ class ClusterPartition:
         store = self.searcher.store
         share = int(self.searcher.budget * _OUTBOX_SHARE)
         words = min(OUTBOX_WORDS, share // 8 // self.searcher.pool.size)
-        enough = max(1, words // store.shape.words)
+        enough = max(1, words // store.config.words)
         for worker in store.workers:
-            box = owners.outbox(self.place.number, store, enough, enough + 2 * store.shape.buffer)
+            box = owners.outbox(self.place.number, store, enough, enough + 2 * store.config.buffer)
             store.reserve(2 * box.bytes)  # and a sorted copy
             worker.c.outbox = box.address
             self._outboxes.append(box)
@@ -262,7 +262,7 @@ class ClusterPartition:
 
     def _empty(self, box: Struct) -> list[tuple[int, bytes]]:
         """Drain an outbox into packets, each paired with the number of the receiving partition."""
-        packer = own_packer(self.code.shape.words)
+        packer = own_packer(self.code.config.words)
         ends = allocate(self.place.workers)
         states = allocate(box.count * packer.words)
         start = ctypes.addressof(states)
@@ -301,7 +301,7 @@ class ClusterPartition:
 
     def _grow_outboxes(self) -> None:
         """Grow any outbox that the successors of a single state have filled."""
-        size = 8 * self.code.shape.words
+        size = 8 * self.code.config.words
         for box in (outbox for outbox in self._outboxes if outbox.count == outbox.capacity):
             self.searcher.store.reserve(2 * box.capacity * size)
             larger = allocate(2 * box.capacity * size // 8)
@@ -371,7 +371,7 @@ class ClusterPartition:
         if name not in self._checkers:
             code = self.code
             self._checkers[name] = RefinementChecker(
-                code.model, code.refinement(name), code.shape, self.searcher.pool.size
+                code.model, code.refinement(name), code.config, self.searcher.pool.size
             )
         return self._checkers[name]
 

@@ -20,6 +20,7 @@ from modelcheck.engines.native.covering.renamings import Renamings
 from modelcheck.engines.native.histories import histories_of
 from modelcheck.engines.native.ir import low_bits
 from modelcheck.engines.native.kernel.abi import C, KernelStatus, struct
+from modelcheck.engines.native.kernel_config import Tuning
 from modelcheck.engines.native.layout import WORD
 from modelcheck.engines.native.lower.program import Program, context_of, write_program
 from modelcheck.engines.native.lower.target import Target
@@ -31,8 +32,7 @@ from modelcheck.engines.native.memory import (
     available_memory,
     state_words,
 )
-from modelcheck.engines.native.search.prepare import shape_of
-from modelcheck.engines.native.shape import Tuning
+from modelcheck.engines.native.search.prepare import config_of
 from modelcheck.engines.native.stuttering import ghost_bits
 from modelcheck.engines.native.symmetry import Group, Symmetry
 from modelcheck.engines.native.threads import stoppable
@@ -106,22 +106,22 @@ class CoveringStore:
         program = self._lowered(0)
         self.events, self.layout = program.events, program.layout
         self.first_counter = self.events.count
-        shape = shape_of(program, tuning)
-        self._shape = shape = evolve(shape, hits=shape.hits + shape.actions)
-        self._code = TieredCode("covering", shape, program.module, self._lowered)
+        config = config_of(program, tuning)
+        self._config = config = evolve(config, hits=config.hits + config.actions)
+        self._code = TieredCode("covering", config, program.module, self._lowered)
         self._polls = program.module.polls
         self.renamings = Renamings(symmetry)
         self.c = c = struct("Covering", first_counter=self.first_counter, mask_words=1)
         c.work = _WORK_OF_LINE * self._code.lines
-        c.step_work = work_of_step(self._code.lines, shape.words, 1) // 2
+        c.step_work = work_of_step(self._code.lines, config.words, 1) // 2
         self.elements = Elements(c, variant, self.layout, self.renamings, bounded)
         self._describe_model()
-        self.hits = as_bytes(c.allocate("hits", shape.hit_words))[: shape.hits]
-        self.known = as_bytes(c.allocate("known", shape.hit_words))[: shape.hits]
+        self.hits = as_bytes(c.allocate("hits", config.hit_words))[: config.hits]
+        self.known = as_bytes(c.allocate("known", config.hit_words))[: config.hits]
         # The model reads the sizes of classes of twins after its counters. None stands for another.
-        counts = c.allocate("counts", shape.actions + symmetry.members)
-        counts[shape.actions :] = [1] * symmetry.members
-        self._state = c.allocate("state", shape.words + 1)
+        counts = c.allocate("counts", config.actions + symmetry.members)
+        counts[config.actions :] = [1] * symmetry.members
+        self._state = c.allocate("state", config.words + 1)
         c.successor_capacity = 64
         self._allocate_buffers()
 
@@ -144,7 +144,7 @@ class CoveringStore:
         c.point("visible", state_words(core, words))
         c.allocate("traits", len(variant.traits))[:] = [traits.value for traits in variant.traits]
         c.checks_cores, c.stays_stopped = variant.checks_cores, variant.stays_stopped
-        self._group = Group(self._symmetry, (), self._shape.tuning.listed)
+        self._group = Group(self._symmetry, (), self._config.tuning.listed)
         c.group, c.renamings = self._group.c.address, len(self.renamings)
         names = b"".join(self.renamings.names)
         as_bytes(c.allocate("names", len(names) // 8 + 1))[: len(names)] = names
@@ -160,7 +160,7 @@ class CoveringStore:
         self._arrays.clear()
         for field, words in self._sizes().items():
             self._arrays[field] = c.allocate(field, words)
-        self.totals = c.allocate("totals", self._shape.actions)
+        self.totals = c.allocate("totals", self._config.actions)
         self.hits[:] = self.known[:] = bytes(event in known for event in range(len(self.hits)))
         self._note_elements()
         for state in initial:

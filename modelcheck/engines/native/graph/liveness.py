@@ -79,7 +79,7 @@ class FairRuns:
 
         names  the properties that the predicates belong to, in their order
         """
-        shape = run.shape
+        config = run.config
         threads = run.options.threads
         search_steps = run.prepared.steps
 
@@ -89,20 +89,20 @@ class FairRuns:
                 lower_claims,
                 model,
                 predicates,
-                symmetry=shape.symmetry,
+                symmetry=config.symmetry,
                 fair=True,
                 search_steps=search_steps,
             )
             strong = any(action.fairness and action.fairness.strong for action in model.actions)
             constants = {"KEY_WORDS": key_words(model), "HAS_STRONG": strong}
             constants["HAS_FINITE"] = has_finite_faults(model)
-            return PassCode("components", write, shape, threads, **constants)
+            return PassCode("components", write, config, threads, **constants)
 
-        code = run.compiled(("liveness", names, shape, threads), compile_predicates)
+        code = run.compiled(("liveness", names, config, threads), compile_predicates)
         back = partial(
             run.compiled,
-            ("backwards", shape, threads),
-            lambda model: compile_possible(model, (), shape, threads, search_steps),
+            ("backwards", config, threads),
+            lambda model: compile_possible(model, (), config, threads, search_steps),
         )
         return cls(run, code, cache(back), LoopBuilder(code, monitor), monitor)
 
@@ -143,7 +143,7 @@ class Obligations:
         self.claims = claims
         self._used = _bits(self.run.store.used())
         self._memory = ExitStack()
-        self._families = families(claims, self.run.shape.symmetry, self.run.store.group.pinned)
+        self._families = families(claims, self.run.config.symmetry, self.run.store.group.pinned)
         self._pending: dict[BoundObligation, Bitmap] = {}
 
     def close(self) -> None:
@@ -253,7 +253,7 @@ class Obligations:
         """Build an `Obligation` that follows the renamings of a claim's members until a goal."""
         assert family.table is not None
         made = struct("Obligation", goal=goal.address, renamed=ctypes.addressof(family.table))
-        numbers = [self.run.shape.symmetry.numbers(s)[m] for s, m in family.members[claim]]
+        numbers = [self.run.config.symmetry.numbers(s)[m] for s, m in family.members[claim]]
         made.allocate("members", len(numbers))[:] = numbers
         made.arity = len(numbers)
         return made
@@ -329,7 +329,7 @@ class Obligations:
         # pinned, the claim is its whole family and the test is exact.
         pinned = self.run.store.group.pinned
         recurring = (
-            families(claim.recurring, self.run.shape.symmetry, pinned) if not family[claim] else {}
+            families(claim.recurring, self.run.config.symmetry, pinned) if not family[claim] else {}
         )
         lacking = (m for c, own in recurring.items() if own.table is None for m in own.members[c])
         if members := [*dict.fromkeys((*family[claim], *lacking))]:

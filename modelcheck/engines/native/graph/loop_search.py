@@ -30,7 +30,7 @@ from modelcheck.engines.native.passes.monitor import PassMonitor
 from modelcheck.engines.native.passes.passes import Bitmap
 from modelcheck.engines.native.passes.predicates import PassCode
 from modelcheck.engines.native.record import joined
-from modelcheck.engines.native.search.prepare import shape_of
+from modelcheck.engines.native.search.prepare import config_of
 from modelcheck.engines.native.stuttering import ghost_bits
 from modelcheck.engines.native.threads import stoppable
 from modelcheck.engines.native.tier_up import TierUp
@@ -137,7 +137,7 @@ class UnreducedGraph:
         c.allocate("is_finite", len(run.model.actions))[:] = [
             a.is_finite for a in run.model.actions
         ]
-        c.hit_words = shape_of(predicates.program).hit_words
+        c.hit_words = config_of(predicates.program).hit_words
         self._hits = as_bytes(c.allocate("hits", c.hit_words))
         self._polls = program.module.polls or predicates.program.module.polls
         # Triples of masks, by which the kernel recognises a step that changes only ghosts.

@@ -97,7 +97,7 @@ def shortest_pending(
     """
     store = run.store
     options = run.options
-    symmetry = run.shape.symmetry
+    symmetry = run.config.symmetry
     assert store.indexed and store.sound
     known = SearchAddresses(
         find=store.program.native.address("find"),
@@ -127,7 +127,7 @@ def shortest_pending(
 
     def build() -> Trace:
         detailed = partial(lower_pending, run.model, known, symmetry=symmetry, detailed=True)
-        stepper = Stepper(run.model, program.shape, detailed)
+        stepper = Stepper(run.model, program.config, detailed)
         trace = Backtracker(stepper, explored).path_to(goal).trace
         return evolve(trace, states=tuple(state[:-1] for state in trace.states))
 

@@ -211,14 +211,14 @@ class GraphChecker:
         """Decide all `always possible` properties, and put their results into `results`."""
         run = self.run
         name = properties[0].name
-        shape = run.shape
+        config = run.config
         threads = run.options.threads
         search_steps = run.prepared.steps
         for prop in properties:
             self._evaluated[prop.name] = [(Predicate(as_invariant(prop)), in_property(prop.name))]
         code = run.compiled(
-            ("always possible", shape, threads),
-            lambda model: compile_possible(model, properties, shape, threads, search_steps),
+            ("always possible", config, threads),
+            lambda model: compile_possible(model, properties, config, threads, search_steps),
         )
         self._unseen[name] = code.program.may_meet
         with code.passes(run.store, self._monitor) as passes:
@@ -260,7 +260,7 @@ class GraphChecker:
     def _mapped_steps(self, refinement: Refinement) -> None:
         """Check that the initial states and steps map to those of the abstract model."""
         run = self.run
-        shape = run.shape
+        config = run.config
         threads = run.options.threads
         search_steps = run.prepared.steps
         where = Where(Evaluated.MAPPING, refinement.name)
@@ -269,8 +269,8 @@ class GraphChecker:
         from modelcheck.engines.native.passes.refinement import RefinementChecker
 
         code = run.compiled(
-            ("refines", refinement.name, shape, threads),
-            lambda model: RefinementChecker(model, refinement, shape, threads, search_steps),
+            ("refines", refinement.name, config, threads),
+            lambda model: RefinementChecker(model, refinement, config, threads, search_steps),
         )
         self._unseen[refinement.name] = code.mapped.program.may_meet
         with code.passes(run.store, self._monitor) as passes:
@@ -437,4 +437,4 @@ class GraphChecker:
         """A stepper that also evaluates the predicates and mappings checked here."""
         predicates = tuple(predicate for predicate, _ in chain(*self._evaluated.values()))
         write = partial(lower_claims, self.model, predicates, detailed=True)
-        return Stepper(self.model, self.run.shape, write)
+        return Stepper(self.model, self.run.config, write)

@@ -1,7 +1,7 @@
 /* The per-thread data of the breadth-first search in search.c, and how threads divide a level. */
 #include "kernel.h"
 
-extern const u64 DIRECT, BATCH, BLOCK, RECENT; /* see KernelShape in native/shape.py */
+extern const u64 DIRECT, BATCH, BLOCK, RECENT; /* see KernelConfig in native/kernel_config.py */
 
 /* Finding a representative is expensive.  So under symmetry reduction the batch and the cache hold
    successors as the model produced them, and only cache misses are renamed.  Compressed states are

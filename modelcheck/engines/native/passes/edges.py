@@ -15,7 +15,7 @@ from modelcheck.engines.native.kernel.abi import C, struct
 from modelcheck.engines.native.lower.claims import key_words
 from modelcheck.engines.native.lower.program import Program
 from modelcheck.engines.native.memory import Region
-from modelcheck.engines.native.search.prepare import shape_of
+from modelcheck.engines.native.search.prepare import config_of
 from modelcheck.engines.native.search.store import Store
 
 _UNIT = 4
@@ -119,15 +119,15 @@ class EdgeBatch:
         self.c = c = struct("Batch", store=store.c.address, kept=kept.c.address)
         self.bytes = 0
         self._store = store
-        words = store.shape.words
-        stored_words = store.shape.stored_words
+        words = store.config.words
+        stored_words = store.config.stored_words
         members = program.symmetry.members
         label = C.NUMBER_BYTES * (1 + key_words(program.model))
         self._edge_bytes = {"successors": _UNIT, "names": _name_bytes(program), "labels": label}
         # Each successor is built uncompressed in its place, and the model needs a spare word.
         c.allocate("out", (C.LOOKUPS - 1) * stored_words + words + 1)
         c.allocate("buffer", words + 1)
-        shape_of(program).allocate_reports(c)
+        config_of(program).allocate_reports(c)
         entry_words = 1 + words + stored_words + -(-members // 8)
         c.recent_count = max(1, _RECENT_WORDS // entry_words) if members else 1
         c.allocate("recent", c.recent_count * entry_words)

@@ -10,11 +10,11 @@ from itertools import cycle
 from typing import Protocol
 
 from modelcheck.engines.native.kernel.abi import C, KernelStatus, Struct, struct
+from modelcheck.engines.native.kernel_config import KernelConfig
 from modelcheck.engines.native.memory import Region
 from modelcheck.engines.native.passes.monitor import PassMonitor
 from modelcheck.engines.native.search.levels import Range, chunks, length
 from modelcheck.engines.native.search.store import Store
-from modelcheck.engines.native.shape import KernelShape
 from modelcheck.engines.native.threads import ThreadPool, stoppable
 from modelcheck.engines.native.tier_up import TieredCode
 from modelcheck.support.stopping import OutOfTime
@@ -38,11 +38,11 @@ class ThreadData(Protocol):
 class Pass:
     """One thread's buffers for a pass over the stored states: a kernel `Pass`."""
 
-    def __init__(self, shape: KernelShape) -> None:
+    def __init__(self, config: KernelConfig) -> None:
         self.c = struct("Pass")
-        self.c.allocate("out", C.TOGETHER * shape.words + 1)
-        self.c.allocate("buffer", shape.words + 1)
-        self.hits, self.counts = shape.allocate_reports(self.c)
+        self.c.allocate("out", C.TOGETHER * config.words + 1)
+        self.c.allocate("buffer", config.words + 1)
+        self.hits, self.counts = config.allocate_reports(self.c)
 
 
 class Passes:

@@ -18,6 +18,7 @@ from attrs import evolve
 from modelcheck.core.model.model import AlwaysPossible, Invariant, Model
 from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.kernel.abi import C, struct
+from modelcheck.engines.native.kernel_config import KernelConfig
 from modelcheck.engines.native.lower.context import SearchSteps
 from modelcheck.engines.native.lower.program import lower_without_faults
 from modelcheck.engines.native.memory import Region
@@ -25,7 +26,6 @@ from modelcheck.engines.native.passes.passes import Bitmap, Passes
 from modelcheck.engines.native.passes.predicates import PassCode
 from modelcheck.engines.native.search.levels import Levels
 from modelcheck.engines.native.search.marks import Goal, Test
-from modelcheck.engines.native.shape import KernelShape
 
 SWEEPS = 4
 """The number of sweeps before the depth-first search. Sweeps use all threads and no memory."""
@@ -39,14 +39,14 @@ def as_invariant(prop: AlwaysPossible) -> Invariant:
 def compile_possible(
     model: Model,
     properties: Sequence[AlwaysPossible],
-    shape: KernelShape,
+    config: KernelConfig,
     threads: int,
     search_steps: SearchSteps | None,
 ) -> PassCode:
     """Compile the predicates of `always possible`, and `spread_back`. Raises Unsupported."""
     bare = evolve(model, properties=tuple(map(as_invariant, properties)), stops=None)
     return PassCode(
-        "possible", partial(lower_without_faults, bare, search_steps=search_steps), shape, threads
+        "possible", partial(lower_without_faults, bare, search_steps=search_steps), config, threads
     )
 
 

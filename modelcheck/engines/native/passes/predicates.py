@@ -10,13 +10,13 @@ from collections.abc import Callable
 from contextlib import closing
 
 from modelcheck.core.model.model import ERROR_KINDS, ErrorKind
+from modelcheck.engines.native.kernel_config import KernelConfig
 from modelcheck.engines.native.lower.program import Program
 from modelcheck.engines.native.passes.monitor import PassMonitor
 from modelcheck.engines.native.passes.passes import Bitmap, Pass, Passes
 from modelcheck.engines.native.search.explored import Explored
-from modelcheck.engines.native.search.prepare import AT_ONCE, shape_of
+from modelcheck.engines.native.search.prepare import AT_ONCE, config_of
 from modelcheck.engines.native.search.store import Store
-from modelcheck.engines.native.shape import KernelShape
 from modelcheck.engines.native.tier_up import TieredCode
 from modelcheck.support.lazy_attrs import frozen
 
@@ -45,13 +45,13 @@ class PassCode:
         self,
         part: str,
         write: Callable[[int], Program],
-        shape: KernelShape,
+        config: KernelConfig,
         threads: int,
         **constants: int,
     ) -> None:
         self.program = write(AT_ONCE)
-        self.code = TieredCode(part, shape, self.program.module, write, AT_ONCE, constants)
-        self.places = [Pass(shape_of(self.program)) for _ in range(threads)]
+        self.code = TieredCode(part, config, self.program.module, write, AT_ONCE, constants)
+        self.places = [Pass(config_of(self.program)) for _ in range(threads)]
 
     def passes(self, store: Store, monitor: PassMonitor, *called: TieredCode) -> closing[Passes]:
         """Start the threads for passes over a store, as a context manager."""

@@ -17,6 +17,7 @@ from typing import NamedTuple
 
 from modelcheck.core.model.model import ERROR_KINDS, ErrorKind, Model, Refinement
 from modelcheck.engines.native.kernel.abi import Struct, struct
+from modelcheck.engines.native.kernel_config import KernelConfig
 from modelcheck.engines.native.lower.context import SearchSteps
 from modelcheck.engines.native.lower.mapping import abstract_of, lower_mapped
 from modelcheck.engines.native.lower.program import lower
@@ -28,9 +29,8 @@ from modelcheck.engines.native.record import joined
 from modelcheck.engines.native.search.explored import Explored
 from modelcheck.engines.native.search.levels import Range
 from modelcheck.engines.native.search.marks import Goal, Test
-from modelcheck.engines.native.search.prepare import AT_ONCE, combinations, shape_of
+from modelcheck.engines.native.search.prepare import AT_ONCE, combinations, config_of
 from modelcheck.engines.native.search.store import Store
-from modelcheck.engines.native.shape import KernelShape
 from modelcheck.engines.native.threads import stoppable
 from modelcheck.engines.native.tier_up import TieredCode
 from modelcheck.support.lazy_attrs import frozen
@@ -79,7 +79,7 @@ class RefinementChecker:
         self,
         model: Model,
         refinement: Refinement,
-        shape: KernelShape,
+        config: KernelConfig,
         threads: int,
         search_steps: SearchSteps | None = None,
     ) -> None:
@@ -88,12 +88,12 @@ class RefinementChecker:
         self.name = refinement.name
         self.words = abstract.layout.words
         write = partial(lower_mapped, model, refinement, search_steps=search_steps)
-        self.mapped = PassCode("refinement", write, shape, threads, ABSTRACT_WORDS=self.words)
-        self.abstract = TieredCode("abstract", shape_of(abstract), abstract.module, write_abstract)
+        self.mapped = PassCode("refinement", write, config, threads, ABSTRACT_WORDS=self.words)
+        self.abstract = TieredCode("abstract", config_of(abstract), abstract.module, write_abstract)
         self._polls = self.mapped.program.module.polls or abstract.module.polls
         self.first = combinations(abstract, self.abstract.native)
         self.places = self.mapped.places
-        self._contexts = [_abstract_context(shape_of(abstract)) for _ in self.places]
+        self._contexts = [_abstract_context(config_of(abstract)) for _ in self.places]
         for place, context in zip(self.places, self._contexts, strict=True):
             place.c.allocate("mapped", self.words + 1)
             place.c.allocate("after", self.words + 1)
@@ -186,7 +186,7 @@ class RefinementChecker:
             for index in range(first, stop):
                 if (index - first) % _STATES_BETWEEN_CHECKS == 0:
                     passes.monitor.check()
-                state = state_words(store.state(index), store.shape.words)
+                state = state_words(store.state(index), store.config.words)
                 # 0 is success, 1 a misfit, and anything else a runtime error, which `level`
                 # reports.
                 answer = map_state(place.c.address, ctypes.addressof(state))
@@ -202,10 +202,10 @@ class RefinementChecker:
         return None
 
 
-def _abstract_context(shape: KernelShape) -> Struct:
-    entry = 1 + 2 * shape.words
+def _abstract_context(config: KernelConfig) -> Struct:
+    entry = 1 + 2 * config.words
     context = struct("Abstract", entries=max(16, _CACHE_WORDS // entry))
     context.allocate("cache", context.entries * entry)
-    context.allocate("out", shape.words + 1)
-    shape.allocate_reports(context)
+    context.allocate("out", config.words + 1)
+    config.allocate_reports(context)
     return context

@@ -110,11 +110,11 @@ class BreadthFirstSearch:
         self._decided = decided
         self._control = control
         self._fallback = fallback
-        self._shape = shape = program.shape
-        self._step_work = work_of_step(program.lines, shape.words, shape.symmetry.members)
+        self._config = config = program.config
+        self._step_work = work_of_step(program.lines, config.words, config.symmetry.members)
         self._has_failed: Callable[[], bool] = never
         self._has_found_enough = False  # within a level
-        self._tally = LevelTally(program.shape)
+        self._tally = LevelTally(program.config)
         self._memory = MemoryLevelStore(
             program,
             self._tally,
@@ -194,7 +194,7 @@ class BreadthFirstSearch:
         stops = []
         counts, most = self._tally.exact, self._limits.states
         # The width of a state is left out, since it varies with the guesses at inferred bounds.
-        members = self._shape.symmetry.members
+        members = self._config.symmetry.members
         work = word_steps(counts.generated, counts.stored, counts.distinct, 1, members)
         has_worked = work >= self._limits.least_work
         if most is not None and counts.distinct >= most and has_worked:
@@ -235,7 +235,7 @@ class BreadthFirstSearch:
         if so_far.depth != tally.exact.depth:
             return False
         counts = searcher.counts()
-        done = evolve(counts, generated=counts.generated - tally.exact.generated).work(self._shape)
+        done = evolve(counts, generated=counts.generated - tally.exact.generated).work(self._config)
         is_long = done * so_far.frontier > QUICK_WORK * max(1, so_far.expanded)
         return is_long and (self._decided(first_hit) or self._has_failed())
 

@@ -89,9 +89,9 @@ class Explored:
         """
         store = self.store
         assert store is not None and self.initial is not None
-        if not store.shape.symmetry:
+        if not store.config.symmetry:
             return store.state(index)
-        out = state_words(0, store.shape.words)
+        out = state_words(0, store.config.words)
         find = stoppable(store.program.native.function("first_initial", 4), polls=True)
         find(store.c.address, self.initial.c.address, index, ctypes.addressof(out))
         return joined(out[:-1])

@@ -95,11 +95,11 @@ class MemoryLevelStore:
         searcher.open(pinned)
         self._prepare_small_levels()
         store = searcher.store
-        tables = self.initial = InitialTables(initial, store.shape, most_states)
+        tables = self.initial = InitialTables(initial, store.config, most_states)
         store.reserve(tables.bytes)
         # Skip the candidates that an exchange of two members turns into earlier ones. `arrives`
         # says that the code still changes each state before it is stored.
-        if not store.shape.arrives:  # otherwise candidates are not the states that are counted
+        if not store.config.arrives:  # otherwise candidates are not the states that are counted
             tables.skip_images(initial.transpositions, store.group.pinned)
         first = store.workers[0].c.address
         searcher.levels.add_piece(0, 0)
@@ -196,9 +196,9 @@ class MemoryLevelStore:
         of at least `large` states. `log` gets the total of stored states after each level.
         """
         store = self.searcher.store
-        self._known = as_bytes(self._small.allocate("known", store.shape.hit_words))
+        self._known = as_bytes(self._small.allocate("known", store.config.hit_words))
         self._log = self._small.allocate("log", _LOG_CAPACITY)
-        self._begun_counts = self._small.allocate("begun_counts", store.shape.counts_length)
+        self._begun_counts = self._small.allocate("begun_counts", store.config.counts_length)
         store.reserve(self._small.bytes)
         needs_each_level = self.searcher.pool.size > 1 or self.saved.checkpoint is not None
         large = _LARGE_LEVEL if needs_each_level else _LARGE_LEVEL_ALONE
@@ -254,7 +254,7 @@ class MemoryLevelStore:
         capacity = len(self._log)
         if self.limits.depth is not None:
             capacity = min(capacity, self.limits.depth - self.tally.levels)
-        if most_states < NO_LIMIT and store.shape.symmetry:
+        if most_states < NO_LIMIT and store.config.symmetry:
             capacity = 1  # the kernel would compare the limit with the number of representatives
         self._small.log_capacity = capacity
         self._small.most_inside = most_states

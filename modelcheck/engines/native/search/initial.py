@@ -16,8 +16,8 @@ from typing import NamedTuple
 
 from modelcheck.core.analysis.members import Member
 from modelcheck.engines.native.kernel.abi import Struct, struct
+from modelcheck.engines.native.kernel_config import KernelConfig
 from modelcheck.engines.native.memory import Words, allocate, state_words
-from modelcheck.engines.native.shape import KernelShape
 from modelcheck.support.lazy_attrs import frozen
 
 _WORD = 64
@@ -102,15 +102,17 @@ class InitialTables:
     Raises OutOfMemory.
     """
 
-    def __init__(self, combinations: Combinations, shape: KernelShape, most_inside: int) -> None:
+    def __init__(self, combinations: Combinations, config: KernelConfig, most_inside: int) -> None:
         self._choices = choices = [_choice(choice) for choice in combinations.choices]
         self.c = struct("Initial", count=len(choices), most_inside=most_inside)
         self.c.done = any(not choice.count for choice in choices)
         self.c.allocate("choices", len(choices))[:] = [choice.address for choice in choices]
         self.c.allocate("digits", len(choices))
         self.c.allocate("saved_digits", len(choices))
-        self.c.allocate("base", shape.words + 1)[:] = state_words(combinations.base, shape.words)[:]
-        self.c.allocate("state", shape.words + 1)
+        self.c.allocate("base", config.words + 1)[:] = state_words(combinations.base, config.words)[
+            :
+        ]
+        self.c.allocate("state", config.words + 1)
         self.bytes = sum(structure.bytes for structure in (self.c, *choices))
         self._tables = dict[tuple[int, ...], Words]()
 

@@ -201,7 +201,7 @@ class Marker:
         some of them, but at least one. Any of them still lies on a shortest path.
         """
         self._aim_at(goal, after)
-        row_bytes = 8 * (self.columns + 1 + self.store.shape.words)
+        row_bytes = 8 * (self.columns + 1 + self.store.config.words)
         found = list[Marked]()
         left = max(1, memory // row_bytes)
         for ranges in batches:
@@ -296,7 +296,7 @@ class Marker:
 
         The marked states are those of the last `look_among`.
         """
-        buffer = state_words(code, self.store.shape.words)
+        buffer = state_words(code, self.store.config.words)
         c = self._next
         c.process = process
         row = self.stepper.native.function("find_mark", 2)(c.address, ctypes.addressof(buffer))
@@ -304,7 +304,7 @@ class Marker:
 
     def with_states(self, marked: Marked) -> Marked:
         """Return the marked states in full instead of as arena indices."""
-        words = self.store.shape.words
+        words = self.store.config.words
         states = array("q", bytes(8 * words * marked.count))
         start = states.buffer_info()[0]
         for row, index in enumerate(marked.indices):

@@ -99,7 +99,7 @@ def move_to_disk(
     memory.drop_table()  # its memory pays for the buffers
     if available_memory() < _BYTES_TO_COMPILE:
         raise OutOfMemory("no memory to compile the sieve")
-    folder = folder or default_folder(store.inserted * store.shape.stride)
+    folder = folder or default_folder(store.inserted * store.config.stride)
     if folder is None:
         _log.warning(
             "memory is full, and no temporary directory is on a disk with enough space; "

@@ -76,7 +76,7 @@ def packed(
     store: Store, ranges: Iterable[Range], pool: ThreadPool, *, in_order: bool = False
 ) -> Iterator[bytes]:
     """Pack the stored states in the given arena ranges into packets, in parallel."""
-    words = store.shape.words
+    words = store.config.words
 
     def pack(chunk: Range) -> bytes:
         packer = own_packer(words)
@@ -103,7 +103,7 @@ class Absorbing:
         As with a kernel function, call it again unless it returns DONE.
         """
         inbox = self._inboxes[worker]
-        words = self._store.shape.words
+        words = self._store.config.words
         unpack = self._native.function("unpack", 3)
         absorb = stoppable(self._store.program.native.function("absorb", 2))
         while (status := absorb(worker.c.address, inbox.address)) == KernelStatus.DONE:

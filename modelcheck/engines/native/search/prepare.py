@@ -25,6 +25,7 @@ from modelcheck.core.model.values import State
 from modelcheck.engines.native import record
 from modelcheck.engines.native.compression import add_compression, stored_state
 from modelcheck.engines.native.jit import Native, linked_text
+from modelcheck.engines.native.kernel_config import KernelConfig, Tuning
 from modelcheck.engines.native.layout import WORD, StateLayout, unpack
 from modelcheck.engines.native.link import text_for_kernel
 from modelcheck.engines.native.lower.context import SearchSteps
@@ -32,7 +33,6 @@ from modelcheck.engines.native.lower.program import Program as Lowered
 from modelcheck.engines.native.lower.program import lower
 from modelcheck.engines.native.search.initial import Choice, Combinations
 from modelcheck.engines.native.search.initial_order import transpositions
-from modelcheck.engines.native.shape import KernelShape, Tuning
 from modelcheck.engines.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
 from modelcheck.engines.native.threads import stoppable
 from modelcheck.engines.native.tier_up import FOR_LONG_SEARCHES, TieredCode
@@ -69,7 +69,7 @@ class Prepared:
         It names the search's checkpoint. `tuning.listed` is included because it affects which state
         symmetry reduction chooses as a representative.
         """
-        inputs = self.lowered.module.text(), self.program.shape.tuning.listed
+        inputs = self.lowered.module.text(), self.program.config.tuning.listed
         return model_digest(self.lowered.model) + sha256(repr(inputs).encode()).hexdigest()[:16]
 
 
@@ -88,13 +88,13 @@ def version_digest() -> str:
 def text_of(model: Model) -> str:
     """Return the LLVM IR that a long search of the model would compile. Raises Unsupported."""
     lowered = lower(model, FOR_LONG_SEARCHES, symmetry_of(model))
-    text = text_for_kernel(lowered.module, _add_compression_if_wide(lowered, shape_of(lowered)))
+    text = text_for_kernel(lowered.module, _add_compression_if_wide(lowered, config_of(lowered)))
     return linked_text(text, ("search", *lowered.module.parts))
 
 
-def shape_of(
+def config_of(
     lowered: Lowered, tuning: Tuning | None = None, *, arrives: bool = False
-) -> KernelShape:
+) -> KernelConfig:
     """Return the sizes and options for which the kernel is specialised for a lowered model.
 
     arrives  true if the code defines `@arrive`, a hook with which the kernel must complete each new
@@ -102,7 +102,7 @@ def shape_of(
     """
     layout = lowered.layout
     model = lowered.model
-    return KernelShape(
+    return KernelConfig(
         words=layout.words,
         bits=layout.bits if layout.words == 1 else layout.words * WORD,
         hits=lowered.events.count,
@@ -115,13 +115,13 @@ def shape_of(
     )
 
 
-def _add_compression_if_wide(lowered: Lowered, shape: KernelShape) -> KernelShape:
-    """If states are wide, add compression code to the module; return the updated shape."""
-    stored = stored_state(lowered.model, lowered.layout, shape.tuning.wide)
+def _add_compression_if_wide(lowered: Lowered, config: KernelConfig) -> KernelConfig:
+    """If states are wide, add compression code to the module; return the updated config."""
+    stored = stored_state(lowered.model, lowered.layout, config.tuning.wide)
     if stored is None:
-        return shape
-    add_compression(lowered.module, stored, shape.words)
-    return evolve(shape, dictionaries=stored.dictionaries)
+        return config
+    add_compression(lowered.module, stored, config.words)
+    return evolve(config, dictionaries=stored.dictionaries)
 
 
 def prepare(
@@ -137,23 +137,23 @@ def prepare_code(
 ) -> Prepared:
     """Compile a search from the IR that `write` generates for a given optimisation level.
 
-    `arrives` is as for `shape_of`. Raises Unsupported.
+    `arrives` is as for `config_of`. Raises Unsupported.
     """
     began = time.perf_counter()
     lowered = write(AT_ONCE)
-    shape = _add_compression_if_wide(lowered, shape_of(lowered, tuning, arrives=arrives))
+    config = _add_compression_if_wide(lowered, config_of(lowered, tuning, arrives=arrives))
 
     def write_again(level: int) -> Lowered:
         for_long_search = write(level)
-        _add_compression_if_wide(for_long_search, shape)
+        _add_compression_if_wide(for_long_search, config)
         return for_long_search
 
     module = lowered.module
     search_steps = None
-    program = TieredCode("search", shape, module, write_again, AT_ONCE)
+    program = TieredCode("search", config, module, write_again, AT_ONCE)
     if lowered.exports:
         search_steps = SearchSteps(
-            program, program.exported_step, shape.words, shape.hit_words, module.polls
+            program, program.exported_step, config.words, config.hit_words, module.polls
         )
     traced = lowered.traced if AT_ONCE == 0 else None  # the optimiser inlines what traces call
     return Prepared(lowered, program, time.perf_counter() - began, search_steps, traced)

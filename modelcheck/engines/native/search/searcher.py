@@ -23,6 +23,7 @@ from modelcheck.core.results.reasons import Stopped
 from modelcheck.core.results.word_steps import word_steps
 from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.kernel.abi import KernelStatus
+from modelcheck.engines.native.kernel_config import KernelConfig
 from modelcheck.engines.native.memory import Words
 from modelcheck.engines.native.record import joined
 from modelcheck.engines.native.search.advance import FINISHED, FOUND_ENOUGH, FULL, Advance, Ended
@@ -30,7 +31,6 @@ from modelcheck.engines.native.search.levels import Levels, Range, length, witho
 from modelcheck.engines.native.search.marks import StatesLost
 from modelcheck.engines.native.search.packets import Absorbing, packed
 from modelcheck.engines.native.search.store import RebuildStopped, Store, job_of, threads_that_fit
-from modelcheck.engines.native.shape import KernelShape
 from modelcheck.engines.native.threads import ThreadPool, stoppable
 from modelcheck.engines.native.tier_up import TieredCode, TierUp, stop_optimising
 from modelcheck.support.callbacks import do_nothing, no_bytes
@@ -69,10 +69,10 @@ class Counts:
         """Return the counts of a search that has found nothing; `enabled` has `actions` entries."""
         return Counts(0, 0, 0, (0,) * actions, 0, 0)
 
-    def work(self, shape: KernelShape) -> int:
+    def work(self, config: KernelConfig) -> int:
         """Return the work that these counts have taken, in word steps."""
-        members = shape.symmetry.members
-        return word_steps(self.generated, self.stored, self.distinct, shape.words, members)
+        members = config.symmetry.members
+        return word_steps(self.generated, self.stored, self.distinct, config.words, members)
 
     def __add__(self, other: Counts) -> Counts:
         return self._with(other, operator.add)
@@ -125,7 +125,7 @@ class Searcher:
         self._before_growth = before_growth
         self._on_tick = on_tick
         self._started = time.monotonic()
-        threads = min(threads, threads_that_fit(program.shape, budget))
+        threads = min(threads, threads_that_fit(program.config, budget))
         self.pool = ThreadPool(threads, self._stop, self.tick)
         self.tier_up = TierUp(budget, [program], self._stop)  # the next call has the new code
         self._store: Store | None = None
@@ -136,7 +136,7 @@ class Searcher:
         self._was_interrupted = False
         self._is_growing = False
         self._cancel_at = inf
-        self._correction = Counts.zero(program.shape.actions)
+        self._correction = Counts.zero(program.config.actions)
         # The parts of the arena that were free when the current level began.
         self._blocks: list[Range] = []
         self._unreserved = 0
@@ -261,15 +261,15 @@ class Searcher:
         (first, *others) = self.store.workers
         # A thread has the counters of `Counts.enabled`, and then two for the states outside and
         # inside the constraint, which only symmetry reduction needs. Each has `size` words.
-        size = self.program.shape.symmetry.count_words
+        size = self.program.config.symmetry.count_words
         rows = [of_first, *(worker.counts for worker in others)]
         starts = range(0, len(of_first), size)
         totals = [sum(joined(row[start : start + size]) for row in rows) for start in starts]
         *enabled, outside, distinct = totals
-        if not self.program.shape.symmetry:
+        if not self.program.config.symmetry:
             outside = inserted - inside
             distinct = inside
-        steps = sum(enabled[: len(enabled) - self.program.shape.limits])
+        steps = sum(enabled[: len(enabled) - self.program.config.limits])
         counts = Counts(distinct, outside, first.c.generated + steps, tuple(enabled), depth, inside)
         return counts + self._correction
 

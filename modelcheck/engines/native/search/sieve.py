@@ -33,7 +33,7 @@ class InParallel(Protocol):
 
 def short_ranges(store: Store, ranges: Iterable[Range]) -> Iterator[Range]:
     """Cut arena ranges into short ones, each within a segment."""
-    return chunks(ranges, min(_CHUNK_STATES, store.shape.segment))  # both are powers of two
+    return chunks(ranges, min(_CHUNK_STATES, store.config.segment))  # both are powers of two
 
 
 def new_states(store: Store, file: StateFile, since: int, in_parallel: InParallel) -> list[Range]:

@@ -93,20 +93,22 @@ class StateFile:
     """
 
     def __init__(self, folder: Path, store: Store) -> None:
-        shape = store.shape
+        config = store.config
         threads = len(store.workers)
         self.folder = folder
         self.count = 0
         self.bytes_read = 0
         share = store.budget // _BUFFERS_IN_BUDGET
-        self._stride = shape.stride
-        self.block = max(1, min(shape.segment, min(_BLOCK_BYTES, share // threads) // shape.stride))
-        self._window_blocks = max(1, min(shape.segment, share // shape.stride) // self.block)
-        store.reserve((self._window_blocks + threads) * self.block * shape.stride)
-        self._window = allocate(self._window_blocks * self.block * shape.stored_words + 1)
+        self._stride = config.stride
+        self.block = max(
+            1, min(config.segment, min(_BLOCK_BYTES, share // threads) // config.stride)
+        )
+        self._window_blocks = max(1, min(config.segment, share // config.stride) // self.block)
+        store.reserve((self._window_blocks + threads) * self.block * config.stride)
+        self._window = allocate(self._window_blocks * self.block * config.stored_words + 1)
         self._window_index = store.index_of_window(self._window)
-        self._buffers = [allocate(self.block * shape.stored_words) for _ in range(threads)]
-        self.native = kernel_for("sieve", shape)
+        self._buffers = [allocate(self.block * config.stored_words) for _ in range(threads)]
+        self.native = kernel_for("sieve", config)
         self._checksum = self.native.function("checksum", 3)
         self._checksums = array("q")
         self._lock = threading.Lock()

@@ -37,14 +37,14 @@ from modelcheck.core.results.trace import Process, Step
 from modelcheck.engines.native import record
 from modelcheck.engines.native.histories import histories_of
 from modelcheck.engines.native.kernel.abi import Struct, struct
+from modelcheck.engines.native.kernel_config import KernelConfig
 from modelcheck.engines.native.layout import StateLayout
 from modelcheck.engines.native.link import with_adapter
 from modelcheck.engines.native.lower.program import Program, lower, lower_without_quotes
 from modelcheck.engines.native.memory import as_bytes
 from modelcheck.engines.native.record import joined, value_at
 from modelcheck.engines.native.search.imported_steps import adapter_for
-from modelcheck.engines.native.search.prepare import Prepared, shape_of
-from modelcheck.engines.native.shape import KernelShape
+from modelcheck.engines.native.search.prepare import Prepared, config_of
 from modelcheck.engines.native.threads import stoppable
 from modelcheck.engines.native.tier_up import TieredCode
 from modelcheck.support.lazy_attrs import frozen
@@ -91,7 +91,7 @@ class Stepper:
 
     The constructor raises Unsupported, and the methods raise OutOfTime.
 
-    shape  the shape of a search's store, if the stepper is also to mark paths through that store
+    config  the config of a search's store, if the stepper is also to mark paths through that store
     write  generates the detailed code for an optimisation level, if it is not that of the model
     search exports its code, so that the model is not compiled. No runtime error is then listed
     tiers  the code for work on many states. Optimised code numbers its failures differently, so
@@ -101,7 +101,7 @@ class Stepper:
     def __init__(
         self,
         model: Model,
-        shape: KernelShape | None = None,
+        config: KernelConfig | None = None,
         write: Callable[[int], Program] | None = None,
         level: int = 0,
         search: Prepared | None = None,
@@ -118,25 +118,25 @@ class Stepper:
         self.model = program.model
         self._histories = None if model.history is None else histories_of(model.history)
         self.processes = record.processes(model)
-        own = shape_of(program)
-        shape = evolve(shape or own, hits=own.hits)
+        own = config_of(program)
+        config = evolve(config or own, hits=own.hits)
         properties = len(self.model.properties)
-        self.entry_words = program.record_words + shape.words + -(-properties // _WORD_BYTES)
+        self.entry_words = program.record_words + config.words + -(-properties // _WORD_BYTES)
         constants = {"RECORD_WORDS": program.record_words, "ENTRY_WORDS": self.entry_words}
         constants |= {"PROPERTIES": properties, "PROCESSES": len(self.processes) + 1}
         first = None
         if search is not None:
             assert search.traced is not None
             adapter = adapter_for(search.program.first, search.traced)
-            first = with_adapter("stepper", adapter, shape, **constants)
+            first = with_adapter("stepper", adapter, config, **constants)
         self.tiers = TieredCode(
-            "stepper", shape, program.module, self._again, level, constants, first
+            "stepper", config, program.module, self._again, level, constants, first
         )
         self.native = self.tiers.first
-        self._shape = own
+        self._config = own
         self.c = self.new_struct()
         self.hits, self.counts = own.allocate_reports(self.c)
-        self._state = as_bytes(self.c.allocate("state", shape.words + 1))[: 8 * shape.words]
+        self._state = as_bytes(self.c.allocate("state", config.words + 1))[: 8 * config.words]
         # An action takes few arguments, each in many states.
         self._decode_arguments = lru_cache(_MOST_KNOWN)(partial(_decode_arguments, self.model))
         self.ensure_capacity(64)
@@ -149,9 +149,9 @@ class Stepper:
     def new_struct(self) -> Struct:
         """Allocate a kernel `Stepper` struct without a record list; each thread needs its own."""
         c = struct("Stepper")
-        self._shape.allocate_reports(c)
+        self._config.allocate_reports(c)
         for field_ in ("state", "out"):
-            c.allocate(field_, self._shape.words + 1)
+            c.allocate(field_, self._config.words + 1)
         c.allocate("record", self.program.record_words + 1)
         return c
 

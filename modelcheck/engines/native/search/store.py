@@ -25,6 +25,7 @@ from modelcheck.core.analysis.members import Member
 from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.compression import GROUPS, NUMBER_BITS
 from modelcheck.engines.native.kernel.abi import C, KernelStatus, Struct, struct
+from modelcheck.engines.native.kernel_config import KernelConfig
 from modelcheck.engines.native.memory import (
     Region,
     Words,
@@ -33,7 +34,6 @@ from modelcheck.engines.native.memory import (
     state_words,
 )
 from modelcheck.engines.native.search.levels import Range, chunks, without
-from modelcheck.engines.native.shape import KernelShape
 from modelcheck.engines.native.symmetry import Group
 from modelcheck.engines.native.threads import ThreadPool
 from modelcheck.engines.native.tier_up import TieredCode, TierUp
@@ -97,28 +97,28 @@ class Worker:
     that need no lookup.
     """
 
-    def __init__(self, store: Struct, shape: KernelShape) -> None:
+    def __init__(self, store: Struct, config: KernelConfig) -> None:
         self.c = c = struct("Thread", store=store.address)
-        self.hits, _ = shape.allocate_reports(c)
-        self.counts = c.allocate("counts", shape.counts_length)
-        c.allocate("saved_counts", shape.counts_length)
-        c.allocate("own_counts", shape.actions + shape.symmetry.members)
-        c.allocate("orbit_size", shape.symmetry.count_words)
-        # A batch has `shape.buffer` stored states. Each is built uncompressed in its place, so the
+        self.hits, _ = config.allocate_reports(c)
+        self.counts = c.allocate("counts", config.counts_length)
+        c.allocate("saved_counts", config.counts_length)
+        c.allocate("own_counts", config.actions + config.symmetry.members)
+        c.allocate("orbit_size", config.symmetry.count_words)
+        # A batch has `config.buffer` stored states. Each is built uncompressed in its place, so the
         # last needs the full width, and a spare word.
-        c.allocate("batch", (shape.buffer - 1) * shape.stored_words + shape.words + 1)
-        c.batch_end = c.batch + shape.buffer * shape.stride
-        self.recent = c.allocate("recent", shape.recent * shape.recent_stride // 8)
+        c.allocate("batch", (config.buffer - 1) * config.stored_words + config.words + 1)
+        c.batch_end = c.batch + config.buffer * config.stride
+        self.recent = c.allocate("recent", config.recent * config.recent_stride // 8)
         # Each state of a batch may queue one dictionary lookup for each of its `GROUPS` numbers.
-        largest = sorted(shape.dictionaries or ())[-GROUPS:]
-        c.allocate("queue", 1 + shape.buffer * sum(C.REQUEST_WORDS + words for words in largest))
-        c.allocate("hashes", shape.buffer)
-        c.allocate("fetched", shape.buffer + C.LOOK_AHEAD)
+        largest = sorted(config.dictionaries or ())[-GROUPS:]
+        c.allocate("queue", 1 + config.buffer * sum(C.REQUEST_WORDS + words for words in largest))
+        c.allocate("hashes", config.buffer)
+        c.allocate("fetched", config.buffer + C.LOOK_AHEAD)
 
 
-def threads_that_fit(shape: KernelShape, budget: int) -> int:
+def threads_that_fit(config: KernelConfig, budget: int) -> int:
     """Return how many threads a store of `budget` bytes can afford; at least one."""
-    buffer_bytes = Worker(struct("Store"), shape).c.bytes
+    buffer_bytes = Worker(struct("Store"), config).c.bytes
     return max(1, int(budget * _SHARE_OF_THREADS) // buffer_bytes)
 
 
@@ -143,7 +143,7 @@ def _run(pool: ThreadPool, calls: Sequence[Callable[[], int]]) -> None:
 class Store:
     """The set of visited states of a search: an arena of packed states and a hash table.
 
-    `c.next` is the first index that no thread has reserved. If `shape.direct`, states are so short
+    `c.next` is the first index that no thread has reserved. If `config.direct`, states are so short
     that the table holds them in place of their indices, until `index` is called.
 
     budget  the limit in bytes for all of the store's memory
@@ -154,36 +154,36 @@ class Store:
         self, program: TieredCode, threads: int, budget: int, pinned: Collection[Member] = ()
     ) -> None:
         self.program = program
-        self.shape = program.shape
+        self.config = program.config
         self.budget = budget
         self.lines = 0
-        self._most_load = _COMPRESSED_LOAD if self.shape.compressed else _LOAD
-        self._most_indices = self.shape.tuning.capacity
+        self._most_load = _COMPRESSED_LOAD if self.config.compressed else _LOAD
+        self._most_indices = self.config.tuning.capacity
         self._kept = 0  # the indices below this hold no candidates
         self._segments: list[Region] = []
         self._table: Region | None = None
-        self.indexed = not self.shape.direct
+        self.indexed = not self.config.direct
         """True if the table maps states to their arena indices."""
         self.sound = True
         """True if the table holds every state, that is, no rebuild of it was interrupted."""
         self.evict: Callable[[], object] = do_nothing
         """Frees reserved memory that only saves time. It is called while no thread runs."""
-        segments = min(budget, 1 << 47) // self.shape.segment_bytes + 2
-        self.group = Group(self.shape.symmetry, pinned, self.shape.tuning.listed)
+        segments = min(budget, 1 << 47) // self.config.segment_bytes + 2
+        self.group = Group(self.config.symmetry, pinned, self.config.tuning.listed)
         self.c = struct("Store", group=self.group.c.address)
         self._segment_words = self.c.allocate("segments", segments)
-        self.workers = [Worker(self.c, self.shape) for _ in range(threads)]
+        self.workers = [Worker(self.c, self.config) for _ in range(threads)]
         # Not the list of segments: it is hardly touched, and its length follows the free memory.
         self._elsewhere = threads * self.workers[0].c.bytes
         self._add_segment()
-        self._set_table(self.shape.tuning.lines)
+        self._set_table(self.config.tuning.lines)
         # Each has the length of its values in words. Number 0 is taken by the all-zero value.
         self._dictionaries = [
-            (struct("Dictionary", count=1), n) for n in self.shape.dictionaries or ()
+            (struct("Dictionary", count=1), n) for n in self.config.dictionaries or ()
         ]
         addresses = [dictionary.address for dictionary, _ in self._dictionaries]
         self.c.allocate("dictionaries", len(addresses))[:] = addresses
-        self.c.allocate("zeros", self.shape.words)
+        self.c.allocate("zeros", self.config.words)
         self._grow_dictionaries()
 
     def close(self) -> None:
@@ -196,10 +196,10 @@ class Store:
     def use_latest_code(self) -> None:
         """Point the kernel at the program's best functions. Threads may be running meanwhile."""
         native = self.program.native
-        if self.shape.symmetry:
+        if self.config.symmetry:
             for name in ("canonical", "orbit", "rename_process"):
                 setattr(self.group.c, name, native.address(name))
-        if self.shape.compressed:
+        if self.config.compressed:
             for name in ("compress", "flush", "decompress"):
                 setattr(self.c, name, native.address(name))
 
@@ -210,7 +210,9 @@ class Store:
         of its time, so the search's code is optimised first.
         """
         self.use_latest_code()
-        is_called = self.program.exported_step.value or self.shape.symmetry or self.shape.compressed
+        is_called = (
+            self.program.exported_step.value or self.config.symmetry or self.config.compressed
+        )
         called = [self.program] if is_called else []
         return TierUp(self.budget, [*called, *codes], self.use_latest_code)
 
@@ -226,7 +228,7 @@ class Store:
         """The memory in bytes that the store has allocated or reserved."""
         return (
             self.lines * _LINE_BYTES
-            + len(self._segments) * self.shape.segment_bytes
+            + len(self._segments) * self.config.segment_bytes
             + self._elsewhere
         )
 
@@ -255,14 +257,14 @@ class Store:
 
     def state(self, index: int) -> int:
         """Return the stored state at `index`, packed."""
-        buffer = (ctypes.c_uint64 * self.shape.words)()
+        buffer = (ctypes.c_uint64 * self.config.words)()
         self.copy_states(index, index + 1, ctypes.addressof(buffer))
         return int.from_bytes(buffer, "little")
 
     def address_of(self, index: int) -> int:
         """Return the address in the arena of the stored state at `index`."""
-        segment, offset = divmod(index, self.shape.segment)
-        return self._segments[segment].address + offset * self.shape.stride
+        segment, offset = divmod(index, self.config.segment)
+        return self._segments[segment].address + offset * self.config.stride
 
     def copy_states(self, first: int, end: int, address: int) -> None:
         """Copy the stored states in `range(first, end)` to `address`, uncompressed."""
@@ -274,7 +276,7 @@ class Store:
         The table must be `sound` and `indexed`.
         """
         assert self.indexed and self.sound
-        words = state_words(code, self.shape.words)
+        words = state_words(code, self.config.words)
         index = self.program.native.function("find", 2)(self.c.address, ctypes.addressof(words))
         if index < 0:
             raise KeyError(code)
@@ -283,7 +285,7 @@ class Store:
     def __contains__(self, code: int) -> bool:
         """Return true if a packed state's representative is stored. The table must be `sound`."""
         assert self.sound
-        words = state_words(code, self.shape.words)
+        words = state_words(code, self.config.words)
         arguments = self.c.address, ctypes.addressof(words)
         if self.indexed:
             return self.program.native.function("find", 2)(*arguments) >= 0
@@ -297,15 +299,15 @@ class Store:
         Raises OutOfMemory, which loses nothing, and RebuildStopped.
         """
         self._grow_dictionaries()
-        wanted = self.c.next + len(self.workers) * self.shape.block
+        wanted = self.c.next + len(self.workers) * self.config.block
         if wanted > self._most_indices:
             raise OutOfMemory("there are no more indices for states")
-        while len(self._segments) * self.shape.segment < wanted:
+        while len(self._segments) * self.config.segment < wanted:
             self._add_segment()
         # A state with many successors is expanded again after each growth, so add spare segments.
         with contextlib.suppress(OutOfMemory):
             for _ in range(len(self._segments) // _SPARE_SEGMENTS):
-                if len(self._segments) * self.shape.segment < int(self.slots * self._most_load):
+                if len(self._segments) * self.config.segment < int(self.slots * self._most_load):
                     self._add_segment()
         if int(self.slots * self._most_load) < wanted:
             self._grow_table(pool, wanted)
@@ -335,7 +337,7 @@ class Store:
             if c.count < load * c.capacity:
                 continue
             doubles = c.capacity < _SMALL_DICTIONARY and self.budget - self.bytes >= _AMPLE_BYTES
-            capacity = int(c.capacity * (2 if doubles else _GROWTH)) + self.shape.block
+            capacity = int(c.capacity * (2 if doubles else _GROWTH)) + self.config.block
             # The bytes for one value, and for its two 32-bit slots in the dictionary's hash table.
             bytes_per_value = 8 * (words + 1)
             if capacity >> NUMBER_BITS:
@@ -351,7 +353,7 @@ class Store:
             self.program.native.function("index_values", 2)(c.address, words)
 
     def _set_limit(self) -> None:
-        arena = len(self._segments) * self.shape.segment
+        arena = len(self._segments) * self.config.segment
         self.c.limit = min(arena, int(self.slots * self._most_load), self._most_indices)
 
     def reserve(self, size: int) -> None:
@@ -376,9 +378,9 @@ class Store:
             raise OutOfMemory("the memory limit was reached")
 
     def _add_segment(self) -> None:
-        self._check(self.shape.segment_bytes)
-        segment = Region.of(self.shape.segment_bytes)
-        if not self.shape.direct:
+        self._check(self.config.segment_bytes)
+        segment = Region.of(self.config.segment_bytes)
+        if not self.config.direct:
             segment.use_huge_pages()
         self._segment_words[len(self._segments)] = segment.address
         self._segments.append(segment)
@@ -402,7 +404,7 @@ class Store:
     def _set_lines(self, lines: int) -> None:
         """Set the table's size, and how many bits of a slot hold an index and not the hash."""
         self.c.lines = self.lines = lines
-        short = self.slots < self.shape.tuning.short
+        short = self.slots < self.config.tuning.short
         self.c.index_bits = C.SHORT_INDEX_BITS if short else C.INDEX_BITS
 
     def _largest_table_bytes(self) -> int:
@@ -410,7 +412,7 @@ class Store:
         if address_space_is_limited():
             return 0
         for_each_state = 8 * _GROWTH / _LOAD
-        share = for_each_state / (for_each_state + self.shape.stride)
+        share = for_each_state / (for_each_state + self.config.stride)
         return int(min(self.budget, 1 << 46) * share) + _LINE_BYTES
 
     def _next_lines(self) -> int:
@@ -434,7 +436,7 @@ class Store:
         old = self.lines
         in_place = lines * _LINE_BYTES <= self._table.size
         # Long indices leave too few bits of the hash in a slot to find its new line.
-        has_long_indices = self.indexed and lines * _LINE_SLOTS >= self.shape.tuning.short
+        has_long_indices = self.indexed and lines * _LINE_SLOTS >= self.config.tuning.short
         # The table is only an index of the arena, so it can be destroyed and rebuilt without losing
         # a state. If the rebuild is interrupted, `sound` stays false: a lookup could then take a
         # visited state for a new one.
@@ -506,7 +508,7 @@ class Store:
         """
         last = len(self._segment_words) - 1  # the budget does not let the arena reach it
         self._segment_words[last] = ctypes.addressof(window)
-        return last * self.shape.segment
+        return last * self.config.segment
 
     def collect_candidates(self, keep: int) -> None:
         """From now on, neither check nor count the states that are inserted. Call `resize` next.
@@ -514,7 +516,7 @@ class Store:
         All states are forgotten, except that the first `keep` of them can still be read.
         """
         self.c.deferred = True
-        self._kept = keep + -keep % self.shape.block
+        self._kept = keep + -keep % self.config.block
         self.forget_candidates()
         for worker in self.workers:
             worker.c.position = 0
@@ -539,7 +541,7 @@ class Store:
     def shrink(self) -> None:
         """Free the hash table, and the part of the arena that is for candidates."""
         self.drop_table()
-        while (len(self._segments) - 1) * self.shape.segment >= self._kept:
+        while (len(self._segments) - 1) * self.config.segment >= self._kept:
             self._segments.pop().close()
 
     def resize(self, spare: int) -> None:
@@ -547,29 +549,29 @@ class Store:
 
         The store must have no candidates. Raises OutOfMemory, which leaves it not `sound`.
         """
-        shape = self.shape
+        config = self.config
         self.shrink()
         self._grow_dictionaries()
         with contextlib.suppress(OutOfMemory):
             self._grow_dictionaries(_CROWDED)
         free = self.budget - spare - self._elsewhere
         in_table = 8 / self._most_load
-        most = min(shape.tuning.capacity, _MOST_CANDIDATES)
+        most = min(config.tuning.capacity, _MOST_CANDIDATES)
 
         def capacity(segments: int) -> int:
             """Return how many states fit with this many segments, if the table gets the rest."""
-            rest = free - segments * shape.segment_bytes
-            return min(segments * shape.segment, int(rest / in_table), most)
+            rest = free - segments * config.segment_bytes
+            return min(segments * config.segment, int(rest / in_table), most)
 
         # The last segment may be worth having even if the table cannot serve all of it.
-        whole = int(free / (shape.segment_bytes + shape.segment * in_table))
-        whole = min(whole, most // shape.segment)
+        whole = int(free / (config.segment_bytes + config.segment * in_table))
+        whole = min(whole, most // config.segment)
         segments = max((max(len(self._segments), n) for n in (whole, whole + 1)), key=capacity)
         self._most_indices = capacity(segments)
         while len(self._segments) < segments:
             self._add_segment()
         self._set_table(max(1, int(self._most_indices / self._most_load) // _LINE_SLOTS))
         self._most_indices = self.c.limit
-        if self.c.limit < self._kept + len(self.workers) * (shape.block + shape.buffer):
+        if self.c.limit < self._kept + len(self.workers) * (config.block + config.buffer):
             raise OutOfMemory("not every thread has space for a batch of candidates")
         self.sound = True

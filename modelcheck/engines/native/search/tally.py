@@ -7,9 +7,9 @@ from typing import TypeAlias
 
 from attrs import evolve
 
+from modelcheck.engines.native.kernel_config import KernelConfig
 from modelcheck.engines.native.search.checkpoint import LevelRecord
 from modelcheck.engines.native.search.searcher import Counts
-from modelcheck.engines.native.shape import KernelShape
 
 INITIAL = -1
 """The number of the expansion that finds the initial states."""
@@ -32,12 +32,12 @@ class LevelTally:
                 state of level d did, or one of the states discovered by it; INITIAL; NEVER
     """
 
-    def __init__(self, shape: KernelShape) -> None:
+    def __init__(self, config: KernelConfig) -> None:
         self.levels = 0
-        self.exact = Counts.zero(shape.actions)
+        self.exact = Counts.zero(config.actions)
         self.frontier = 0
         self.is_partial = False
-        self.first_hit = [NEVER] * shape.hits
+        self.first_hit = [NEVER] * config.hits
 
     def begin_level(self) -> None:
         """Note that the last level is being expanded, or that the initial states are listed."""

@@ -107,7 +107,7 @@ class Backtracker:
             return True
         levels = explored.levels
         expanded = max(0, len(levels) - 1)
-        work = explored.counts.work(self.marker.store.shape)
+        work = explored.counts.work(self.marker.store.config)
         before = levels.within(min(goal.steps, expanded))
         return work * before > QUICK_WORK * levels.within(expanded)
 

@@ -83,7 +83,7 @@ class RunGraph:
 
     def packed(self, state: int) -> bytes:
         """Convert a state of this graph to the bytes that a `PackedPath` holds."""
-        return state.to_bytes(8 * self.walks.shape.words, "little")
+        return state.to_bytes(8 * self.walks.config.words, "little")
 
     def steps(self, state: int) -> list[Taken]:
         """Return a state's edges in file order, each with its fairness instance or None.
@@ -102,7 +102,7 @@ class RunGraph:
         return self._steps[state]
 
     def _charge(self, steps: int) -> None:
-        self.replayer.charge(steps * max(_WORK_PER_STATE, self.walks.shape.words))
+        self.replayer.charge(steps * max(_WORK_PER_STATE, self.walks.config.words))
 
     def is_finite(self, label: Label) -> bool:
         """Return true for a step of a finite fault."""
@@ -153,7 +153,7 @@ class RunGraph:
         """Return IS_TRUE, IS_FALSE or IS_UNDEFINED for each liveness predicate in a state."""
         if state not in self._truths:
             walks = self.walks
-            words = state_words(_number(state), walks.shape.words)
+            words = state_words(_number(state), walks.config.words)
             truths = ctypes.create_string_buffer(len(walks.predicates))
             function = walks.code.native.function("evaluate_predicates", 2)
             evaluate = stoppable(function, polls=walks.program.module.polls)

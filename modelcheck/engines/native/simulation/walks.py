@@ -10,11 +10,11 @@ from attrs import evolve, field
 
 from modelcheck.core.model.model import Liveness, Model
 from modelcheck.engines.native.graph.claims import BoundObligation, Choices, claims_of
+from modelcheck.engines.native.kernel_config import KernelConfig
 from modelcheck.engines.native.lower.claims import Predicate, lower_walks
 from modelcheck.engines.native.lower.program import Program
 from modelcheck.engines.native.search.initial import Combinations, InitialTables
-from modelcheck.engines.native.search.prepare import AT_ONCE, combinations, shape_of
-from modelcheck.engines.native.shape import KernelShape
+from modelcheck.engines.native.search.prepare import AT_ONCE, combinations, config_of
 from modelcheck.engines.native.tier_up import TieredCode
 from modelcheck.support.lazy_attrs import frozen
 
@@ -31,7 +31,7 @@ class Walks:
     """
 
     program: Program
-    shape: KernelShape
+    config: KernelConfig
     claims: dict[int, tuple[BoundObligation, ...]]
     predicates: tuple[Predicate, ...]
     combinations: Combinations = field(repr=False)
@@ -63,9 +63,9 @@ def compile_walks(
     }
     write = partial(lower_walks, model, tuple(predicates))
     program = write(AT_ONCE)
-    shape = evolve(shape_of(program), actions=len(model.actions) + model.limit_counts)
-    code = TieredCode("walk", shape, program.module, write)
+    config = evolve(config_of(program), actions=len(model.actions) + model.limit_counts)
+    code = TieredCode("walk", config, program.module, write)
     first = combinations(program, code.native)
     empty = any(not choice.values for choice in first.choices)
-    tables = None if empty else InitialTables(first, shape, 0)
-    return Walks(program, shape, claims, tuple(predicates), first, tables, code)
+    tables = None if empty else InitialTables(first, config, 0)
+    return Walks(program, config, claims, tuple(predicates), first, tables, code)

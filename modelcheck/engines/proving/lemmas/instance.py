@@ -275,7 +275,7 @@ class FiniteInstance:
             walker.use_starts(array("q"))
             # Event i is the violation of lemma i. `walk` pauses at any event that is not ignored,
             # and `news` lists these, so each lemma gives at most one state.
-            walker.ignore(range(len(named), walks.shape.hits))
+            walker.ignore(range(len(named), walks.config.hits))
             walker.begin(0, _RUNS)
             while walker.walk() is not KernelStatus.DONE:
                 if violated := walker.new_events():

@@ -14,7 +14,7 @@ from attrs import field, frozen
 from modelcheck.engines.native.ir import FunctionBuilder, Module
 from modelcheck.engines.native.search.initial import Combinations
 from modelcheck.engines.native.search.levels import Levels
-from modelcheck.engines.native.shape import KernelShape, Tuning
+from modelcheck.engines.native.kernel_config import KernelConfig, Tuning
 from modelcheck.engines.native.tier_up import TieredCode
 
 Successors: TypeAlias = Iterable[tuple[int, int]]
@@ -52,16 +52,16 @@ class Hand:
     accept: Callable[[int], bool] = lambda state: True
     step_events: Callable[[int, int], Iterable[int]] = lambda before, after: ()
 
-    def shape(self, tuning: Tuning) -> KernelShape:
-        return KernelShape(
+    def config(self, tuning: Tuning) -> KernelConfig:
+        return KernelConfig(
             self.words, self.bits, self.hits, self.actions, self.inside is not None, tuning=tuning
         )
 
     def program(self, tuning: Tuning | None = None, level: int = 1) -> TieredCode:
-        shape = self.shape(tuning or Tuning())
+        config = self.config(tuning or Tuning())
         module = Module()
         self._add_model(module)
-        return TieredCode("search", shape, module, None, level)
+        return TieredCode("search", config, module, None, level)
 
     def _add_model(self, module: Module) -> None:
         f = FunctionBuilder(module, JUDGE)

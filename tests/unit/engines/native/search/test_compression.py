@@ -10,7 +10,7 @@ from attrs import evolve
 from modelcheck.core.model.model import Check
 from modelcheck.engines.native.engine import NativeRun
 from modelcheck.engines.native.options import SearchOptions
-from modelcheck.engines.native.shape import Tuning
+from modelcheck.engines.native.kernel_config import Tuning
 from modelcheck.engines.search import native as search
 from modelcheck.language.loading import loader
 from modelcheck.report.reasons import stop_texts
@@ -60,7 +60,7 @@ def agree(check: Check, *tunings: Tuning, limits: Limits | None = None) -> None:
 @pytest.mark.parametrize("bits", [16, 31, 32, 33, 63, 64, 65, 129, 256])
 def test_parts_on_both_sides_of_each_border(bits: int) -> None:
     check = loader.load_source(loader.decode("wide.model", WIDE.format(bits=bits).encode()))["c"]
-    assert NativeRun(check).shape.compressed == (bits >= 64)
+    assert NativeRun(check).config.compressed == (bits >= 64)
     agree(check, SANITY)
 
 
@@ -93,10 +93,10 @@ def test_a_dictionary_doubles_only_while_memory_is_ample() -> None:
     store.evict()
     dictionary, words = max(store._dictionaries, key=lambda pair: pair[0].capacity)
     before = dictionary.count = dictionary.capacity
-    too_few_to_double = 8 * (words + 1) * (2 * before + store.shape.block) - 1
+    too_few_to_double = 8 * (words + 1) * (2 * before + store.config.block) - 1
     store.reserve(store.budget - store.bytes - too_few_to_double)
     store._grow_dictionaries()
-    assert before < dictionary.capacity < 2 * before + store.shape.block
+    assert before < dictionary.capacity < 2 * before + store.config.block
 
 
 @pytest.mark.slow
@@ -107,7 +107,7 @@ def test_the_widest_states_that_are_compressed(keys: int) -> None:
         f"action a(k in {{1, {keys}}}, b in {{1, 64}})\n  s.m[k] += b\ncheck c\n  expect holds\n"
     )
     run = NativeRun(loader.load_source(loader.decode("p.model", text.encode()))["c"])
-    assert (run.stats.distinct, run.shape.compressed) == (16, keys <= 256)
+    assert (run.stats.distinct, run.config.compressed) == (16, keys <= 256)
 
 
 def counter(words: int, last: int) -> Check:
@@ -122,5 +122,5 @@ def counter(words: int, last: int) -> Check:
 @pytest.mark.parametrize("words", [4, 5])
 def test_the_narrowest_states_that_are_compressed(words: int) -> None:
     run = NativeRun(counter(words, 100))
-    assert (run.shape.words, run.shape.compressed) == (words, words >= 5)
+    assert (run.config.words, run.config.compressed) == (words, words >= 5)
     agree(counter(words, 100), Tuning())

@@ -34,7 +34,7 @@ from modelcheck.engines.native.search import in_memory, on_disk, state_file, tra
 from modelcheck.engines.native.search.state_file import StateFile
 from modelcheck.engines.native.search.store import Store
 from modelcheck.engines.native.search.tally import LevelTally
-from modelcheck.engines.native.shape import Tuning
+from modelcheck.engines.native.kernel_config import Tuning
 from modelcheck.language.loading import loader
 from modelcheck.report.checks.summary import remarks
 from modelcheck.report.reasons import reason_text, stop_texts

@@ -16,7 +16,7 @@ from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.passes import passes, predicates
 from modelcheck.engines.native.passes.monitor import PassMonitor
-from modelcheck.engines.native.shape import Tuning
+from modelcheck.engines.native.kernel_config import Tuning
 from modelcheck.engines.reference import engine
 from modelcheck.engines.search import native as search
 from modelcheck.report.reasons import reason_text

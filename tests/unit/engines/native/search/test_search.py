@@ -22,7 +22,7 @@ from modelcheck.engines.native.search.explored import Explored
 from modelcheck.engines.native.search.initial import Choice, Combinations
 from modelcheck.engines.native.search.store import Store
 from modelcheck.engines.native.search.tally import INITIAL, NEVER, Decided
-from modelcheck.engines.native.shape import Tuning
+from modelcheck.engines.native.kernel_config import Tuning
 from modelcheck.engines.native.threads import ThreadPool
 from modelcheck.engines.native.tier_up import TieredCode
 from modelcheck.report.reasons import stop_texts

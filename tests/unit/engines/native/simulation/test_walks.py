@@ -66,7 +66,7 @@ def walk(walker: Walker, run: int, steps: int) -> list[tuple[int, State]]:
 
 def longest(walker: Walker, run: int) -> int:
     """How many steps a run has."""
-    walker.ignore(range(walker.shape.hits))
+    walker.ignore(range(walker.config.hits))
     walker.begin(run, run + 1)
     walker.walk()
     return walker.tally().steps
@@ -95,7 +95,7 @@ def test_a_walk_is_a_run_of_the_model(path: str, name: str | None, seed: int) ->
 def test_a_restarted_run_is_retraced_through_the_runs_before_it() -> None:
     walks = compile_walks(texts.check_of(texts.LOCK).model)
     walker = Walker(walks, 0, 100)
-    walker.ignore(range(1, walker.shape.hits))
+    walker.ignore(range(1, walker.config.hits))
     walker.begin(0, 2000)
     assert walker.walk() is KernelStatus.EVENT
     assert len(walker.legs) > 2
@@ -108,7 +108,7 @@ def test_a_run_that_restarts_from_the_very_first_run_is_retraced_through_it() ->
     restarts_from = set()
     for seed in range(40):
         walker = Walker(walks, seed, 100)
-        walker.ignore(range(1, walker.shape.hits))
+        walker.ignore(range(1, walker.config.hits))
         walker.begin(0, 2000)
         assert walker.walk() is KernelStatus.EVENT
         assert Walker(walks, seed, 100).retrace(walker.legs)[-1][1] == walker.state
@@ -122,7 +122,7 @@ def test_optimised_code_makes_the_same_runs() -> None:
     tallies = []
     for _ in range(2):
         walker = Walker(walks, 0, 30)
-        walker.ignore(range(walker.shape.hits))
+        walker.ignore(range(walker.config.hits))
         walker.begin(0, 200)
         walker.walk()
         tallies.append((walker.tally(), walker.state))
@@ -179,14 +179,14 @@ def test_a_walk_that_is_stopped_anywhere_goes_on_as_if_it_had_not_been(
     check = texts.check_of(texts.COUNTER)
     walks = compile_walks(check.model)
     whole, pieces = Walker(walks, seed, steps), Walker(walks, seed, steps)
-    whole.ignore(range(whole.shape.hits))
+    whole.ignore(range(whole.config.hits))
     whole.begin(0, 50)
     assert whole.walk().name == "DONE"
     # Every event stops this one, and is then forgotten.
     pieces.begin(0, 50)
     stops = 0
     while pieces.walk().name != "DONE" and stops < 10_000:
-        for event in range(pieces.shape.hits):
+        for event in range(pieces.config.hits):
             pieces.known[event] = 255 if pieces.hits[event] else 0
         stops += 1
     assert stops

@@ -59,7 +59,7 @@ class Tuning:
 
 
 @frozen
-class KernelShape:
+class KernelConfig:
     """The model-dependent sizes and options for which the search kernel is compiled.
 
     words         the length of a packed state in words
