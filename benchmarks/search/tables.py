@@ -128,7 +128,7 @@ def with_network(design: str, name: str = "repair", **sizes: int) -> Case:
 
 
 def in_vain(file: str, arguments: str) -> Case:
-    """Return the case of a check that the plain search decides, without and with covering.
+    """Return the case of a check that the plain search decides soon, without and with covering.
 
     An expected count would switch the covering search off, so the check runs in a copy without any.
     """
@@ -141,7 +141,7 @@ def in_vain(file: str, arguments: str) -> Case:
     alone = check(Path(path.name), f"{arguments} {NO_COVERING}", f"`{NO_COVERING}`")
     both = check(Path(path.name), arguments)
     programs = tuple(evolve(e, before=(all_checks(OTHER_MODEL).command,)) for e in (alone, both))
-    return Case(f"{path.stem}-{arguments.split()[0]}", programs, BY_PLAIN_SEARCH, write_copy)
+    return Case(f"{path.stem}-{arguments.split()[0]}", programs, {"status": "pass"}, write_copy)
 
 
 def with_options(name: str, common: str, *options: str) -> Case:
@@ -345,13 +345,14 @@ TABLES = (
     ),
     Table(
         "covering_cost",
-        ("stored", "covering s"),
+        ("ended by", "stored", "covering s"),
         (
             _quick(in_vain("twophase", "n3")),
             in_vain("filter", "n5"),
             in_vain("consensus/raft", "three_terms"),
             in_vain("kafka", "p2r2e4t2l3"),
             in_vain("paxos", "a3b4v2"),
+            in_vain("paxos", "a3b4v5"),
             in_vain("fenced_fair", "one -D LOG=4"),
             in_vain("fenced_fair", "large"),
         ),

@@ -1,23 +1,25 @@
 """Gives the covering search its turns beside a check's own search, and joins their results.
 
-Turns are measured in work, and change only between levels. So without a time limit, and with enough
-memory, the same search gives the verdict on every machine.
+Turns are measured in work, and change only between levels. So the speed of a machine does not
+decide which search gives the verdict. A time limit, the memory and a failure in the random runs
+can, and after about a minute the number of threads.
 """
 
 from __future__ import annotations
 
 import logging
 import time
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Iterable
 from functools import cached_property
 from math import inf
 from typing import TYPE_CHECKING
 
 from attrs import evolve
 
+from modelcheck.checking.empty_check import no_step
 from modelcheck.checking.hangs.limit_marks import marked_goal
 from modelcheck.checking.options import CheckOptions
-from modelcheck.checking.too_large import has_memory_to_compile, is_too_large
+from modelcheck.checking.too_large import has_memory_to_compile, is_left_open_by_limit
 from modelcheck.core.model.model import Check, ExpectCount, has_only_scenarios
 from modelcheck.core.results.check_result import CheckResult, Covering
 from modelcheck.core.results.conclude import all_undecided, with_constraint_note
@@ -50,7 +52,7 @@ if TYPE_CHECKING:
     from modelcheck.engines.search.covering.rounds import CoveringSearch
 
 WORK_ALONE = 60_000_000
-"""In word steps (`core/results/word_steps.py`), about a second. A shorter search keeps its own counts."""
+"""In word steps (`word_steps.py`), about a second. A shorter search keeps its own counts."""
 
 _WORK_AT_EQUAL_SHARES = 6_000_000_000
 """After about a minute, the one thread of the covering search gets no more than each of several."""
@@ -194,7 +196,9 @@ class CoveringTurns:
     def can_finish(self, outcome: Outcome) -> bool:
         """Return true if a limit has stopped the check's own search, and this one may go on."""
         has_had_time = StopReason.SECONDS in outcome.stop_reasons and self._search is not None
-        is_open = is_too_large(self.added_to(outcome)) and not (self._is_over or has_had_time)
+        is_open = is_left_open_by_limit(self.added_to(outcome)) and not (
+            self._is_over or has_had_time
+        )
         return is_open and self._has_messages
 
     def finish(self, control: Control) -> None:
@@ -223,11 +227,18 @@ class CoveringTurns:
         )
         joined = evolve(outcome, results=results, warnings=(*outcome.warnings, *notes))
         if concluded is not None:
-            is_whole = not (_has_count(self._check) or any(map(_is_open, results)))
+            # A pass must be whole, since only then are its faults and its vacuity examined.
+            is_whole = not (_has_count(self._check) or self._has_open(results))
             joined = _with_counts(joined, concluded, is_whole=is_whole)
+        joined = with_results(joined, results)
+        if (nothing := no_step(joined)) is not None:
+            raise SpecError([nothing])
         stats = None if concluded is None else concluded.stats
-        covering = Covering(stats, self._search.refusals, tuple(added))
-        return evolve(CheckResult.of(with_results(joined, results)), covering=covering)
+        covering = Covering(stats, self._search.refusals, tuple(added), outcome.stats.distinct)
+        return evolve(CheckResult.of(joined), covering=covering)
+
+    def _has_open(self, results: Iterable[PropertyResult]) -> bool:
+        return any(_is_open(result) and matters(self._check, result.name) for result in results)
 
     def close(self) -> None:
         """Release the states and the optimiser."""

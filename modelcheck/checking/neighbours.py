@@ -34,6 +34,7 @@ from modelcheck.core.model.model import (
 from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.model.visit import walk
+from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.control import ANY_VIOLATION
 from modelcheck.core.results.expectations import expected_failures, wanted, with_results
 from modelcheck.core.results.neighbour import Neighbour, NeighbourVerdict, OneMore
@@ -72,11 +73,12 @@ _OVERFLOWS: tuple[ErrorKind, ...] = ("range", "capacity")
 """The errors of a type that was sized for the check, and is too small for its neighbour."""
 
 
-def has_neighbours(outcome: Outcome) -> bool:
+def has_neighbours(outcome: CheckResult) -> bool:
     """Return true if a check holds, is small, and has no comment that accepts its size."""
     check = outcome.check
-    is_small_pass = outcome.verdict == "holds" and outcome.stats.distinct <= MOST_STATES
-    if not (is_small_pass and outcome.as_expected) or outcome.stats.covered:
+    # A check that the covering search has decided is small, unless its own search shows otherwise.
+    states = outcome.covering.searched if outcome.covering else outcome.stats.distinct
+    if not (outcome.verdict == "holds" and states <= MOST_STATES and outcome.as_expected):
         return False
     if not isinstance(check, LoadedCheck) or check.settings is None or check.span is None:
         return False

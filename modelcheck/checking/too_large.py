@@ -29,7 +29,12 @@ _BYTES_TO_COMPILE = 64 << 20
 
 def is_too_large(outcome: Outcome) -> bool:
     """Return true if a check is undecided only because of a state, time or memory limit."""
-    if outcome.verdict != "undecided" or outcome.as_expected is not None:
+    return outcome.verdict == "undecided" and is_left_open_by_limit(outcome)
+
+
+def is_left_open_by_limit(outcome: Outcome) -> bool:
+    """Return true in the same case, and if that check has found a violation which it expects."""
+    if outcome.as_expected is not None:
         return False
     # A smaller instance is searched without the scenarios, so it cannot stand in for them.
     searched = tuple(result for result in outcome.results if result.kind != "scenario")

@@ -12,8 +12,8 @@ from modelcheck.checking.search import search
 from modelcheck.core.model.model import Check, ExpectHolds
 from modelcheck.core.results.outcome import Outcome, Verdict
 from modelcheck.core.results.reasons import NeedsAllInMemory, Stopped
-from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.kernel_config import Tuning
+from modelcheck.engines.native.options import SearchOptions
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.limits import Limits, StopReason
 from tests.fuzz.generate.drawn import draft

@@ -199,8 +199,10 @@ class Covering:
     stats     its counts; None unless it was complete
     refusals  why each set of messages that it has left in the states is not covered
     decided   the names of the results that it has decided
+    searched  the number of states that the check's own search has found
     """
 
     stats: Stats | None
     refusals: tuple[Refusal, ...]
     decided: tuple[str, ...]
+    searched: int

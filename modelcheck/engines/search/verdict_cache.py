@@ -90,7 +90,7 @@ def load_covered(check: Check, options: SearchOptions) -> Outcome | None:
     """Return what the covering search has concluded about an equal check, if that is cached."""
     if options.cache is None:
         return None
-    kept = _load(options.cache, check, _COVERED + options.cache_key())
+    kept = _load(options.cache, _Parts(check), _COVERED + options.cache_key())
     return None if kept is None else _marked(kept)
 
 

@@ -51,10 +51,7 @@ def always_disabled(
             warning = warning_at("always-disabled", headline, [action.span], subject=name)
             warnings.append((at_use(warning, outcomes[0].check.model, name), True))
             continue
-        # The covering search may have no count for a fault that loses messages.
-        whole = [
-            outcome.complete and name in dict(outcome.stats.enabled) for outcome in could_enable
-        ]
+        whole = [outcome.complete for outcome in could_enable]
         certain = all(whole)
         if not (certain or any(whole)):
             continue

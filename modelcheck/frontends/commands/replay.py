@@ -6,7 +6,7 @@ from collections.abc import Callable
 from functools import cache
 from pathlib import Path
 
-from attrs import field
+from attrs import evolve, field
 
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.model.model import Check
@@ -47,17 +47,22 @@ class Replay:
     def _follow(self, recorded: Recorded, path: Path) -> ReplayResult:
         at = None
         try:
-            check = self._check(recorded, path)
+            check = file_of(recorded, path, self._load)[recorded.check]
             at = check.span
-            at_limit = [run.name for run in recorded.runs if confirm_run(check, run, self._search)]
+            sized = self._sized(check)
+            runs = recorded.runs
+            at_limit = [run.name for run in runs if confirm_run(sized(run.name), run, self._search)]
         except Departure as departure:
             return ReplayResult(recorded, at, departure)
         return ReplayResult(recorded, at, at_limit=frozenset(at_limit))
 
-    def _check(self, recorded: Recorded, path: Path) -> Check:
-        """Load the current version of a record's check; `path` is the record's file."""
-        check = file_of(recorded, path, self._load)[recorded.check]
-        return self._search(check).check if check.model.inferred else check
+    def _sized(self, check: Check) -> Callable[[str], Check]:
+        """Return, for the name of a property, the check with the bounds that its trace needs."""
+        if not check.model.inferred:
+            return lambda _: check
+        outcome = self._search(check)
+        models = {result.name: result.covered_model for result in outcome.results}
+        return lambda name: evolve(outcome.check, model=models.get(name) or outcome.check.model)
 
     def _search(self, check: Check) -> Outcome:
         """Search a check. Raise on an interrupt, so that it is not taken for a changed verdict."""

@@ -39,13 +39,13 @@ _EDITS = {
 
 
 def covered_states(stats: Stats) -> str:
-    """Format the count of a covering search: `316 states apart from `net.sent``."""
+    """Format the count of a covering search: `316 states counted without `net.sent``."""
     names = [f"`{name}`" for name in stats.covered]
     if len(names) > _MOST_SETS:
         names[_MOST_SETS - 1 :] = [plural(len(names) - _MOST_SETS + 1, "other set")]
     *others, last = names
     sets = f"{', '.join(others)} and {last}" if others else last
-    return f"{plural(stats.distinct, 'state')} apart from {sets}"
+    return f"{plural(stats.distinct, 'state')} counted without {sets}"
 
 
 def refusal_lines(refusals: tuple[Refusal, ...], check: Check) -> Iterator[str]:

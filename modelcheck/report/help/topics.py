@@ -88,7 +88,7 @@ TOPICS: Final = (
     Topic(
         "covering-search",
         "The covering search",
-        "apart from, covered, each subset, messages in flight",
+        "counted without, covered, each subset, messages in flight",
         "how-to/scale.md",
     ),
     Topic("undecided", "Why is my check UNDECIDED?", "inconclusive", "how-to/undecided.md"),

@@ -10,8 +10,8 @@ import pytest
 
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.engines.native import engine
-from modelcheck.engines.native.search import breadth_first, searcher, trace
 from modelcheck.engines.native.kernel_config import Tuning
+from modelcheck.engines.native.search import breadth_first, searcher, trace
 from modelcheck.engines.reference.confirm import confirmed
 from modelcheck.explaining.smaller_instances import fewer_members
 from modelcheck.support.limits import Limits

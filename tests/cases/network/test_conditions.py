@@ -16,6 +16,8 @@ from modelcheck.core.analysis.covering.errors import Exposer
 from modelcheck.core.analysis.covering.updates import Updates
 from modelcheck.core.analysis.covering.variant import Variant
 from modelcheck.core.model.model import Check
+from modelcheck.core.model.statements import Guard
+from modelcheck.core.model.terms import Truth
 from modelcheck.core.results.disagreement import EnginesDisagree
 from modelcheck.engines.search.covering import rounds, verdicts
 from tests.covering_alone import (
@@ -88,6 +90,8 @@ class Off(NamedTuple):
 
 ANY_CHOICES = edit(Exposer._of_binders, "choices in Direction.UP", "True")
 ANY_LIMIT = edit(actions.covered_forms, "line.limit")
+NO_PROBE = replace(Variant, "_probe", lambda *_: (Guard(Truth(False)),))
+"""In a small design, the run which shows that a loss is enabled shows all else by chance."""
 
 # The numbers are those in the docstring of `core/analysis/covering/`.
 CONDITIONS = {
@@ -152,14 +156,15 @@ CONDITIONS = {
         [edit(actions.lost_by, "len(removals) == len(updates)", "True")], "loss_changes_core"
     ),
     "loss: no error": Off(
-        [edit(variant._has_no_effect, "errors_of(loss)")], "error_in_loss loss_parameter_error"
+        [edit(variant._has_no_effect, "errors_of(loss)"), NO_PROBE],
+        "error_in_loss loss_parameter_error",
     ),
     "loss: no missing key": Off(
-        [replace(variant, "may_be_missing", lambda _: False)], "loss_missing_key"
+        [replace(variant, "may_be_missing", lambda _: False), NO_PROBE], "loss_missing_key"
     ),
     "loss: no limit": Off([edit(variant._has_no_effect, "line.limit")], "limit_of_a_loss"),
     "loss: not watched": Off(
-        [edit(variant._has_no_effect, "prop.events_of(loss.name)")],
+        [edit(variant._has_no_effect, "prop.events_of(loss.name)"), NO_PROBE],
         "watched_loss loss_watched_by_all",
     ),
     "5 direction": Off([edit(Variant._invariant, "way is Direction.UNKNOWN")], "one_direction"),
@@ -200,7 +205,8 @@ CONDITIONS = {
         [edit(Variant._invariant, "errors_of(prop)")], "error_behind_a_violation"
     ),
     "7 guard of absence": Off(
-        [edit(actions.covered_forms, "removed and errors_of(part)")], "error_in_absent_element"
+        [edit(actions.covered_forms, "removed and errors_of(part)"), NO_PROBE],
+        "error_in_absent_element",
     ),
     "7 nothing after an error": Off([replace(rounds, "ERROR_KINDS", ())], "error_blocks_step"),
     "8 one assignment": Off([replace(Updates, "_count", lambda *_: None)], "two_assignments"),

@@ -11,8 +11,8 @@ import pytest
 from modelcheck.core.analysis.members import renamed, sorts_in
 from modelcheck.core.model.model import Check
 from modelcheck.core.model.values import cardinality, values_of
-from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.kernel_config import Tuning
+from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.search import native as search
 from modelcheck.language.loading import loader
 from tests.searching import plain_search

@@ -8,8 +8,8 @@ from math import comb
 import pytest
 
 from modelcheck.core.model.model import Check
-from modelcheck.engines.native.lower.program import lower
 from modelcheck.engines.native.kernel_config import Tuning
+from modelcheck.engines.native.lower.program import lower
 from modelcheck.engines.native.symmetry import symmetry_of
 
 from .test_orbits import check_of, counts

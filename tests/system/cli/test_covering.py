@@ -76,7 +76,7 @@ stops when true
 
 HOLDS_CHECK = "check c\n  expect holds\n"
 ALL_ARRIVE = "always possible AllArrive\n  receiver.got == Id\n"
-APART = "6 states apart from `receiver.got` and `net.msgs`"
+APART = "6 states counted without `receiver.got` and `net.msgs`"
 LATE_BUG = "invariant NotAll\n  size(receiver.got) < 5\n"
 """A shortest run to it sends and receives five messages: 10 steps."""
 
@@ -144,9 +144,9 @@ def test_a_check_that_finishes_is_not_analysed(monkeypatch: pytest.MonkeyPatch) 
 
 
 @pytest.mark.nightly
-def test_a_pass_warns_of_an_action_that_is_never_enabled_but_not_of_a_loss() -> None:
+def test_a_pass_warns_of_an_action_that_is_never_enabled_but_not_of_a_late_loss() -> None:
     late = "action never\n  when receiver.got == Id and sender.next == 0\n  sender.next := 1\n"
-    late += "fault drop(m in net.msgs)\n  when size(receiver.got) == 4\n"
+    late += "fault drop(m in net.msgs)\n  when size(receiver.got) >= 4\n"
     out = passed(NO_RETRY.replace("fault drop(m in net.msgs)\n", late))
     assert "`never` is not enabled" in out and "`drop`" not in out
 
@@ -189,7 +189,7 @@ def test_a_model_without_a_step_does_not_pass() -> None:
 def whole_and_covered(text: str, *options: str) -> tuple[Ran, Ran]:
     """Return a check with its whole search, and with the covering search in its place."""
     whole, covered = (stopped(text, *options, states=states) for states in (100_000, 20))
-    assert "apart from" not in whole.out
+    assert "counted without" not in whole.out
     return whole, covered
 
 
@@ -214,7 +214,7 @@ def test_a_budget_that_a_limit_stops_is_named(budget: int) -> None:
     skip = f"fault skip at most {budget}\n  limit sender.next < 5\n  sender.next += 1\n"
     Path("m.model").write_text(adding(NO_RETRY, skip))
     whole, covered = (run("check", "m.model", "--states", n) for n in ("100000", "50"))
-    assert "apart from" in covered.out and covered.code == whole.code
+    assert "counted without" in covered.out and covered.code == whole.code
     gap = f"not examined: `skip = {budget}`, because the limit `sender.next < 5` stops it earlier"
     assert (gap in covered.out) == (gap in whole.out) == (budget == 7)
     assert (whole.code == 0) == (budget == 2)
@@ -416,7 +416,9 @@ def test_a_refusal_names_its_line_and_its_edit_helps(
     (said,) = (line for line in out.splitlines() if "is another state" in line)
     assert "net.msgs" in said and f"in line {number}, " in said and reason in said
     if help_:
-        assert help_ in out and "apart from `net.msgs`" in passed(TAKING + edited + HOLDS_CHECK)
+        assert help_ in out and "counted without `net.msgs`" in passed(
+            TAKING + edited + HOLDS_CHECK
+        )
 
 
 @pytest.mark.nightly

@@ -79,7 +79,7 @@ NOTE = (
     "to let this check pass, add `without Owned` to it, and check it at a smaller size"
 )
 REPORTED = "OneOwner holds at this size: "
-PASSED = " apart from `"
+PASSED = " counted without `"
 
 LONG_AT_ONCE = """
 from modelcheck.checking import covering

@@ -82,7 +82,7 @@ def test_the_browser(stem, status, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(covering.CoveringTurns, "_share", lambda *_: inf)
     run("browse", copied(stem), "main", "--no-open")
     wanted = {
-        Status.PASS: "states apart from",
+        Status.PASS: "states counted without",
         Status.UNDECIDED: "at the limit",
         Status.FAIL: "`enter` is disabled",
         None: "error[no-step]",

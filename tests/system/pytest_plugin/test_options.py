@@ -84,7 +84,7 @@ def test_a_long_search_says_at_once_what_holds(
     project.makefile(".model", pings=OVER_NETWORK.replace("check main", f"{prop}check main"))
     result = project.runpytest_inprocess("pings.model", "-rP")
     result.assert_outcomes(passed=1)
-    assert ("1 state apart from" in result.stdout.str()) == (not prop)
+    assert ("1 state counted without" in result.stdout.str()) == (not prop)
     assert [line for line in result.errlines if line.startswith("note: main")] == notes
 
 

@@ -39,8 +39,13 @@ COMMANDS = [
 ]
 """Command lines that every version accepts, with their exit codes and a part of their output."""
 
+COVERING = {".kept_messages": "`covering` replaces `kept_messages`"}
+
 ANNOUNCED = {
+    ("0.3.0", "check.json"): COVERING,
+    ("0.2.0", "check.json"): COVERING,
     ("0.1.0", "check.json"): {
+        **COVERING,
         '.files[].checks[short].status = "pass"': "`expect P blocks` needs a real hang",
         ".files[].checks[short].as_expected = true": "`expect P blocks` needs a real hang",
     },

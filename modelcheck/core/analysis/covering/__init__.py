@@ -26,6 +26,7 @@ s'. The conditions make some stored state cover s', unless the search reports a 
 
 A *loss* is a fault that only removes covered elements. The variant lacks it, since t covers s' too.
 Its counter, which nothing else reads, stays 0. A loss stays if a step property applies to it.
+For the warning about actions that are never enabled, a copy that changes nothing takes its place.
 
 ## Properties
 

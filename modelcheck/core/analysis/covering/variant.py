@@ -21,8 +21,8 @@ from modelcheck.core.analysis.dependencies import positions_read
 from modelcheck.core.analysis.monotonicity import Direction
 from modelcheck.core.analysis.possible_errors import errors_of, may_be_missing
 from modelcheck.core.model.model import Action, Invariant, Model, Property, Reachable, StepProperty
-from modelcheck.core.model.statements import Change, Guard
-from modelcheck.core.model.terms import And, MapOf, SetOf, Term, Truth
+from modelcheck.core.model.statements import Bind, Change, Guard
+from modelcheck.core.model.terms import And, Exists, Let, MapOf, SetOf, Term, Truth
 from modelcheck.core.model.types import Map, Set, Sort, Type
 from modelcheck.core.model.variables import Variable
 
@@ -58,12 +58,12 @@ def choose(model: Model, excluded: Collection[int] = ()) -> Choice:
     """
     messages = sets_of_messages(model)
     others = [v for v in model.variables if set_in(v.type) and v not in messages]
-    variant = None
+    variant: Variant | None = None
     refusals: dict[Variable, Refusal] = {}
     left = [variable for variable in (*messages, *others) if variable.position not in excluded]
     # A set that is copied into another one can be covered only after that, hence the second try.
     for variable in left * 2:
-        covered = variant.covered if variant else frozenset()
+        covered: frozenset[int] = variant.covered if variant else frozenset()
         is_first = variable not in refusals
         may_help = is_first or refusals[variable].obstacle is Obstacle.UPDATE
         is_copied = any(refusal.obstacle is Obstacle.UPDATE for refusal in refusals.values())
@@ -88,7 +88,7 @@ class Variant:
     model         the variant. Its last actions may be copies, with the names of earlier ones
     traits        those of each of its actions
     losses        the actions of the original that only remove covered elements
-    omitted       the names of those that the variant lacks
+    omitted       the names of those whose steps the variant lacks
     blocking      the sets whose elements can stop a step, or make `stops when` false
     stays_stopped  true if more elements cannot make `stops when` false
     checks_cores  true if a line may be false, or a goal true, only with fewer elements
@@ -134,11 +134,19 @@ class Variant:
                 disabled = evolve(action, binders=(), body=(Guard(Truth(False)),), process=None)
                 # The limits of a model are numbered in the order of its actions.
                 yield Covered(action if action.at_most == 0 else disabled, Trait.FAULT)
+                if action.name in self.omitted:
+                    probe = evolve(disabled, at_most=None, counter=None, body=self._probe(action))
+                    copies.append(Covered(probe, Trait.FAULT))
             else:
                 first, *others = covered_forms(action, self._sets, self._exposer, self._lossy)
                 copies += others
                 yield first
         yield from copies
+
+    def _probe(self, loss: Action) -> tuple[Guard]:
+        """Return the body of a copy that changes nothing, and is enabled wherever a loss may be."""
+        enabling = _enabling(loss)
+        return (Guard(enabling if self._sets.of(enabling, {}) in Direction.UP else Truth(True)),)
 
     def _property(self, prop: Property) -> Property:
         if not self._sets.read_by(prop):
@@ -183,6 +191,18 @@ def _is_roster(variable: Variable) -> bool:
 
 def _is_empty(value: Term | None) -> bool:
     return _is_empty(value.body) if isinstance(value, MapOf) else value == SetOf(())
+
+
+def _enabling(loss: Action) -> Term:
+    """Return the condition that some choice of the parameters of an action meets its guards."""
+    rest: Term = Truth(True)
+    for line in reversed(loss.guards):
+        if isinstance(line, Bind):
+            rest = Let(line.name, line.value, rest, type=rest.type)
+        else:
+            assert isinstance(line, Guard)
+            rest = And((line.condition, rest))
+    return Exists(loss.binders, rest) if loss.binders else rest
 
 
 def _has_no_effect(loss: Action, model: Model) -> bool:

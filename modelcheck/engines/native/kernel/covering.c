@@ -11,7 +11,7 @@
 
 typedef uint16_t u16;
 
-enum { MOST_MASK_WORDS = 64, MOST_BRANCHES = 20000, NO_NODE = 4294967295 };
+enum { MOST_MASK_WORDS = 64, MOST_BRANCHES = 20000, MOST_DEPTH = 256, NO_NODE = 4294967295 };
 
 /* `Trait` in core/analysis/covering/actions.py. */
 enum { IS_FAULT = 1, ONLY_ADDS = 2, IS_BLOCKABLE = 4, VARIES = 8 };
@@ -580,8 +580,8 @@ static enum rest need_for_rest(const Covering *c, const u64 *bare, u64 *least, u
 
 /* Looks for a deadlock, or an error in `stops when`, in the states between two masks of a node.
    Returns true if there is none even above `most`. */
-static bool seek_deadlock(Covering *c, u64 node, const u64 *bare, const u64 *from,
-                          const u64 *most) {
+static bool seek_deadlock(Covering *c, u64 node, const u64 *bare, const u64 *from, const u64 *most,
+                          u64 depth) {
   u64 words = c->mask_words;
   u64 least[words], blockers[words], left[words];
   copy_mask(c, least, from);
@@ -596,11 +596,11 @@ static bool seek_deadlock(Covering *c, u64 node, const u64 *bare, const u64 *fro
   copy_mask(c, left, most);
   for (u64 w = 0; w < words; w++) {
     for (u64 bits = most[w] & ~least[w] & blockers[w] & ~c->ghosts[w]; bits; bits &= bits - 1) {
-      c->deadlock_is_open |= ++c->branches > MOST_BRANCHES;
+      c->deadlock_is_open |= ++c->branches > MOST_BRANCHES || depth > MOST_DEPTH; /* of the stack */
       if (c->status || c->deadlock_is_open) return false;
       u64 element = 64 * w + lowest_bit(bits);
       flip(least, element);
-      seek_deadlock(c, node, bare, least, left);
+      seek_deadlock(c, node, bare, least, left, depth + 1);
       flip(least, element);
       flip(left, element); /* all states with this element are done */
     }
@@ -641,7 +641,7 @@ static void expand(Covering *c, u64 number) {
   if (c->status || node->is_covered) return;
   if (c->seeks_deadlock && !c->deadlock_is_open && !core->always_moves && inside(bare)) {
     c->branches = 0;
-    core->always_moves = seek_deadlock(c, number, bare, none, node->mask);
+    core->always_moves = seek_deadlock(c, number, bare, none, node->mask, 0);
   }
   node->is_expanded = !c->status;
 }

@@ -105,10 +105,8 @@ def _stats(model: Model, variant: Variant, complete: Complete, real: Collection[
     totals = Counter[Used | None]()
     for counter, total in zip(counters_of(variant.model), complete.totals, strict=False):
         totals[counter] += total
-    # The variant has no steps for its losses, so only a real run can tell that one is enabled.
     actions = (Used("enabled", action.name) for action in model.actions)
-    known = (fact for fact in actions if fact in real or fact.name not in variant.omitted)
-    enabled = tuple((fact.name, totals[fact] or int(fact in real)) for fact in known)
+    enabled = tuple((fact.name, totals[fact] or int(fact in real)) for fact in actions)
     at_limits = (totals[None], *(totals[Used("reached", text)] for text in model.limits))
     return Stats(
         complete.cores,

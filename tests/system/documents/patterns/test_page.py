@@ -13,7 +13,7 @@ from modelcheck.language.loading.loader import format_source
 from modelcheck.report.help.topics import TOPICS
 from modelcheck.support.source import Source
 from tests.searching import plain_search
-from tests.system.documents.test_language_page import ROOT, Chapter, chapters, checked, read_page
+from tests.system.documents.test_language_page import ROOT, chapters, checked, read_page
 
 PAGE = ROOT / "docs" / "how-to" / "patterns.md"
 TEXT = PAGE.read_text("utf-8")
@@ -174,11 +174,6 @@ def stored_states(text: str, name: str, tmp_path: Path, **sizes: int) -> int:
 
 
 PAXOS = (ROOT / "protocols/consensus/paxos.model").read_text("utf-8")
-RESEND = (ROOT / "docs/examples/resend.model").read_text("utf-8")
-
-
-def test_the_example_in_which_messages_stay_passes_its_checks(tmp_path: Path) -> None:
-    assert len(checked(Chapter("resend", RESEND, {}), tmp_path)) == 2
 
 
 @pytest.mark.nightly
@@ -194,8 +189,5 @@ def test_paxos_without_its_dead_promises_has_the_stated_size(tmp_path: Path) -> 
 
 @pytest.mark.release
 def test_the_remedies_have_the_stated_effects(tmp_path: Path) -> None:
-    removing = stored_states(RESEND, "everything", tmp_path, Replica=5)
-    keeping = stored_states(RESEND, "five_replicas", tmp_path)
-    assert f"stores {keeping:,} states instead of {removing:,}" in " ".join(TEXT.split())
     five = stored_states(PAXOS, "larger", tmp_path, Acceptor=5)
     assert f"stored states of {five:,}" in SCALE

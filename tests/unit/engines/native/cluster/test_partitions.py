@@ -18,9 +18,9 @@ from modelcheck.core.results.outcome import Machines, Outcome
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.engines.native.cluster import driver, owners, partition
 from modelcheck.engines.native.cluster.exchange import Lost, NoCluster, Tick, WorkerContext
+from modelcheck.engines.native.kernel_config import Tuning
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.search import in_memory, marks, packets
-from modelcheck.engines.native.kernel_config import Tuning
 from modelcheck.engines.search.native import native
 from modelcheck.frontends.commands.progress_line import progress_line
 from modelcheck.language.loading import loader

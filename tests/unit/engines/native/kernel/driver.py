@@ -30,8 +30,8 @@ from modelcheck.checking.simulation import run_simulation
 from modelcheck.engines.native import jit, memory
 from modelcheck.engines.native.compiler import _initialize
 from modelcheck.engines.native.kernel.abi import FOLDER
-from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.kernel_config import Tuning
+from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.simulation.simulate import SimulationOptions
 from modelcheck.language.loading import loader
 from modelcheck.support.limits import Limits

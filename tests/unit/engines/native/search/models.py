@@ -12,9 +12,9 @@ from typing import TypeAlias
 from attrs import field, frozen
 
 from modelcheck.engines.native.ir import FunctionBuilder, Module
+from modelcheck.engines.native.kernel_config import KernelConfig, Tuning
 from modelcheck.engines.native.search.initial import Combinations
 from modelcheck.engines.native.search.levels import Levels
-from modelcheck.engines.native.kernel_config import KernelConfig, Tuning
 from modelcheck.engines.native.tier_up import TieredCode
 
 Successors: TypeAlias = Iterable[tuple[int, int]]

@@ -9,8 +9,8 @@ from attrs import evolve
 
 from modelcheck.core.model.model import Check
 from modelcheck.engines.native.engine import NativeRun
-from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.kernel_config import Tuning
+from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.search import native as search
 from modelcheck.language.loading import loader
 from modelcheck.report.reasons import stop_texts

@@ -29,12 +29,12 @@ from modelcheck.core.results.reasons import NeedsAllInMemory, TraceLost
 from modelcheck.engines.native import memory
 from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.engine import NativeRun
+from modelcheck.engines.native.kernel_config import Tuning
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.search import in_memory, on_disk, state_file, trace
 from modelcheck.engines.native.search.state_file import StateFile
 from modelcheck.engines.native.search.store import Store
 from modelcheck.engines.native.search.tally import LevelTally
-from modelcheck.engines.native.kernel_config import Tuning
 from modelcheck.language.loading import loader
 from modelcheck.report.checks.summary import remarks
 from modelcheck.report.reasons import reason_text, stop_texts

@@ -13,10 +13,10 @@ from modelcheck.core.model.model import AlwaysPossible, Check, Liveness, Reachab
 from modelcheck.core.results.control import Control
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.engines.native.budget import OutOfMemory
+from modelcheck.engines.native.kernel_config import Tuning
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.passes import passes, predicates
 from modelcheck.engines.native.passes.monitor import PassMonitor
-from modelcheck.engines.native.kernel_config import Tuning
 from modelcheck.engines.reference import engine
 from modelcheck.engines.search import native as search
 from modelcheck.report.reasons import reason_text

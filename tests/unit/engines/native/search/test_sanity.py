@@ -13,10 +13,10 @@ from typing import Any
 import pytest
 
 from modelcheck.core.results.control import Control
+from modelcheck.engines.native.kernel_config import Tuning
 from modelcheck.engines.native.search.breadth_first import BreadthFirstSearch
 from modelcheck.engines.native.search.explored import Explored
 from modelcheck.engines.native.search.prepare import Prepared, combinations, prepare
-from modelcheck.engines.native.kernel_config import Tuning
 from modelcheck.language.loading import loader
 from modelcheck.support.limits import Limits
 from tests import corpus

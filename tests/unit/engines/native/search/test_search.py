@@ -16,13 +16,13 @@ from attrs import evolve
 from modelcheck.core.results.control import Control
 from modelcheck.core.results.progress import Snapshot
 from modelcheck.engines.native.budget import OutOfMemory
+from modelcheck.engines.native.kernel_config import Tuning
 from modelcheck.engines.native.record import joined
 from modelcheck.engines.native.search.breadth_first import BreadthFirstSearch
 from modelcheck.engines.native.search.explored import Explored
 from modelcheck.engines.native.search.initial import Choice, Combinations
 from modelcheck.engines.native.search.store import Store
 from modelcheck.engines.native.search.tally import INITIAL, NEVER, Decided
-from modelcheck.engines.native.kernel_config import Tuning
 from modelcheck.engines.native.threads import ThreadPool
 from modelcheck.engines.native.tier_up import TieredCode
 from modelcheck.report.reasons import stop_texts
