@@ -77,6 +77,8 @@ class CoveringTurns:
         self._has_failed = has_failed
         self._options = options.search
         self._needs_all_states = _needs_all_states(check, options)
+        # Whether these are vacuous counts even if the check does not list them.
+        self._unlisted = whole_graph_properties(check.model) if options.vacuity == "error" else ()
         self._search: CoveringSearch | None = None
         self._slices: Generator[None] | None = None
         self._is_over = False
@@ -102,7 +104,7 @@ class CoveringTurns:
     def _share(self, growth: float) -> float:
         if growth < 1:  # the levels have begun to shrink, so the end is in sight
             return 0
-        if any(matters(self._check, name) for name in whole_graph_properties(self._check.model)):
+        if any(map(self._matters, whole_graph_properties(self._check.model))):
             return _SHARE_WITHOUT_A_PASS
         # The faster its levels grow, the more of its work a search has before it.
         return min(growth**_SHARE_PER_GROWTH, _LARGEST_SHARE)
@@ -173,7 +175,7 @@ class CoveringTurns:
         # Only the check's own search can tell the length of a shortest trace.
         known = (r for r in results.values() if r.shortest or not expects_length(check, r.name))
         settled = {*self._found_by_plain(), *(result.name for result in known)}
-        names = (r.name for r in all_undecided(check.model, None) if matters(check, r.name))
+        names = (r.name for r in all_undecided(check.model, None) if self._matters(r.name))
         return settled.issuperset(
             names if ANY_VIOLATION in options.until else options.until or names
         )
@@ -238,7 +240,10 @@ class CoveringTurns:
         return evolve(CheckResult.of(joined), covering=covering)
 
     def _has_open(self, results: Iterable[PropertyResult]) -> bool:
-        return any(_is_open(result) and matters(self._check, result.name) for result in results)
+        return any(_is_open(result) and self._matters(result.name) for result in results)
+
+    def _matters(self, name: str) -> bool:
+        return name in self._unlisted or matters(self._check, name)
 
     def close(self) -> None:
         """Release the states and the optimiser."""

@@ -283,8 +283,9 @@ class _NeighbourSearches:
         if outcome.stop_reasons:
             return NeighbourVerdict.TOO_LARGE
         # A state counts the faults, so a further one that could happen would add states.
-        has_no_new_state = outcome.stats.distinct == self.outcome.stats.distinct
-        is_stopped = has_no_new_state and self._limits_of(candidate) & set(outcome.reached_limits)
+        own = self.outcome.stats  # the count of a covering search cannot show that
+        may_be_equal = bool(own.covered) or outcome.stats.distinct == own.distinct
+        is_stopped = may_be_equal and self._limits_of(candidate) & set(outcome.reached_limits)
         if outcome.verdict != "holds" or is_stopped:
             return NeighbourVerdict.UNDECIDED
         return NeighbourVerdict.HOLDS

@@ -30,7 +30,7 @@ from modelcheck.core.results.caveats import Gap
 from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.expectations import should_hold
 from modelcheck.core.results.outcome import VIOLATED, Coverage, Outcome, Verdict
-from modelcheck.core.results.reasons import NotInRuns
+from modelcheck.core.results.reasons import NotInRuns, UndecidedReason
 from modelcheck.core.results.vacuous_lines import places_of, vacuous_lines
 from modelcheck.language.loading.file import File, LoadedCheck, check_info
 from modelcheck.support.acceptances import acceptance_of
@@ -125,9 +125,15 @@ def _record(file: File, outcome: Outcome, states: int) -> None:
     """Remember what a search of a check as it is written has triggered."""
     before = _known(file).get(outcome.check.name, _Triggered())
     is_repeatable = outcome.stop_reasons <= {StopReason.STATES}  # other limits may differ next time
+    # The covering search ends a check without knowing what triggers the properties it leaves open.
+    is_cut_short = any(
+        result.reason is UndecidedReason.DECIDED_BY_COVERING
+        or (outcome.stats.covered and result.verdict is Verdict.UNDECIDED)
+        for result in outcome.results
+    )
     _known(file)[outcome.check.name] = _Triggered(
         before.names | triggered_in(outcome),
-        before.is_finished or not outcome.limits,
+        before.is_finished or not (outcome.limits or is_cut_short),
         max(before.states, states if is_repeatable else 0),
         is_sampled=outcome.verdict == "sampled",
     )

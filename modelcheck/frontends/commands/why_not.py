@@ -73,7 +73,6 @@ class _Place:
     trace  of which property's trace it is a state, None for an initial state by itself
     step   after which step of that trace
     model  set if that trace is a run of the design without limits, which is then this model
-    covered_model  set if the covering search has found that trace: the model with its bounds
     """
 
     state: State
@@ -82,7 +81,6 @@ class _Place:
     trace: str | None = None
     step: int = 0
     model: Model | None = None
-    covered_model: Model | None = None
 
 
 @define
@@ -106,15 +104,9 @@ class WhyNot:
         with self.out.guarded(f"why-not of {name} of {file.path}"):
             self.out.start_item()
             check: Check = file.instance(name, self.options.settings, private=self.options.private)
-            place = None
-            if check.model.inferred and not self._is_about_start:
-                action_named(check, action_name)  # a misspelt name must not wait for the search
-                if (place := self._place(file, check)) is None:
-                    return
-                # The covering search has bounds of its own, where a whole search would not end.
-                check = evolve(check, model=place.covered_model or check.model)
             if check.model.inferred:  # only a whole search knows the capacities
-                whole = terminal_runner(self.options, self.out).explore(
+                plain = evolve(self.options, needs_real_states=True)
+                whole = terminal_runner(plain, self.out).explore(
                     check, keep_going=True, unexpected_only=True
                 )
                 if not whole.complete:
@@ -127,18 +119,14 @@ class WhyNot:
                 check = whole.check
             action = action_named(check, action_name)
             wanted = wanted_arguments(action, arguments)
-            if (place := place or self._place(file, check)) is not None:
+            if (place := self._place(file, check)) is not None:
                 self._answer(check, action, wanted, place)
 
     # --- where ---
 
-    @property
-    def _is_about_start(self) -> bool:
-        return self.at is None and self.trace is None
-
     def _place(self, file: File, check: Check) -> _Place | None:
         """The state that is asked about; None if a limit came first, which has been reported."""
-        if self._is_about_start:
+        if self.at is None and self.trace is None:
             states = Semantics(check.model).initial_states()
             first = next((state for state, failure in states if failure is None), None)
             if first is None:
@@ -170,8 +158,7 @@ class WhyNot:
             f"after step {at} of the trace of `{result.name}`" if at else "in the initial state"
         )
         unlimited = None if result.endless_loop is None else result.endless_loop.model
-        state = result.trace.states[at]
-        return _Place(state, heading, at == 0, result.name, at, unlimited, result.covered_model)
+        return _Place(result.trace.states[at], heading, at == 0, result.name, at, unlimited)
 
     # --- the answer ---
 

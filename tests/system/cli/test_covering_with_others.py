@@ -28,7 +28,7 @@ invariant Good
 """
 
 UNLISTED_GOAL = "always possible Three\n  node.x == 3\n"
-"""The covering search cannot decide it, and the checks below do not ask for it."""
+"""The covering search cannot decide it, and the check below does not ask for it."""
 
 COVERED = "counted without `net.msgs`"
 
@@ -54,7 +54,7 @@ def test_a_fault_that_a_limit_stops_withholds_the_pass() -> None:
 def test_vacuity_is_examined_after_an_expected_failure() -> None:
     never = "action never\n  when node.x == 5\n  node.x := 0\ninvariant Bad\n  node.x < 3\n"
     check = "check c\n  expect Bad fails, Good holds\n"
-    _, covered = both(MESSAGES + never + UNLISTED_GOAL + check, "--vacuity", "error")
+    _, covered = both(MESSAGES + never + check, "--vacuity", "error")
     assert COVERED in covered.out and "`never` is not enabled in any reachable" in covered.both
 
 
@@ -63,6 +63,7 @@ def test_vacuity_is_examined_after_an_expected_failure() -> None:
     [
         ("acks", "", False),
         ("msgs", "", True),
+        ("msgs", "  when node.x == 3 and m not in net.acks\n", True),
         ("msgs", "  when size(net.msgs) == 1\n", True),
         ("msgs", "  let next = node.x + 1\n  when next == 5\n", False),
         ("msgs", "  let next = node.x + 1\n  when next == m\n", True),
@@ -176,10 +177,62 @@ check c
 """Its trace has 40 steps, and needs larger bounds than the plain search ever gets to."""
 
 
-def test_replay_and_why_not_use_a_trace_of_the_covering_search() -> None:
-    Path("m.model").write_text(COUNTING)
+@pytest.mark.parametrize("goal", ["", "reachable Far\n  node.n == 20\n"], ids=["failure", "goal"])
+def test_replay_follows_a_trace_of_the_covering_search(goal: str) -> None:
+    Path("m.model").write_text(COUNTING.replace("check c", goal + "check c"))
     assert run("record", "m.model", "--into", "records").code == 0
     replayed = run("replay", "records")
-    assert replayed.code == 0 and "Small fails, as recorded" in replayed.out
-    asked = run("why-not", "m.model", "c", "send", "--trace", "Small")
-    assert asked.code == 0 and "send cannot be taken after step 40" in asked.out
+    assert replayed.code == 0 and "Small fails" in replayed.out, replayed.both
+
+
+def test_why_not_uses_such_a_trace_only_with_declared_bounds() -> None:
+    question = ("why-not", "m.model", "c", "send", "--trace", "Small", "--states", "5000")
+    Path("m.model").write_text(COUNTING)
+    asked = run(*question)
+    assert asked.code == 3 and "declare them in the types" in asked.out
+    declared = COUNTING.replace("seq of int", "seq of 0..20 up to 6").replace(" int ", " 0..20 ")
+    Path("m.model").write_text(declared)
+    assert "send cannot be taken after step 40" in run(*question).out
+
+
+def test_an_unlisted_property_that_is_vacuous_gets_no_pass() -> None:
+    goes = "invariant Bad\n  node.x < 3\nliveness Goes\n  node.x == 5 ~> node.x == 0\n"
+    Path("m.model").write_text(MESSAGES + goes + "check c\n  expect Bad fails, Good holds\n")
+    assert run("check", "m.model", "--vacuity", "error").code == 1
+    assert run("check", "m.model", "--vacuity", "error", "--states", "20").code == 3
+
+
+def test_a_covered_check_is_not_said_never_to_trigger_what_it_leaves_open() -> None:
+    Path("m.model").write_text(
+        """protocol Trig
+param TOP: int = 5
+state
+  node
+    x: 0..5 = 0
+  channel net
+    msgs: set of 1..8 = {}
+action send(i in 1..8)
+  when TOP == 5
+  net.msgs += i
+fair action recv(m in net.msgs)
+  when m == node.x + 1 and m <= TOP
+  node.x := m
+action tick
+  when TOP == 0 and node.x == 0
+  node.x := 1
+stops when true
+invariant Good
+  node.x < 6
+invariant Bad
+  node.x < 4
+liveness Goes
+  node.x == 4 and 5 in net.msgs ~> node.x == 5
+check big
+  expect Bad fails, Good holds
+check small
+  TOP = 0
+  expect holds
+"""
+    )
+    ran = run("check", "m.model", "--states", "20")
+    assert ran.code == 3 and "`big` could be searched only in part" in " ".join(ran.both.split())

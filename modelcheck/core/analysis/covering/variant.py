@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from attrs import evolve
@@ -21,10 +21,11 @@ from modelcheck.core.analysis.dependencies import positions_read
 from modelcheck.core.analysis.monotonicity import Direction
 from modelcheck.core.analysis.possible_errors import errors_of, may_be_missing
 from modelcheck.core.model.model import Action, Invariant, Model, Property, Reachable, StepProperty
-from modelcheck.core.model.statements import Bind, Change, Guard
+from modelcheck.core.model.statements import Bind, Change, Guard, Statement
 from modelcheck.core.model.terms import And, Exists, Let, MapOf, SetOf, Term, Truth
 from modelcheck.core.model.types import Map, Set, Sort, Type
 from modelcheck.core.model.variables import Variable
+from modelcheck.core.model.visit import conjuncts
 
 
 def set_in(type_: Type) -> Set | None:
@@ -145,8 +146,23 @@ class Variant:
 
     def _probe(self, loss: Action) -> tuple[Guard]:
         """Return the body of a copy that changes nothing, and is enabled wherever a loss may be."""
-        enabling = _enabling(loss)
-        return (Guard(enabling if self._sets.of(enabling, {}) in Direction.UP else Truth(True)),)
+        choices, names = self._sets.of_choices(loss.binders, {})
+        if choices not in Direction.UP:
+            return (Guard(Truth(True)),)
+        enabling = self._weakened(loss.guards, names)
+        return (Guard(Exists(loss.binders, enabling) if loss.binders else enabling),)
+
+    def _weakened(self, guards: Sequence[Statement], names: Mapping[str, Direction]) -> Term:
+        """Join guards into a condition, without the parts that more elements can make false."""
+        if not guards:
+            return Truth(True)
+        line, *later = guards
+        if isinstance(line, Bind):
+            rest = self._weakened(later, {**names, line.name: self._sets.of(line.value, names)})
+            return Let(line.name, line.value, rest, type=rest.type)
+        assert isinstance(line, Guard)
+        kept = (p for p in conjuncts(line.condition) if self._sets.of(p, names) in Direction.UP)
+        return And((*kept, self._weakened(later, names)))
 
     def _property(self, prop: Property) -> Property:
         if not self._sets.read_by(prop):
@@ -191,18 +207,6 @@ def _is_roster(variable: Variable) -> bool:
 
 def _is_empty(value: Term | None) -> bool:
     return _is_empty(value.body) if isinstance(value, MapOf) else value == SetOf(())
-
-
-def _enabling(loss: Action) -> Term:
-    """Return the condition that some choice of the parameters of an action meets its guards."""
-    rest: Term = Truth(True)
-    for line in reversed(loss.guards):
-        if isinstance(line, Bind):
-            rest = Let(line.name, line.value, rest, type=rest.type)
-        else:
-            assert isinstance(line, Guard)
-            rest = And((line.condition, rest))
-    return Exists(loss.binders, rest) if loss.binders else rest
 
 
 def _has_no_effect(loss: Action, model: Model) -> bool:

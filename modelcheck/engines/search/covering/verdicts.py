@@ -58,13 +58,13 @@ def with_trace(
     trace = result_along(run).trace
     assert trace is not None
     result = evolve(result_along(shrunk(runs.semantics, trace, name)), shortest=False)
+    whole = evolve(check, model=evolve(instance.whole, inferred=()))
     is_wanted = not options.unexpected_only if options.traced is None else name in options.traced
     if result.kind == "reachable" and not is_wanted:
-        return evolve(result, trace=None)
+        return evolve(result, trace=None, covered_model=whole.model)
     alone = Outcome(
         check, Stats(0, 0, 0, ()), complete=False, limits=(), results=(result,), as_expected=None
     )
-    whole = evolve(check, model=evolve(instance.whole, inferred=()))
     (result,) = without_storing(instance.ghosts, whole, lambda _: alone).results
     return evolve(result, covered_model=whole.model)
 
