@@ -100,7 +100,9 @@ def test_the_quick_trace_of_a_large_search_is_a_shortest_one(place, monkeypatch)
 
 @pytest.mark.slow
 def test_a_stopped_search_shows_a_deep_failure_that_only_three_members_reach():
-    ran = run("check", str(ELECTION), "-D", "MAX=1", "-D", "Node=7", "--states", "100000")
+    size = ("-D", "MAX=1", "-D", "Node=7", "--states", "100000")
+    # The covering search would find the failure with seven members.
+    ran = run("check", str(ELECTION), *size, "--skip", "covering-search")
     assert ran.code == 3 and ran.out.startswith("UNDECIDED") and "Node = 7" in ran.out
     assert "a smaller instance fails, with Node = 3: OneLeader fails" in ran.out
 
