@@ -46,7 +46,7 @@ def _inner_fields(kind: Any, called: bool, terms: bool = True) -> list[str] | No
     """Return the names of a node class's child fields; None for other classes, such as int."""
     aside = ("type", "variable") if called else ("type", "variable", "function", "effect")
     is_node = has(kind) and (terms or not issubclass(kind, Term))
-    return [name for name in _fields(kind) if name not in aside] if is_node else None
+    return [name for name in field_names(kind) if name not in aside] if is_node else None
 
 
 def walk(part: Any, *, called: bool = True, terms: bool = True) -> Iterator[Any]:
@@ -73,12 +73,13 @@ def rebuilt(part: Any, put: Callable[[Any], Any]) -> Any:
     """Copy a model node or tuple with `put` applied to each direct child, including types."""
     if isinstance(part, tuple):
         return tuple(map(put, part))
-    changes = {name: put(getattr(part, name)) for name in _fields(part.__class__)}
+    changes = {name: put(getattr(part, name)) for name in field_names(part.__class__)}
     return evolve(part, **changes) if changes else part
 
 
 @cache
-def _fields(kind: Any) -> list[str]:
+def field_names(kind: Any) -> list[str]:
+    """Return the fields of a class of nodes, without those that only reports read."""
     for_reports = {"span", "doc", "shown_result", "messages", "origin", "removed_rule"}
     for_reports |= {"uses", "views", "pipeline", "stop_lines"}  # of a `Model`
     return [f.name for f in fields(kind) if f.name not in for_reports] if has(kind) else []
@@ -192,7 +193,7 @@ def _open_parts(part: Any) -> Iterator[Parameter | Sort | Read]:
         elif isinstance(node, tuple):
             waiting += node[::-1]
         else:
-            for name in reversed(_fields(kind)):
+            for name in reversed(field_names(kind)):
                 waiting.append(getattr(node, name))
 
 

@@ -56,6 +56,9 @@ _PATIENCE_AFTER_LIGHT = 3
 """The last tier saves at most a third of the middle one's time, and the optimiser takes a core from
 the search. So small code must first run for this many times its cost."""
 
+_LIKELY_REST = 12
+"""Work that begins only in a large check is taken to go on for this many times its time so far."""
+
 _TRUSTED = 30
 """Early estimates are poor, so the remaining time counts as at most this times the time so far."""
 
@@ -171,6 +174,14 @@ class TieredCode:
         self._use(job.result.result())
         del self._levels[0]
         return True
+
+    def advance_in_long_work(self, memory: int) -> None:
+        """Like `advance`, for work without an estimate whose first optimisation should be early."""
+        is_first = self.native is self.first
+        remaining = _LIKELY_REST * self.spent if is_first else 0.0
+        has_waited = is_first or self.spent >= _PATIENCE_AFTER_LIGHT * self.cost
+        if (self.is_due(remaining) and has_waited) or self.is_optimising:
+            self.advance(memory, remaining)
 
     def _use(self, native: Native) -> None:
         self._loaded.append(native)

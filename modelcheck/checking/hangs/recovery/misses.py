@@ -41,7 +41,9 @@ def of_lasso(check: Check, room: Room, lasso: PropertyResult, deadline: Deadline
     assert isinstance(goal, Liveness)
     line = next((n for n, own in enumerate(goal.obligations) if own is lasso.part), 0)
     # A record or a page can rebuild the design without limits, but not a room.
-    proved = _proved(check, lasso, line, lasso.binding, lasso.origin.model, lasso.trace, deadline)
+    proved = proved_round(
+        check, lasso, line, lasso.binding, lasso.origin.model, lasso.trace, deadline
+    )
     if proved is not None:
         return evolve(proved, origin=lasso.origin)
     if room.is_design:
@@ -68,7 +70,7 @@ def of_misses(
     model, options = simulation.check.model, simulation.options
     for run, miss in sorted(islice(rounds, _MOST_PROOFS), key=lambda pair: len(pair[0].steps)):
         claim = miss.claim
-        if proved := _proved(check, result, claim.line, claim.binding, model, run, deadline):
+        if proved := proved_round(check, result, claim.line, claim.binding, model, run, deadline):
             first = misses[0].met
             origin = Origin(first.run, first.steps, options.seed, options.steps, model)
             return evolve(proved, origin=origin)
@@ -82,7 +84,7 @@ def of_misses(
     return evolve(result, reason=reason)
 
 
-def _proved(
+def proved_round(
     check: Check,
     result: PropertyResult,
     line: int,
@@ -91,6 +93,7 @@ def _proved(
     run: Trace,
     deadline: Deadline,
 ) -> PropertyResult | None:
+    """Return the violation if the round of a run with higher limits provably repeats for ever."""
     from modelcheck.checking.hangs.loops.search import Examination
 
     examination = Examination(check, result.name, holds=False, deadline=deadline)

@@ -1,4 +1,4 @@
-"""The renamings of a symmetry group, by the numbers that `kernel/covering.c` gives them."""
+"""The renamings of a symmetry group, by the numbers that `kernel/masks.h` gives them."""
 
 from __future__ import annotations
 
@@ -8,10 +8,25 @@ from math import factorial
 from modelcheck.core.analysis.members import Member, renamed
 from modelcheck.core.model.types import Type
 from modelcheck.core.model.values import Value, cardinality
-from modelcheck.engines.native.symmetry import Symmetry
+from modelcheck.engines.native.ir import Module
+from modelcheck.engines.native.kernel.abi import Struct
+from modelcheck.engines.native.memory import as_bytes
+from modelcheck.engines.native.symmetry import Group, Symmetry
 
 MOST_RENAMINGS = 5040
 """Each element has an entry for each renaming. This allows seven members of one sort."""
+
+_WITHOUT_SYMMETRY = {
+    "canonical": "ptr %group, ptr %s, ptr %names",
+    "own": "ptr %s, ptr %keys",
+    "rename_state": "ptr %s, ptr %out, ptr %names",
+}
+
+
+def define_no_symmetry(module: Module) -> None:
+    """Define the functions that the kernel names, but does not call without symmetry."""
+    for name, operands in _WITHOUT_SYMMETRY.items():
+        module.declare(name, f"define void @{name}({operands}) {{ ret void }}")
 
 
 def small_part_of(symmetry: Symmetry) -> Symmetry:
@@ -32,6 +47,7 @@ class Renamings:
     """
 
     def __init__(self, symmetry: Symmetry) -> None:
+        self._symmetry = symmetry
         cells = [symmetry.numbers(sort) for sort in symmetry.sorts]
         self.names = [bytes(chain(*parts)) for parts in product(*map(permutations, cells))]
         self._numbers = {names: number for number, names in enumerate(self.names)}
@@ -40,6 +56,13 @@ class Renamings:
 
     def __len__(self) -> int:
         return len(self.names)
+
+    def describe_to(self, c: Struct, listed: int) -> None:
+        """Fill in a kernel's `group`, `renamings` and `names`. `listed` is that of `Group`."""
+        self._group = Group(self._symmetry, (), listed)
+        c.group, c.renamings = self._group.c.address, len(self)
+        names = b"".join(self.names)
+        as_bytes(c.allocate("names", len(names) // 8 + 1))[: len(names)] = names
 
     def composed(self, first: int, second: int) -> int:
         """Return the renaming that applies one and then the other."""

@@ -16,7 +16,7 @@ from modelcheck.core.model.values import State
 from modelcheck.core.results.word_steps import work_of_step
 from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.covering.elements import Elements
-from modelcheck.engines.native.covering.renamings import Renamings
+from modelcheck.engines.native.covering.renamings import Renamings, define_no_symmetry
 from modelcheck.engines.native.histories import histories_of
 from modelcheck.engines.native.ir import low_bits
 from modelcheck.engines.native.kernel.abi import C, KernelStatus, struct
@@ -34,7 +34,7 @@ from modelcheck.engines.native.memory import (
 )
 from modelcheck.engines.native.search.prepare import config_of
 from modelcheck.engines.native.stuttering import ghost_bits
-from modelcheck.engines.native.symmetry import Group, Symmetry
+from modelcheck.engines.native.symmetry import Symmetry
 from modelcheck.engines.native.threads import stoppable
 from modelcheck.engines.native.tier_up import TieredCode
 from modelcheck.support.effort import charged_to
@@ -50,18 +50,6 @@ _MOST_ENTRIES = 1 << 29
 _WORK_OF_CALL = 1_500
 _WORK_OF_LINE = 5_000
 """In word steps: a call from Python, and generating and compiling a line of IR."""
-
-_LIKELY_REST = 12
-"""This search begins only for a large check, so its first optimisation is worth an early start."""
-
-_PATIENCE = 3
-"""The second one saves at most a third, so the code must first run for this many times its cost."""
-
-_WITHOUT_SYMMETRY = {
-    "canonical": "ptr %group, ptr %s, ptr %names",
-    "own": "ptr %s, ptr %keys",
-    "rename_state": "ptr %s, ptr %out, ptr %names",
-}
 
 
 class ListIsFull(Exception):
@@ -128,8 +116,8 @@ class CoveringStore:
     def _lowered(self, level: int) -> Program:
         target = Target(level=level, symmetry=self._symmetry, walks=True)
         program = write_program(context_of(self._variant.model, target))
-        for name, operands in _WITHOUT_SYMMETRY.items() if not self._symmetry else ():
-            program.module.declare(name, f"define void @{name}({operands}) {{ ret void }}")
+        if not self._symmetry:
+            define_no_symmetry(program.module)
         return program
 
     def _describe_model(self) -> None:
@@ -144,10 +132,7 @@ class CoveringStore:
         c.point("visible", state_words(core, words))
         c.allocate("traits", len(variant.traits))[:] = [traits.value for traits in variant.traits]
         c.checks_cores, c.stays_stopped = variant.checks_cores, variant.stays_stopped
-        self._group = Group(self._symmetry, (), self._config.tuning.listed)
-        c.group, c.renamings = self._group.c.address, len(self.renamings)
-        names = b"".join(self.renamings.names)
-        as_bytes(c.allocate("names", len(names) // 8 + 1))[: len(names)] = names
+        self.renamings.describe_to(c, self._config.tuning.listed)
 
     # --- a round ---
 
@@ -173,16 +158,8 @@ class CoveringStore:
         with charged_to("searching"):
             status = self.ask("cover")
         self._code.spent += time.monotonic() - began
-        self._optimise_if_due()
+        self._code.advance_in_long_work(self._memory or available_memory())
         return KernelStatus(status)
-
-    def _optimise_if_due(self) -> None:
-        code = self._code
-        is_first = code.native is code.first
-        remaining = _LIKELY_REST * code.spent if is_first else 0.0
-        is_worth_it = code.is_due(remaining) and (is_first or code.spent >= _PATIENCE * code.cost)
-        if is_worth_it or code.is_optimising:
-            code.advance(self._memory or available_memory(), remaining)
 
     @property
     def finding(self) -> tuple[int, int]:

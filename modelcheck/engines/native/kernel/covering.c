@@ -7,11 +7,9 @@
 
    The expansion of a node may end at any point, because all that it adds is covered the next time.
    So a function that lacks capacity sets `status`, and `cover` returns with the node unexpanded. */
-#include "kernel.h"
+#include "masks.h"
 
-typedef uint16_t u16;
-
-enum { MOST_MASK_WORDS = 64, MOST_BRANCHES = 20000, MOST_DEPTH = 256, NO_NODE = 4294967295 };
+enum { MOST_BRANCHES = 20000, MOST_DEPTH = 256 };
 
 /* `Trait` in core/analysis/covering/actions.py. */
 enum { IS_FAULT = 1, ONLY_ADDS = 2, IS_BLOCKABLE = 4, VARIES = 8 };
@@ -21,11 +19,6 @@ enum { NEW_ELEMENT = 100, LIST_IS_FULL = 101 };
 
 /* The work of each operation, in the word steps of core/results/word_steps.py. */
 enum { WORK_OF_STATE = 40, WORK_OF_LOOKUP = 12, WORK_OF_RENAMING = 4 };
-
-/* symmetry.c and the model define these, or else they are never called. */
-void canonical(const Group *group, u64 *state, u8 *names);
-void own(const u64 *state, u64 *keys);
-void rename_state(const u64 *state, u64 *out, const u8 *names);
 
 /* A covered set that the model stores as an ascending list.  Positions and sizes are in bits. */
 struct list {
@@ -103,25 +96,12 @@ typedef struct {
 
 /* --- Masks --- */
 
-static INLINE bool has(const u64 *mask, u64 element) {
-  return mask[element / 64] >> element % 64 & 1;
-}
-
-static INLINE void flip(u64 *mask, u64 element) {
-  mask[element / 64] ^= 1ull << element % 64;
-}
-
 static INLINE void copy_mask(const Covering *c, u64 *to, const u64 *from) {
-  for (u64 i = 0; i < c->mask_words; i++) {
-    to[i] = from[i];
-  }
+  copy_words(to, from, c->mask_words);
 }
 
 static INLINE bool covers(const Covering *c, const u64 *large, const u64 *small) {
-  for (u64 i = 0; i < c->mask_words; i++) {
-    if (small[i] & ~large[i]) return false;
-  }
-  return true;
+  return includes(large, small, c->mask_words);
 }
 
 /* Returns whether two masks are to be united.  Any answer is sound. */
@@ -133,12 +113,7 @@ static INLINE bool agree(const Covering *c, const u64 *a, const u64 *b) {
 }
 
 static void rename_mask(const Covering *c, const u64 *mask, u64 renaming, u64 *out) {
-  zero(out, c->mask_words);
-  for (u64 i = 0; i < c->mask_words; i++) {
-    for (u64 left = mask[i]; left; left &= left - 1) {
-      flip(out, c->renamed[(64 * i + lowest_bit(left)) * c->renamings + renaming]);
-    }
-  }
+  rename_bits(mask, c->renamed + renaming, c->renamings, out, c->mask_words);
 }
 
 /* --- Between masks and the states of the model --- */
@@ -314,18 +289,6 @@ void bare_state(const Covering *c, u64 core, u64 renaming, u64 *out) {
     bare[c->core_at[i]] = core_at(c, core)->words[i];
   }
   if (MEMBERS && renaming) rename_state(bare, out, c->names + renaming * MEMBERS);
-}
-
-/* Returns the position of a renaming in `c->names`. */
-static u64 number_of_renaming(const Covering *c, const u8 *names) {
-  u64 number = 0;
-  for (u64 i = 0; i < MEMBERS; i++) {
-    number *= c->group->ends[i] - i;
-    for (u64 later = i + 1; later < c->group->ends[i]; later++) {
-      number += names[later] < names[i];
-    }
-  }
-  return number;
 }
 
 /* Lists the renamings other than the identity that leave a bare state unchanged. */
@@ -510,7 +473,7 @@ static u64 normalise(Covering *c, const u64 *state, const u64 *mask, u64 *renami
   *renaming = 0;
   if (MEMBERS) {
     canonical(c->group, bare, names);
-    *renaming = number_of_renaming(c, names);
+    *renaming = number_of_renaming(c->group, names);
   }
   if (*renaming) {
     rename_mask(c, mask, *renaming, renamed);

@@ -9,7 +9,7 @@ which instance it takes, and the kernel labels the edge with the action and the 
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from typing import Any, TypeAlias
 
@@ -18,12 +18,13 @@ from attrs import evolve, field
 from modelcheck.core.model import values as core
 from modelcheck.core.model.model import Invariant, Model, Reachable, Refinement
 from modelcheck.core.model.terms import And
-from modelcheck.core.model.types import Bag, Int, Map, Option, Range, Seq, Set, Type
+from modelcheck.core.model.types import NOTHING, Bag, Int, Map, Option, Range, Seq, Set, Type
 from modelcheck.engines.native.kernel.abi import C
-from modelcheck.engines.native.layout import StateLayout, layout_of
+from modelcheck.engines.native.layout import Entry, StateLayout, layout_of
 from modelcheck.engines.native.lower.bits import constant_value
 from modelcheck.engines.native.lower.context import Context, SearchSteps
 from modelcheck.engines.native.lower.mapping import abstract_of, map_function
+from modelcheck.engines.native.lower.member_keys import symmetry_functions
 from modelcheck.engines.native.lower.program import (
     Program,
     check_property,
@@ -113,6 +114,31 @@ def lower_walks(model: Model, predicates: Sequence[Predicate], level: int) -> Pr
     `@evaluate_predicates(ptr s, ptr truths)`, which writes one byte for each.
     """
     c = context_of(model, Target(level=level, walks=True, fair=bool(predicates)))
+    return _with_predicates(c, predicates)
+
+
+def lower_bounded(
+    model: Model,
+    predicates: Sequence[Predicate],
+    symmetry: Symmetry,
+    messages: Container[int],
+    level: int,
+) -> Program:
+    """Lower a model like `lower_walks`, with the symmetry of its cores: see `kernel/bounded.c`.
+
+    messages  the positions of the variables that are no part of a core
+    """
+    c = context_of(model, Target(level=level, walks=True, fair=True, symmetry=symmetry))
+    program = _with_predicates(c, predicates)
+    if symmetry:
+        nothing = Entry("", NOTHING, 0, 0, None)
+        entries = (nothing if at in messages else e for at, e in enumerate(c.layout.entries))
+        with c.using_layout(evolve(c.layout, entries=tuple(entries))):
+            symmetry_functions(c)
+    return program
+
+
+def _with_predicates(c: Context, predicates: Sequence[Predicate]) -> Program:
     program = write_program(c)
     f = c.begin_function("void @evaluate_predicates(ptr noalias readonly %s, ptr %truths)")
     for number, predicate in enumerate(predicates):

@@ -25,7 +25,7 @@ from modelcheck.core.model.values import State
 from modelcheck.core.results.disagreement import EnginesDisagree
 from modelcheck.core.results.outcome import Outcome, PropertyResult
 from modelcheck.core.results.progress import Exercised
-from modelcheck.engines.native.covering.elements import TooManyElements
+from modelcheck.engines.native.covering.numbering import TooManyElements
 from modelcheck.engines.native.covering.renamings import small_part_of
 from modelcheck.engines.native.covering.store import CoveringStore, ListIsFull
 from modelcheck.engines.native.covering.walk import Conflict, Needs, RunTooLong, walk_back

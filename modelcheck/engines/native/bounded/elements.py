@@ -1,0 +1,68 @@
+"""Fills in the tables with which `kernel/bounded_steps.h` converts between masks and states."""
+
+from __future__ import annotations
+
+from collections.abc import Container
+
+from modelcheck.core.analysis.bounded.messages import Role, Separated
+from modelcheck.core.analysis.covering.items import Item
+from modelcheck.core.model.values import values_of
+from modelcheck.engines.native import layout
+from modelcheck.engines.native.covering.numbering import MOST_ELEMENTS, Numbering, sets_at
+from modelcheck.engines.native.covering.renamings import Renamings
+from modelcheck.engines.native.kernel.abi import Struct
+from modelcheck.engines.native.layout import WORD, StateLayout
+
+
+class Messages(Numbering):
+    """The elements of the separated sets, each of which is stored with a bit for each value.
+
+    lossy    the positions of the sets that can lose any element at any time
+    bits     those of a state that belong to the sets in any role
+    outputs  those of them that a step writes
+    """
+
+    def __init__(
+        self,
+        c: Struct,
+        separated: Separated,
+        states: StateLayout,
+        renamings: Renamings,
+        lossy: Container[int],
+    ) -> None:
+        super().__init__(c, separated.model, renamings)
+        self._lossy = lossy
+        self._tested = separated.in_guards | separated.in_goals
+        self._sets = {
+            (role, slot._replace(position=own)): stored
+            for (role, own), position in separated.variables.items()
+            for slot, stored in sets_at(position, states)
+        }
+        assert all(layout.is_bit_set(stored.type) for stored in self._sets.values())
+        self.bits = sum(stored.bits for stored in self._sets.values())
+        self.outputs = sum(s.bits for (role, _), s in self._sets.items() if role >= Role.NEEDS)
+        self._output_of_bit = c.allocate("output_of_bit", WORD * states.words)
+        self._bit_of_input = c.allocate("bit_of_input", 3 * MOST_ELEMENTS)
+
+    def at_bit(self, bit: int) -> Item:
+        """Return the element for which a bit of a state stands."""
+        (_, slot), stored = next(pair for pair in self._sets.items() if pair[1].bits >> bit & 1)
+        return Item(slot, values_of(stored.type.element)[bit - stored.at])
+
+    def _add(self, item: Item) -> int:
+        number = super()._add(item)
+        rank = layout.rank(self._sets[Role.OFFERED, item.slot].type.element, item.value)
+        for role in (role for role in Role if (role, item.slot) in self._sets):
+            bit = self._sets[role, item.slot].at + rank
+            if role >= Role.NEEDS:
+                self._output_of_bit[bit] = role << 32 | number
+            else:
+                self._bit_of_input[3 * number + role] = bit
+        is_tested = item.slot.position in self._tested
+        if is_tested:
+            self.mark("tested", number)
+        if item.slot.position in self._lossy:
+            self.mark("lossy", number)
+            if not is_tested:
+                self.mark("untracked", number)
+        return number
