@@ -9,7 +9,7 @@ from attrs import evolve
 
 from modelcheck.checking.hangs.bounded.instance import Instance
 from modelcheck.checking.hangs.recovery.misses import proved_round
-from modelcheck.core.model.model import Check, Model, fair_number
+from modelcheck.core.model.model import Check, Liveness, Model, fair_number
 from modelcheck.core.model.stuttering import counts_for_fairness
 from modelcheck.core.model.values import State
 from modelcheck.core.results.graph import NOT_TAKEN
@@ -19,6 +19,7 @@ from modelcheck.core.results.trace import Step, Trace
 from modelcheck.engines.native.bounded.claims import Claim
 from modelcheck.engines.reference.blocked import Goal, point_of_no_return, predicate
 from modelcheck.engines.reference.confirm import confirmed
+from modelcheck.engines.reference.lasso import lasso_violates
 from modelcheck.engines.reference.replay import instance_of, replay_loop
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.support.deadline import Deadline
@@ -66,7 +67,10 @@ def violation(
 ) -> PropertyResult | None:
     """Return the result for such a lasso; None if no model that a report can show has it."""
     low = evolve(instance.low, inferred=())
-    if (own := _in_model(low, lasso)) is not None:
+    own = _in_model(low, _first_state(instance, lasso.states[0]), lasso)
+    goal = low.property(claim.name)
+    assert isinstance(goal, Liveness)
+    if own is not None and lasso_violates(Semantics(low), own, goal):
         result = confirmed(low, _result(claim, low, own))
         end = point_of_no_return(low, result)
         # The goal may still be within reach for steps that a limit stops.
@@ -94,12 +98,21 @@ def _result(claim: Claim, model: Model, lasso: Trace) -> PropertyResult:
     )
 
 
-def _in_model(model: Model, lasso: Trace) -> Trace | None:
+def _first_state(instance: Instance, raised: State) -> State:
+    """Return the initial state of the check for one whose maps may have more keys."""
+    own, others = (Semantics(model).initial_states() for model in (instance.low, instance.searched))
+    # By condition 1, the two models have the same choices.
+    return next(
+        state for (state, _), (other, _) in zip(own, others, strict=True) if other == raised
+    )
+
+
+def _in_model(model: Model, first: State, lasso: Trace) -> Trace | None:
     """Take the steps of a lasso in the check's own model. None if a limit stops one on its loop."""
     assert lasso.loop is not None
     semantics = Semantics(model)
     actions = {action.name: action for action in model.actions}
-    states, steps = [lasso.states[0]], list[Step]()
+    states, steps = [first], list[Step]()
 
     def take(wanted: Sequence[Step]) -> bool:
         for step in polling(wanted):

@@ -22,6 +22,7 @@ from modelcheck.engines.native.covering.numbering import TooManyElements
 from modelcheck.engines.native.covering.renamings import small_part_of
 from modelcheck.engines.native.layout import Unsupported, set_bits
 from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.native.search.advance import NO_LIMIT
 from modelcheck.engines.native.symmetry import NO_SYMMETRY, symmetry_of
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.support.diagnostics import SpecError
@@ -40,6 +41,8 @@ MANY_STATES = 1 << 17
 
 _FIRST_STATES = 256
 _MOST_ENLARGEMENTS = 3
+
+_UNDEFINED = "the goal may be undefined in some state"
 
 PASSES_ON_STATES = True
 """Tests switch this off, since real states would hide the mistakes of the rules."""
@@ -170,11 +173,14 @@ class BoundedSearch:
             graphs.choose_claims(chosen, keeps_all=True)
             graphs.begin(Graph.BOUNDS)
         next_look = _FIRST_LOOK
-        while not (is_whole := graphs.grow(Graph.BOUNDS, _SLICE, next_look)):
+        most = min(self._options.limits.states or NO_LIMIT, NO_LIMIT)
+        while not (is_whole := graphs.grow(Graph.BOUNDS, _SLICE, min(next_look, most))):
             if graphs.cut(Graph.BOUNDS):
                 break
+            if graphs.size(Graph.BOUNDS) >= most:
+                raise NotApplicable("the search beyond the limit needs more than `--states`")
             if graphs.size(Graph.BOUNDS) >= next_look:
-                next_look = 4 * next_look if 4 * next_look < _LAST_LOOK else 1 << 62
+                next_look = 4 * next_look if 4 * next_look < _LAST_LOOK else NO_LIMIT
                 if (yield from self._examined(Graph.BOUNDS)):
                     yield from self._seek_hang(FEW_STATES)
                 if self._open != open_:
@@ -249,6 +255,9 @@ class BoundedSearch:
     def _note_hang(self, number: int) -> None:
         graphs, instance = self._graphs, self._instance
         claim = instance.claims.all[number]
+        if graphs.c.is_goal_undefined:  # the kernel takes that for true
+            self.results[claim.name] = NotBounded(_UNDEFINED, may_hang=True)
+            return
         lasso = lasso_in(instance, claim, graphs.run_to_mark(), graphs.marked_states())
         if self._lines is not None:
             self.results[claim.name] = PropertyResult(claim.name, "liveness", Verdict.FAILS)
@@ -287,7 +296,7 @@ class BoundedSearch:
         elif failure.exceeds_inferred_bound:
             why = "a value keeps growing while the goal waits"
         else:
-            why = f"a step beyond the limit has a runtime error: {failure.reason}"
+            why = f"a step has a runtime error while the goal waits: {failure.reason}"
         return NotBounded(why, run=_calls(run_through(model, states)))
 
     # --- a pass ---
@@ -297,7 +306,7 @@ class BoundedSearch:
         prop = self._instance.high.property(name)
         assert isinstance(prop, Liveness)
         if self._graphs.c.is_goal_undefined:
-            self.results[name] = NotBounded("the goal may be undefined in some state")
+            self.results[name] = NotBounded(_UNDEFINED)
             return
         if self._lines is not None:
             self.results[name] = PropertyResult(name, "liveness", Verdict.HOLDS)
@@ -318,6 +327,10 @@ class BoundedSearch:
                 self.results[name] = NotBounded(why)
                 return
             coverage.append(Coverage(bool(own), triggered, needed))
+        waits = (line.kind in ("leads to", "always eventually") for line in prop.obligations)
+        if self._instance.raised and all(waits) and not any(seen.needed for seen in coverage):
+            self.results[name] = NotBounded("no wait for the goal begins within the limit")
+            return
         self.results[name] = PropertyResult(name, "liveness", Verdict.HOLDS, coverage=(*coverage,))
 
     def _is_ever(self, predicates: Sequence[int], has_all_states: bool) -> _Work[bool | None]:

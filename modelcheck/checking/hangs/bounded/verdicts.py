@@ -1,8 +1,8 @@
-"""Decides bounded liveness with a fixed budget of work, after a check's own search."""
+"""Makes the search for bounded liveness in turns, within a deadline and a budget of work."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import closing
 
 from modelcheck.checking.hangs.bounded.search import BoundedSearch, NotBounded
@@ -14,10 +14,53 @@ from modelcheck.engines.native.tier_up import stop_optimising
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.stopping import OutOfTime, stopping_when
 
-__all__ = ["WORK", "NotBounded", "bounded_verdicts"]
+__all__ = ["WORK", "BoundedTurns", "NotBounded", "bounded_verdicts"]
 
-WORK = 1_500_000_000
-"""In word steps (`word_steps.py`), about fifteen seconds."""
+WORK = 2_000_000_000
+"""In word steps (`word_steps.py`), 10 to 20 seconds."""
+
+
+class BoundedTurns:
+    """The search for some liveness properties of a check. Call `close` in any case."""
+
+    def __init__(self, check: Check, names: Sequence[str], options: SearchOptions) -> None:
+        self.names = names
+        self.search = BoundedSearch(check, names, options)
+        self._slices = self.search.slices()
+
+    @property
+    def is_over(self) -> bool:
+        """True if each property has its result."""
+        return len(self.search.results) == len(self.names)
+
+    def take_turn(self, deadline: Deadline, goes_on: Callable[[], bool]) -> None:
+        """Search for as long as the condition is true after each slice. Raises NotConfirmed."""
+        try:
+            with stopping_when(deadline.is_over), Budget(deadline).applied():
+                for _ in self._slices:
+                    if not goes_on():
+                        return
+        except OutOfTime:
+            self._give_up("was stopped")
+        except OutOfMemory, MemoryError:
+            self._give_up("needs more memory")
+
+    def finish(self, deadline: Deadline) -> dict[str, PropertyResult | NotBounded]:
+        """Go on for `WORK`, and return the result of each property."""
+        most = self.search.work + WORK
+        with closing(self):
+            self.take_turn(deadline, lambda: self.search.work < most)
+        self._give_up("needs more than its budget of work")
+        return {name: self.search.results[name] for name in self.names}
+
+    def close(self) -> None:
+        """Release the graphs and the optimiser."""
+        self._slices.close()
+        stop_optimising()
+
+    def _give_up(self, why: str) -> None:
+        for name in self.names:
+            self.search.results.setdefault(name, NotBounded(f"the search beyond the limit {why}"))
 
 
 def bounded_verdicts(
@@ -27,18 +70,4 @@ def bounded_verdicts(
 
     Raises NotConfirmed.
     """
-    search = BoundedSearch(check, names, options)
-    why = "the search beyond the limit needs more than its budget of work"
-    try:
-        slices = search.slices()
-        with stopping_when(deadline.is_over), Budget(deadline).applied(), closing(slices):
-            for _ in slices:
-                if search.work > WORK:
-                    break
-    except OutOfTime:
-        why = "the search beyond the limit was stopped"
-    except OutOfMemory, MemoryError:
-        why = "the search beyond the limit needs more memory"
-    finally:
-        stop_optimising()
-    return dict.fromkeys(names, NotBounded(why)) | search.results
+    return BoundedTurns(check, names, options).finish(deadline)

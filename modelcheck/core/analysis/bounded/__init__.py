@@ -15,7 +15,8 @@ goes on. A state is *cut* if a raised limit or a runtime error stops one of its 
 The claim holds if no waiting run reaches a cut state or a fair cycle. Such runs never meet a limit,
 so they are all the runs of the design that the claim is about, provided that:
 
-1. No step and no initial value depends on a raised parameter, as `t in Term` would.
+1. No step and no initial value depends on a raised parameter, as `t in Term` would, or the
+   comparison of two maps with a key for each term.
 2. A goal keeps the original value of that parameter. No domain in it depends on the parameter,
    except that of the line's own `forall`: a higher number would be missing from it.
 

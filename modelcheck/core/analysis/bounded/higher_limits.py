@@ -8,12 +8,15 @@ from typing import Any
 from attrs import evolve, has
 
 from modelcheck.core.analysis.limits import without_limits
+from modelcheck.core.analysis.members import types_in
 from modelcheck.core.model import terms as core
 from modelcheck.core.model.model import Action, Initial, Liveness, Model, Obligation
-from modelcheck.core.model.statements import Assign, Choice, Guard, Place, Statement
+from modelcheck.core.model.statements import Assign, Change, Choice, Guard, Place, Statement
 from modelcheck.core.model.types import BOOL, Map, Range, Type
 from modelcheck.core.model.variables import Owner, Variable
-from modelcheck.core.model.visit import field_names, walk
+from modelcheck.core.model.visit import children, field_names, names_read, walk
+
+_Comparing = core.Equal | core.In | core.Subset | core.Size | core.Combine | Change
 
 
 class NotApplicable(Exception):
@@ -41,6 +44,11 @@ def with_original_goals(high: Model, low: Model, names: Iterable[str]) -> Model:
         if [*map(_inner_domains, raised.obligations)] != [*map(_inner_domains, given.obligations)]:
             raise _depends(f"a range in `{name}`")
         goals.append(_with_constants_of(raised, given, f"`{name}`"))
+        # A name may pass a constant on to the end of a range.
+        inner = walk(tuple(map(_inner_parts, raised.obligations)))
+        if any(isinstance(node, core.Interval) and names_read(node) for node in inner):
+            parts = (tuple(map(_inner_parts, own.obligations)) for own in (raised, given))
+            _with_constants_of(next(parts), next(parts), f"`{name}`", may_differ=False)
     return evolve(high, properties=tuple(goals), stops=core.Truth(True), scenarios=())
 
 
@@ -71,9 +79,21 @@ def _marking(action: Action, original: Action, beyond: Variable) -> Action:
     return evolve(action, body=(*guards, *marks, *action.updates))
 
 
+def _inner_parts(line: Obligation) -> tuple[object, ...]:
+    return line.premise, line.goal, line.on_loop
+
+
+def _compared_keys(node: object) -> list[Type]:
+    """Return the keys of the maps of which a node may compare all entries."""
+    if not isinstance(node, _Comparing):
+        return []
+    operands = (child for child in children(node) if isinstance(child, core.Typed))
+    return [t.key for operand in operands for t in types_in(operand.type) if isinstance(t, Map)]
+
+
 def _inner_domains(line: Obligation) -> list[object]:
     domains: list[object] = []
-    for node in walk((line.premise, line.goal, line.on_loop)):
+    for node in walk(_inner_parts(line)):
         match node:
             case core.Universe(of=whole) | core.Majority(of=whole) | core.MapOf(type=Map(whole)):
                 domains.append(whole)
@@ -95,6 +115,8 @@ def _with_constants_of[T](raised: T, original: T, subject: str, *, may_differ: b
 
     def of(high: Any, low: Any) -> Any:
         if type(high) is not type(low) or (isinstance(high, tuple) and len(high) != len(low)):
+            raise _depends(subject)
+        if _compared_keys(high) != _compared_keys(low):
             raise _depends(subject)
         match high:
             case tuple():

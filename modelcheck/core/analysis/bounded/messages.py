@@ -102,6 +102,10 @@ class Separated:
         """Return a predicate that has this value if `term` may have it between the bounds."""
         if not (read := self._reads.read_by(term)):
             return term
+        # If an operand may decide the result, the evaluation can skip an error in a later one.
+        goes_on = isinstance(term, core.And) == value
+        if isinstance(term, core.And | core.Or | core.Implies) and not goes_on and errors_of(term):
+            raise NeedsExactValue(min(read))
         match term:
             case core.And(operands) | core.Or(operands):
                 return evolve(term, operands=tuple(self._possibly(o, value) for o in operands))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Container
+from collections.abc import Mapping
 
 from modelcheck.core.analysis.bounded.messages import Role, Separated
 from modelcheck.core.analysis.covering.items import Item
@@ -17,7 +17,7 @@ from modelcheck.engines.native.layout import WORD, StateLayout
 class Messages(Numbering):
     """The elements of the separated sets, each of which is stored with a bit for each value.
 
-    lossy    the positions of the sets that can lose any element at any time
+    losses   the faults that only lose any one message, with the position of its set
     bits     those of a state that belong to the sets in any role
     outputs  those of them that a step writes
     """
@@ -28,11 +28,14 @@ class Messages(Numbering):
         separated: Separated,
         states: StateLayout,
         renamings: Renamings,
-        lossy: Container[int],
+        losses: Mapping[str, int],
     ) -> None:
         super().__init__(c, separated.model, renamings)
-        self._lossy = lossy
+        self._lossy = {*losses.values()}
         self._tested = separated.in_guards | separated.in_goals
+        # Beyond the limits a message stays until it is taken, unless its loss goes on there.
+        endless = (a.name for a in separated.model.actions if a.name in losses and not a.is_finite)
+        self._untracked = (self._lossy - self._tested) | {losses[name] for name in endless}
         self._sets = {
             (role, slot._replace(position=own)): stored
             for (role, own), position in separated.variables.items()
@@ -58,11 +61,7 @@ class Messages(Numbering):
                 self._output_of_bit[bit] = role << 32 | number
             else:
                 self._bit_of_input[3 * number + role] = bit
-        is_tested = item.slot.position in self._tested
-        if is_tested:
-            self.mark("tested", number)
-        if item.slot.position in self._lossy:
-            self.mark("lossy", number)
-            if not is_tested:
-                self.mark("untracked", number)
+        masks = {"tested": self._tested, "lossy": self._lossy, "untracked": self._untracked}
+        for mask in (mask for mask, sets in masks.items() if item.slot.position in sets):
+            self.mark(mask, number)
         return number

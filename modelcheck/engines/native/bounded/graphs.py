@@ -90,7 +90,7 @@ class Graphs:
         c.step_work = work_of_step(self._code.lines, config.words, 1) // 2
         self._renamings = Renamings(symmetry)
         self._renamings.describe_to(c, config.tuning.listed)
-        self._messages = Messages(c, separated, self._layout, self._renamings, {*losses.values()})
+        self._messages = Messages(c, separated, self._layout, self._renamings, losses)
         self._state = c.allocate("state", config.words + 1)
         c.allocate("after", config.words + 1)
         self._hits, _ = config.allocate_reports(c)
