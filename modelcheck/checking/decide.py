@@ -1,7 +1,7 @@
 """The verdict of a user's check: `decide` is one loop over `PHASES`, all the work that can give it.
 
-The phases up to `loops` share one `--seconds`, and each later one gets it anew. `--states` and
-`--memory` bound each search separately, but a neighbour has its own limit on states.
+The phases up to `recovery runs` share one `--seconds`, and each later one gets it anew. `--states`
+and `--memory` bound each search separately, but a neighbour has its own limit on states.
 
 The budget of a proof, a trap or a loop is that of one attempt. The failed attempts at properties
 that stay undecided share one and a half of them, and each later one gets an eighth
@@ -126,7 +126,7 @@ PHASES = (
     Row(
         Phase.EXACT_GRAPH,
         "the search is complete and has reached a `limit`, and a goal is not refuted",
-        Deciding.has_open_goals,
+        Deciding.has_goals_to_prove,
         "`PROOF_WORK`, 2 to 10 seconds; it gives up once its graph grows too fast, and after a "
         "hang at a limit at the first sign of that. It keeps a loop that it meets for `loops`",
         Deciding.prove,
@@ -157,13 +157,29 @@ PHASES = (
         May.HOLD | May.DOUBT,
     ),
     Row(
+        Phase.BOUNDED,
+        "a liveness property is neither proved nor refuted; a pass waits for the next two rows",
+        Deciding.has_unbounded_goals,
+        "a fixed amount of work: see `hangs/bounded/`",
+        Deciding.bound,
+        May.FAIL,
+    ),
+    Row(
         Phase.LOOPS,
-        "a goal is neither proved nor refuted; only after this does it hold within the limits",
+        "a goal is neither proved nor refuted; only after this can it pass",
         Deciding.has_open_goals,
         "`LOOP_WORK`, unless there is no sign of a loop or it is spent above. If the goal would "
         "pass but its graph was too large, also one more search for runs to the limits, and a "
         "third of that work from their ends",
         Deciding.seek_loops,
+        May.FAIL | May.HOLD | May.DOUBT,
+    ),
+    Row(
+        Phase.RECOVERY,
+        "a liveness property has its bounded claim, or no sign of a hang",
+        Deciding.has_untested_goals,
+        "`RUNS`, 500 ordinary runs and as many that test recovery, with a fixed seed",
+        Deciding.test_recovery,
         May.FAIL | May.HOLD | May.DOUBT,
     ),
     Row(
@@ -223,6 +239,9 @@ def decide(
     3. The model has an initial state and a step (`empty_check.py`).
     4. Wherever a `limit` may have ended an endless retry, the search for that loop has used up its
        budget of work, not its time, and has found none (`hangs/hang_proofs.py`).
+    5. If the search has reached a `limit`, each liveness property is proved without the limits, or
+       has its bounded claim. One that is only sampled makes the verdict `sampled`
+       (`hangs/goal_verdicts.py`).
 
     A search that begins at the end of a given run never gives it (`from_a_run.py`). Nor does a
     check that asks for random runs, whose conditions are in `sampled.py`.

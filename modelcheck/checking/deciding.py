@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from contextlib import ExitStack
 from functools import partial
 
 from attrs import evolve
 
 from modelcheck.checking.covering import CoveringTurns, may_be_covered
-from modelcheck.checking.hangs.hang_proofs import HangProofs
+from modelcheck.checking.hangs.goal_verdicts import GoalVerdicts
 from modelcheck.checking.hangs.real_hangs import hangs_at_limits
 from modelcheck.checking.monitor import CountsOnly, PhaseProgress, SearchMonitor
 from modelcheck.checking.neighbours import has_neighbours, neighbours_of
@@ -28,6 +28,7 @@ from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.control import Control, unchanged
 from modelcheck.core.results.expectations import expecting_only
+from modelcheck.core.results.outcome import Outcome, PropertyResult
 from modelcheck.core.results.phase import Phase
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.engines.native.options import SearchOptions
@@ -63,7 +64,7 @@ class Deciding:
         self._time_limit = ExitStack()
         self._resumable: Resumable | None = None
         self._covering: CoveringTurns | None = None
-        self._hangs: HangProofs | None = None
+        self._hangs: GoalVerdicts | None = None
         self._result: CheckResult | None = None
         self._log = PhaseLog()
         self._is_broken_off = False
@@ -213,16 +214,22 @@ class Deciding:
         if is_last or not self.has_hang_at_limit():
             search.keep_found_hangs()
         if search.options.start is None:
-            # What is found without some phase must not be remembered.
-            options = (
-                evolve(search.options, cache=None) if self._options.skipped else search.options
-            )
-            self._hangs = HangProofs(search.outcome, options, search.control.deadline)
+            self._begin_hangs(search.outcome)
         self._update()
+
+    def _begin_hangs(
+        self, outcome: Outcome, ready: Mapping[str, PropertyResult] | None = None
+    ) -> None:
+        """Give the phases about hangs their outcome; `ready` is as in `GoalVerdicts`."""
+        search = self._search
+        # What is found without some phase must not be remembered.
+        options = evolve(search.options, cache=None) if self._options.skipped else search.options
+        self._hangs = GoalVerdicts(outcome, options, search.control.deadline, ready)
 
     def _update(self) -> None:
         search, hangs = self._search, self._hangs
-        stop = Stop(StopReason.SKIPPED) if Phase.LOOPS in self._options.skipped else INTERRUPTION
+        is_skipped = not self._options.skipped.isdisjoint((Phase.LOOPS, Phase.RECOVERY))
+        stop = Stop(StopReason.SKIPPED) if is_skipped else INTERRUPTION
         self._own = search.with_scenarios(search.outcome if hangs is None else hangs.outcome(stop))
         self._result = (self._covering.added_to if self._covering else CheckResult.of)(self._own)
 
@@ -242,9 +249,13 @@ class Deciding:
         """Return true if some goal must still be examined in the design without limits."""
         return self._hangs is not None and self._hangs.has_open_goals
 
+    def has_goals_to_prove(self) -> bool:
+        """Return true if the plain search has left such a goal."""
+        return self._hangs is not None and self._hangs.has_goals_to_prove
+
     def prove(self) -> None:
         """Try to prove those goals."""
-        self._examine(HangProofs.prove)
+        self._examine(GoalVerdicts.prove)
 
     def needs_traps(self) -> bool:
         """Return true if a hang at a limit may be one of the design."""
@@ -252,7 +263,7 @@ class Deciding:
 
     def seek_traps(self) -> None:
         """Try to prove that it is."""
-        self._examine(HangProofs.seek_traps)
+        self._examine(GoalVerdicts.seek_traps)
 
     def has_given_up(self) -> bool:
         """Return true if the proof of an open goal has given up at a graph that grows too fast."""
@@ -260,17 +271,33 @@ class Deciding:
 
     def refute_given_up(self) -> None:
         """Look for a loop that violates such a goal."""
-        self._examine(HangProofs.refute_given_up)
+        self._examine(GoalVerdicts.refute_given_up)
 
     def prove_given_up(self) -> None:
         """Try its proof again."""
-        self._examine(HangProofs.prove_given_up)
+        self._examine(GoalVerdicts.prove_given_up)
+
+    def has_unbounded_goals(self) -> bool:
+        """Return true if a liveness property is neither proved nor refuted."""
+        return self._hangs is not None and bool(self._hangs.unbounded_goals)
+
+    def bound(self) -> None:
+        """Try to establish its bounded claim."""
+        self._examine(GoalVerdicts.bound)
 
     def seek_loops(self) -> None:
-        """Look for endless retries, and give each open goal its verdict."""
-        self._examine(HangProofs.seek_loops)
+        """Look for endless retries, and give each open goal its verdict unless it needs runs."""
+        self._examine(GoalVerdicts.seek_loops)
 
-    def _examine(self, step: Callable[[HangProofs], None]) -> None:
+    def has_untested_goals(self) -> bool:
+        """Return true if a liveness property passes once random runs have found no hang."""
+        return self._hangs is not None and self._hangs.has_untested_goals
+
+    def test_recovery(self) -> None:
+        """Make those runs."""
+        self._examine(GoalVerdicts.test_recovery)
+
+    def _examine(self, step: Callable[[GoalVerdicts], None]) -> None:
         assert self._hangs is not None
         try:
             step(self._hangs)

@@ -78,7 +78,7 @@ def has_neighbours(outcome: CheckResult) -> bool:
     check = outcome.check
     # A check that the covering search has decided is small, unless its own search shows otherwise.
     states = outcome.covering.searched if outcome.covering else outcome.stats.distinct
-    if not (outcome.verdict == "holds" and states <= MOST_STATES and outcome.as_expected):
+    if not (outcome.passes_search and states <= MOST_STATES and outcome.as_expected):
         return False
     if not isinstance(check, LoadedCheck) or check.settings is None or check.span is None:
         return False

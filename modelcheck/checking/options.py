@@ -88,7 +88,7 @@ class CheckOptions:
         """Return the shell command that shows a result of `check` again, however it was found."""
         origin = outcome[name].origin
         check = outcome.check
-        if origin is None:
+        if origin is None or origin.is_of_search:
             return self.command(path, check.name, name)
         # The runs beside a search skip liveness in these cases, so `simulate` must not stop there.
         keep_going = check.model.constraint is not None or self.limits.depth is not None

@@ -28,9 +28,14 @@ class PhaseLog:
         assert may_hold or not any(what == "holds" for _, what in new), f"{phase} cannot prove"
         # What the covering search decides joins the result only when the other search has ended.
         covered = result.covering.decided if result is not None and result.covering else ()
-        self._add(phase, seconds, [finding for finding in new if finding[0] not in covered])
-        if joined := [finding for finding in new if finding[0] in covered]:
-            self._add(Phase.COVERING, 0.0, joined)
+        earlier = dict.fromkeys(covered, Phase.COVERING)
+        # A bounded claim joins it only when the loops and the runs have not refuted the goal.
+        if result is not None and Phase.BOUNDED in self._done:
+            holding = (r for r in result.results if r.verdict is Verdict.HOLDS and r.within_limits)
+            earlier = {r.name: Phase.BOUNDED for r in holding} | earlier
+        self._add(phase, seconds, [])
+        for finding in new:
+            self._add(earlier.get(finding[0], phase), 0.0, [finding])
 
     def note_skip(self, phase: Phase) -> None:
         """Note that a phase was due, but is switched off."""
@@ -43,7 +48,8 @@ class PhaseLog:
                         they have not begun
         """
         has_hunted = random_seconds is not None
-        found = tuple(f"{r.name} fails" for r in result.results if has_hunted and r.origin)
+        hunted = (r for r in result.results if r.origin and not r.origin.is_of_search)
+        found = tuple(f"{r.name} fails" for r in hunted if has_hunted)
         for done in self._done.values():
             if done.phase is not Phase.RANDOM_RUNS:
                 yield done._replace(decided=tuple(d for d in done.decided if d not in found))
@@ -66,6 +72,8 @@ def _findings(result: CheckResult | None) -> Iterator[tuple[str, str]]:
             yield found.name, "fails"
         elif found.verdict is Verdict.HOLDS and found.name in own:
             yield found.name, "holds"
+        elif found.verdict is Verdict.SAMPLED:
+            yield found.name, "is sampled"
     if result.stopped_faults:
         yield "a fault", "is stopped by a limit"
     yield from ((str(n.change), "fails") for n in result.neighbours if n.violation is not None)

@@ -29,7 +29,7 @@ from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.caveats import Gap
 from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.expectations import should_hold
-from modelcheck.core.results.outcome import VIOLATED, Coverage, Outcome, Verdict
+from modelcheck.core.results.outcome import PASSING, VIOLATED, Coverage, Outcome, Verdict
 from modelcheck.core.results.reasons import NotInRuns, UndecidedReason
 from modelcheck.core.results.vacuous_lines import places_of, vacuous_lines
 from modelcheck.language.loading.file import File, LoadedCheck, check_info
@@ -135,7 +135,7 @@ def _record(file: File, outcome: Outcome, states: int) -> None:
         before.names | triggered_in(outcome),
         before.is_finished or not (outcome.limits or is_cut_short),
         max(before.states, states if is_repeatable else 0),
-        is_sampled=outcome.verdict == "sampled",
+        is_sampled=outcome.verdict == "sampled" and not outcome.complete,
     )
 
 
@@ -205,7 +205,7 @@ def never_triggered(outcome: Outcome) -> Iterator[tuple[str, Span]]:
     model = outcome.check.model
     for prop in model.properties:
         result = outcome[prop.name]
-        is_unviolated = result.verdict is Verdict.HOLDS or isinstance(result.reason, NotInRuns)
+        is_unviolated = result.verdict in PASSING or isinstance(result.reason, NotInRuns)
         is_vacuous = is_unviolated and not result.triggered
         if not (is_vacuous and should_hold(outcome.check, prop.name)):
             continue

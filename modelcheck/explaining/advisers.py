@@ -219,7 +219,7 @@ def _runs_with_fewer_members(case: CheckCase, deadline: Deadline) -> Advice | No
 
 
 def _needs_larger_instances(case: CheckCase) -> bool:
-    return case.explainer.options.grow is not None and case.result.verdict == "holds"
+    return case.explainer.options.grow is not None and case.result.passes_search
 
 
 def _larger_instances(case: CheckCase, _: Deadline) -> Advice:

@@ -23,7 +23,7 @@ from modelcheck.core.model.model import (
 )
 from modelcheck.core.results.expectations import matters
 from modelcheck.core.results.fairness import FairnessNeeded, Mark
-from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.core.results.outcome import PASSING, Outcome, PropertyResult, Verdict
 
 Decide: TypeAlias = Callable[[Check], Outcome]
 """A function that searches a check and returns its outcome."""
@@ -61,7 +61,7 @@ def _holds_by_fairness(prop: Property, outcome: Outcome) -> bool:
     """Return true for a liveness property that holds and is relevant to the check."""
     if not (isinstance(prop, Liveness) or (isinstance(prop, Refinement) and prop.liveness)):
         return False
-    return matters(outcome.check, prop.name) and outcome[prop.name].verdict is Verdict.HOLDS
+    return matters(outcome.check, prop.name) and outcome[prop.name].verdict in PASSING
 
 
 def _marks(name: str, changes: Sequence[tuple[Action, Others | None, Others]]) -> tuple[Mark, ...]:

@@ -13,6 +13,7 @@ from operator import ge
 from modelcheck.checking.too_large import LEAST_SECONDS_TO_TRY
 from modelcheck.core.model.related_checks import Growth
 from modelcheck.core.model.settings import Settings
+from modelcheck.core.results.beyond_limits import unexamined_goals
 from modelcheck.core.results.check_result import LargerInstances, Sizes
 from modelcheck.core.results.outcome import Outcome, Verdict
 from modelcheck.support.deadline import Deadline
@@ -33,6 +34,7 @@ def grow(
     failed = None
     held = {start: first.stats.distinct}  # the instances that hold, with their numbers of states
     skipped: list[tuple[Sizes, str | Outcome]] = []
+    unexamined: dict[str, None] = {}
     # A heap of (sum of the sizes, most states of an instance just below, sizes).
     waiting = [(sum(sizes), 0, sizes) for sizes in sorted(_neighbours(start, 1))]
     while waiting and failed is None:
@@ -55,6 +57,7 @@ def grow(
             skipped.append((sizes, outcome))
         else:
             held[sizes] = outcome.stats.distinct
+            unexamined |= dict.fromkeys(unexamined_goals(outcome))
             for larger in _neighbours(sizes, 1):
                 below = [
                     sizes
@@ -65,7 +68,9 @@ def grow(
                     heapq.heappush(waiting, (sum(larger), max(held[s] for s in below), larger))
     top = (s for s in held if s != start and held.keys().isdisjoint(_neighbours(s, 1)))
     frontier = tuple(sorted(top, key=lambda sizes: -held[sizes]))
-    return LargerInstances(growth.sizes, frontier, failed, tuple(skipped), growth.left_alone)
+    return LargerInstances(
+        growth.sizes, frontier, failed, tuple(skipped), growth.left_alone, tuple(unexamined)
+    )
 
 
 def _neighbours(sizes: Sizes, by: int) -> Iterator[Sizes]:

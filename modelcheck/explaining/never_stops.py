@@ -43,7 +43,7 @@ def never_stops(file: File, outcomes: Sequence[Outcome], variants: Variants) -> 
         for declaration in file.syntax.declarations
         if isinstance(declaration, tree.StopsWhen)
     ]
-    holding = [outcome for outcome in outcomes if outcome.verdict == "holds"]
+    holding = [outcome for outcome in outcomes if outcome.passes_search]
     if not (lines and holding and all(outcome.as_expected for outcome in outcomes)):
         return []
     if any(outcome.outside for outcome in holding):

@@ -75,7 +75,7 @@ def check_command(check: LoadedCheck, options: CheckOptions) -> str:
 def may_grow(outcome: Outcome) -> bool:
     """Return true if a check holds and has sizes that `--grow` can raise."""
     assert isinstance(outcome.check, LoadedCheck)
-    return outcome.verdict == "holds" and bool(outcome.check.growth().sizes)
+    return outcome.passes_search and bool(outcome.check.growth().sizes)
 
 
 def _search_resized(

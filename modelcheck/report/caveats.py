@@ -13,8 +13,8 @@ from modelcheck.core.model.model import Action, UntestedLemma
 from modelcheck.core.model.pipeline import PipelineStage
 from modelcheck.core.model.statements import Guard
 from modelcheck.core.model.terms import Call
+from modelcheck.core.results.beyond_limits import notes_beyond_limits
 from modelcheck.core.results.caveats import Caveats, Gap
-from modelcheck.core.results.endless_retries import notes_beyond_limits
 from modelcheck.core.results.expectations import is_listed
 from modelcheck.core.results.outcome import Outcome, Verdict
 from modelcheck.core.results.proof_assumptions import named_numbers

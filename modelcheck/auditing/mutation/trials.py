@@ -15,7 +15,7 @@ from modelcheck.core.model.capacities import Inferred
 from modelcheck.core.model.model import ERROR_KINDS, is_lemma
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.expectations import matters
-from modelcheck.core.results.outcome import Outcome, Verdict
+from modelcheck.core.results.outcome import PASSING, Outcome
 from modelcheck.engines.search.stages.search import is_reducible
 from modelcheck.support.lazy_attrs import frozen
 
@@ -80,7 +80,7 @@ class MutationTarget:
     @classmethod
     def of(cls, outcome: Outcome, bounds: Bounds) -> MutationTarget:
         """Build the target for a check that has passed."""
-        holding = [result for result in outcome.results if result.verdict is Verdict.HOLDS]
+        holding = [result for result in outcome.results if result.verdict in PASSING]
         required = [result for result in holding if matters(outcome.check, result.name)]
         stats = outcome.stats
         model = outcome.check.model

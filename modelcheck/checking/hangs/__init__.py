@@ -5,6 +5,8 @@
     hang_proofs.py    has the table of verdicts for what is then open, and the order of the proofs:
       traps/            that a hang at a limit lasts with every limit
       loops/            that a retry goes on for ever, or that none does
+    goal_verdicts.py  continues that table for the liveness properties of a user's check:
+      bounded/          that every wait ends which begins within the limits
     recovery/         tests with random runs that a design recovers, within higher limits
 
 `unlimited.py` builds the design without limits, `refined_goals.py` lets a refinement stand for its

@@ -19,7 +19,9 @@ After a complete search that has reached a limit, the first row that applies giv
                                    nothing                                   holds within the limits
 
 The table is the same for each property that has goals (`core/analysis/goals.py`). For `always
-possible`, a dead end takes the place of a cycle and of a loop.
+possible`, a dead end takes the place of a cycle and of a loop. Its last row only says that no hang
+was found. That suffices for the variants of a check, of which a violation matters. For a liveness
+property of a user's check, `goal_verdicts.py` replaces the rows after the proved loop.
 
 The rows exclude one another up to the proved loop, so the work may come in any order. A hang at a
 limit is often real, and to refute is cheaper than to fail at a proof. So the first proof of such a
@@ -43,7 +45,7 @@ from modelcheck.checking.hangs.refined_goals import (
 from modelcheck.checking.hangs.runs_to_limits import runs_to_limits
 from modelcheck.checking.hangs.shared_budget import SharedBudget
 from modelcheck.core.model.model import Liveness, Property
-from modelcheck.core.results.endless_retries import finite_faults_at_limit
+from modelcheck.core.results.beyond_limits import finite_faults_at_limit
 from modelcheck.core.results.expectations import matters, with_results
 from modelcheck.core.results.outcome import AtLimit, Coverage, Outcome, PropertyResult, Verdict
 from modelcheck.core.results.reasons import MayFailBeyond, Reason, Stopped, UndecidedReason
@@ -73,9 +75,19 @@ def with_hang_proofs(
 
 
 class HangProofs:
-    """Applies the table in steps, which `with_hang_proofs` lists. Any of them may be left out."""
+    """Applies the table in steps, which `with_hang_proofs` lists. Any of them may be left out.
 
-    def __init__(self, outcome: Outcome, options: SearchOptions, deadline: Deadline) -> None:
+    unsearched  the goals that a plain search has not decided. They get only the search for loops
+    """
+
+    def __init__(
+        self,
+        outcome: Outcome,
+        options: SearchOptions,
+        deadline: Deadline,
+        unsearched: Container[str] = (),
+    ) -> None:
+        self._unsearched = unsearched
         self._searched = outcome
         self._options = options
         self._deadline = deadline
@@ -88,29 +100,45 @@ class HangProofs:
         }
         is_brief = options.loops_of is not None
         self._open = {
-            name: BeyondLimits(outcome, result, options.cache, deadline, is_brief=is_brief)
+            name: BeyondLimits(
+                outcome,
+                result,
+                options.cache,
+                deadline,
+                is_brief=is_brief,
+                is_searched=name not in unsearched,
+            )
             for name, result in self._results.items()
             if seeks_loop(outcome, result, options)
         }
         self._unproved: dict[str, WithoutLimits] = {}
         self._for_proofs = SharedBudget()
         self._for_loops = SharedBudget()
+        self._hurried_traps: set[str] = set()
 
     def outcome(self, stop: Stop = INTERRUPTION) -> Outcome:
         """Return the outcome so far. A goal that is still open does not hold, because of `stop`."""
         if not self._results:
             return self._searched
         found = dict(self._results)
-        for name in self._open:
+        for name in self._unfinished():
             if found[name].verdict is Verdict.HOLDS:
-                found[name] = _undecided(found[name], Stopped((stop,)))
+                found[name] = undecided(found[name], Stopped((stop,)))
         examined = self._outcome
         results = tuple(found.get(result.name, result) for result in examined.results)
         return with_refinements(self._searched, with_results(examined, results))
 
+    def _unfinished(self) -> list[str]:
+        return list(self._open)
+
+    @property
+    def has_goals_to_prove(self) -> bool:
+        """True if `prove` has work."""
+        return any(name not in self._unsearched for name in self._open)
+
     @property
     def has_open_goals(self) -> bool:
-        """True if `prove` or `seek_loops` has work."""
+        """True if `seek_loops` has work."""
         return bool(self._open)
 
     @property
@@ -125,7 +153,7 @@ class HangProofs:
 
     def prove(self, too_large: Container[str] = ()) -> None:
         """Try to prove each open goal, unless that is known to be in vain."""
-        for name in list(self._open):
+        for name in [name for name in self._open if name not in self._unsearched]:
             if name in too_large:
                 self._unproved[name] = OUT_OF_WORK
                 continue
@@ -141,10 +169,16 @@ class HangProofs:
         budget = SharedBudget()
         for name, result in list(self._results.items()):
             if result.at_limit is not None:
-                trapped = _with_trap(self._outcome, result, self._options, self._deadline, budget)
-                self._results[name] = trapped
-                if trapped.is_refuted:
-                    self._open.pop(name, None)
+                if not budget.grants_all:
+                    self._hurried_traps.add(name)
+                self._seek_trap(name, budget)
+
+    def _seek_trap(self, name: str, budget: SharedBudget) -> None:
+        result = self._results[name]
+        trapped = _with_trap(self._outcome, result, self._options, self._deadline, budget)
+        self._results[name] = trapped
+        if trapped.is_refuted:
+            self._open.pop(name, None)
 
     def refute_given_up(self) -> None:
         """Look for a loop where a proof has given up early."""
@@ -160,10 +194,37 @@ class HangProofs:
     def seek_loops(self) -> None:
         """Look for a loop or a sign of one, and give each open goal its verdict."""
         for name, beyond in list(self._open.items()):
-            unproved = self._unproved.get(name, WithoutLimits("no proof was tried"))
             runs = partial(runs_to_limits, self._outcome, name, self._options, self._deadline)
-            found = beyond.find_loop(unproved, self._for_loops, runs)
-            self._settle(_after_loops(self._outcome, self._results[name], found, self._deadline))
+            found = beyond.find_loop(
+                self._unproved_of(name), self._for_loops, runs, may_pass=self._may_pass(name)
+            )
+            self._settle(self._after_loops(self._results[name], found))
+
+    def _unproved_of(self, name: str) -> WithoutLimits:
+        return self._unproved.get(name, WithoutLimits("no proof was tried"))
+
+    def _may_pass(self, name: str) -> bool:
+        """Return true if a goal may pass that the table above would leave undecided."""
+        return False
+
+    def _after_loops(
+        self, result: PropertyResult, found: FoundLoop | WithoutLimits
+    ) -> PropertyResult:
+        """Return the result of a property that is not proved and has no trap."""
+        limits, deadline = self._outcome.reached_limits, self._deadline
+        if isinstance(found, FoundLoop):
+            return as_violation(result, found, limits)
+        result = evolve(result, without_limits=found)
+        stopped = finite_faults_at_limit(self._outcome)
+        if result.verdict is not Verdict.HOLDS:
+            return result
+        # With more time the check might fail, and a pass must not depend on the machine.
+        if deadline.is_over():
+            return undecided(result, Stopped((deadline.reason,)))
+        if not (found.may_fail or stopped):
+            return result
+        why = f"it stops {listing(stopped)}, and {found.why}" if stopped else found.why
+        return undecided(result, MayFailBeyond(tuple(limits), why))
 
     def _prove(self, name: str, *, gives_up_early: bool) -> None:
         result = self._results[name]
@@ -197,25 +258,8 @@ def _is_wanted(outcome: Outcome, result: PropertyResult, options: SearchOptions)
     return is_asked_for and has_verdict_on_goals(outcome.check.model, result)
 
 
-def _after_loops(
-    outcome: Outcome, result: PropertyResult, found: FoundLoop | WithoutLimits, deadline: Deadline
-) -> PropertyResult:
-    """Return the result of a property that is not proved and has no trap."""
-    if isinstance(found, FoundLoop):
-        return as_violation(result, found, outcome.reached_limits)
-    result = evolve(result, without_limits=found)
-    stopped = finite_faults_at_limit(outcome)
-    if result.verdict is not Verdict.HOLDS or not (found.may_fail or stopped or deadline.is_over()):
-        return result
-    # With more time the check might fail, and a pass must not depend on the machine.
-    reason: Reason = Stopped((deadline.reason,))
-    if not deadline.is_over():
-        why = f"it stops {listing(stopped)}, and {found.why}" if stopped else found.why
-        reason = MayFailBeyond(tuple(outcome.reached_limits), why)
-    return _undecided(result, reason)
-
-
-def _undecided(result: PropertyResult, reason: Reason) -> PropertyResult:
+def undecided(result: PropertyResult, reason: Reason) -> PropertyResult:
+    """Take back the verdict of a goal that holds in the search."""
     return evolve(result, verdict=Verdict.UNDECIDED, reason=reason, is_pending_at_limit=False)
 
 

@@ -34,6 +34,8 @@ def runs_to_limits(
 
     Cost: one search, of at most as many states as that of the outcome.
     """
+    if outcome.stats.covered:  # a plain search of this check has not finished
+        return []
     model = outcome.check.model
     liveness = liveness_of(model.property(name))
     assert liveness is not None

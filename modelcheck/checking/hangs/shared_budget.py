@@ -22,6 +22,11 @@ class SharedBudget:
     def __init__(self) -> None:
         self._left = _ATTEMPTS
 
+    @property
+    def grants_all(self) -> bool:
+        """True if the next attempt gets its whole budget."""
+        return self._left >= 1
+
     def grant(self, work: int) -> int:
         """Return the work for an attempt that would get `work` if it were the only one."""
         return int(work * min(1.0, max(self._left, _LEAST_SHARE)))

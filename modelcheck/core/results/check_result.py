@@ -149,6 +149,8 @@ class LargerInstances:
     skipped     the instances without a verdict, each with an error message or its unfinished
                 outcome
     left_alone  the numeric parameters that were not raised
+    unexamined  the liveness properties of which some of those that hold have only shown that they
+                do not hang within the limits
     """
 
     start: Settings
@@ -156,6 +158,7 @@ class LargerInstances:
     failed: tuple[Sizes, Outcome] | None
     skipped: tuple[tuple[Sizes, str | Outcome], ...]
     left_alone: tuple[str, ...] = ()
+    unexamined: tuple[str, ...] = ()
 
     @property
     def names(self) -> tuple[str, ...]:

@@ -14,9 +14,10 @@ class WithoutLimits:
 
     reason    why it is not proved, as a clause; None if it is
     span      the place that the reason is about
-    may_fail  true if the reason is a sign of a hang, which leaves the property undecided
+    may_fail  true if the reason is a sign of a hang, against which only the bounded claim counts
     is_vacuous  true if only a limit lets a fair run meet the assumptions of a line
     is_triggered  false if it is proved, but no run that meets the assumptions has a premise
+    is_unfinished  true if the search for a loop was stopped, or has one that it cannot show
     """
 
     reason: str | None = None
@@ -24,6 +25,7 @@ class WithoutLimits:
     may_fail: bool = False
     is_vacuous: bool = False
     is_triggered: bool = True
+    is_unfinished: bool = False
 
     @property
     def is_proved(self) -> bool:

@@ -7,7 +7,7 @@ liveness property hold. For a goal that is missed at a limit, see `checking/hang
 
 from __future__ import annotations
 
-from modelcheck.core.results.endless_retries import notes_beyond_limits
+from modelcheck.core.results.beyond_limits import notes_beyond_limits
 from modelcheck.core.results.notes import note
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.support.diagnostics import Diagnostic

@@ -133,12 +133,13 @@ def follow(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -
     may_be_at_limit = run.verdict in ("blocks", "livelocks") and not run.is_free_of_limits
     is_beyond_limits = result.is_beyond_limits or result.endless_loop is not None
     is_proved = result.without_limits is not None and result.without_limits.is_proved
+    is_proved |= result.verdict is Verdict.HOLDS and result.within_limits is not None
     if may_be_at_limit and is_proved and replayed is not None:
         return True  # the run still ends at its limit, although the design is now known to go on
     if result.verdict.value != run.verdict and not (may_be_at_limit and is_beyond_limits):
-        raise Departure(
-            0, f"`{run.name}` now {result.verdict.value}; the record says `{run.verdict}`"
-        )
+        is_sampled = result.verdict is Verdict.SAMPLED
+        now = "is now sampled" if is_sampled else f"now {result.verdict.value}"
+        raise Departure(0, f"`{run.name}` {now}; the record says `{run.verdict}`")
     if result.at_limit is not None and run.is_free_of_limits:
         raise Departure(0, f"`{run.name}` now {run.verdict} only at a limit")
     # The search may have found another loop, so the recorded one must still violate a line (`part`)

@@ -87,7 +87,8 @@ def traced_result(outcome: Outcome, name: str | None) -> PropertyResult:
         headline = f"`{outcome.check.name}` has no violation, so there is no trace"
     elif results := [result for result in outcome.results if result.name == name]:
         verdict = results[0].verdict
-        came = "is undecided" if verdict is Verdict.UNDECIDED else verdict.value
+        is_adjective = verdict in (Verdict.UNDECIDED, Verdict.SAMPLED)
+        came = f"is {verdict.value}" if is_adjective else verdict.value
         headline = f"`{name}` has no trace in `{outcome.check.name}`: it {came}"
     else:
         raise SpecError([unknown_property(outcome, name)])

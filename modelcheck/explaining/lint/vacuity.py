@@ -33,6 +33,7 @@ from modelcheck.core.model.model import (
 from modelcheck.core.model.terms import Exists, Let, Term
 from modelcheck.core.results.after_error import unexpected_errors
 from modelcheck.core.results.outcome import (
+    PASSING,
     VIOLATED,
     Coverage,
     Outcome,
@@ -125,7 +126,7 @@ def _merged_coverage(results: Sequence[PropertyResult]) -> tuple[Coverage, ...] 
     """
     known = [result.coverage for result in results if result.coverage]
     unknown = any(result.verdict in VIOLATED and not result.coverage for result in results)
-    holds = any(result.verdict is Verdict.HOLDS for result in results)
+    holds = any(result.verdict in PASSING for result in results)
     if not holds or unknown or not known:
         return None
     return tuple(reduce(or_, column) for column in zip(*known, strict=True))

@@ -52,6 +52,8 @@ def at_limit_notes(model: Model, result: PropertyResult) -> tuple[str, ...]:
         notes.append(f"it is not proved that the hang lasts with every limit: {at_limit.no_trap}")
     if (unproved := result.without_limits) is not None:
         notes.append(f"it is not proved that it holds without limits: {unproved.why}")
+    if (attempt := result.within_limits) is not None and attempt.reason is not None:
+        notes.append(f"it is not shown that every wait within the limits ends: {attempt.reason}")
     has_finite = any(action.is_finite for action in model.actions)
     return (*map(visible, notes), _GIVE_BUDGETS if has_finite else _TRY_HIGHER)
 

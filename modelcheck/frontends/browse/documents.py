@@ -13,7 +13,7 @@ from modelcheck.core.model.statements import Effect
 from modelcheck.core.model.terms import Function
 from modelcheck.core.model.values import State
 from modelcheck.core.model.visit import walk
-from modelcheck.core.results.expectations import expected_failures
+from modelcheck.core.results.expectations import expected_failures, is_sampled
 from modelcheck.core.results.leading_run import FoundRun
 from modelcheck.core.results.matrix import Cell, Matrix
 from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult
@@ -68,6 +68,11 @@ def status_word(status: Status, check: Check, result: PropertyResult | None) -> 
         return "witness"
     is_expected = result.name in expected_failures(check.expectations)
     return "expected failure" if is_expected else "violation"
+
+
+def outcome_word(outcome: Outcome) -> str:
+    """Name the status of a check whose page shows no run."""
+    return "sampled" if is_sampled(outcome) else status_word(outcome.status, outcome.check, None)
 
 
 def report_status(report: Report) -> str:
@@ -139,7 +144,7 @@ def headline(outcome: Outcome) -> str:
     """Return the title of a check's page that shows no run of it."""
     # The verdict is about all runs. It must not contradict the status, as that of scenarios would.
     is_plain = outcome and outcome.verdict in ("holds", "sampled")
-    word = outcome.verdict if is_plain else status_word(outcome.status, outcome.check, None)
+    word = outcome.verdict if is_plain else outcome_word(outcome)
     return f"{outcome.check.name}: {word}"
 
 
@@ -383,7 +388,7 @@ def matrix_document(
         "notes": caveat_phrases(matrix),
         "lost": matrix.lost,
         "others": [
-            (status_word(outcome.status, outcome.check, None), name, verdict_text(outcome))
+            (outcome_word(outcome), name, verdict_text(outcome))
             for name, outcome in results
             if not outcome or result_notes(outcome)
         ],
@@ -409,7 +414,7 @@ def _status_of_cell(cell: Cell, outcome: Outcome) -> str:
         return "undecided"
     if cell.named and outcome.status is Status.FAIL:
         return "failed"
-    return "holds" if outcome.verdict == "holds" else "violated"
+    return outcome.verdict if outcome.verdict in ("holds", "sampled") else "violated"
 
 
 def _cell(matrix: Matrix, cell: Cell, outcome: Outcome) -> Document:

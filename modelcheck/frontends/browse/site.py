@@ -54,6 +54,7 @@ from modelcheck.frontends.browse.documents import (
     found_document,
     headline,
     matrix_document,
+    outcome_word,
     outdated_document,
     record_document,
     run_document,
@@ -327,7 +328,9 @@ class Website:
                 live["verdict"] = verdict_text(outcome, document)
                 return document | command
             live["verdict"] = verdict_text(outcome)
-            status = status_word(outcome.status, check, found.result if found else None)
+            status = outcome_word(outcome)
+            if found:
+                status = status_word(outcome.status, check, found.result)
             title = words.run_title(found) if found else headline(outcome)
             heading = {"title": title, "status": status}
         if beyond := parameters.get("beyond") if "then" in parameters else None:

@@ -18,7 +18,7 @@ from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.result import Status
 from modelcheck.core.results.runs.wanted import Wanted
 from modelcheck.explaining.runs.outcomes import explain_runs
-from modelcheck.frontends.browse.documents import report_status, status_word
+from modelcheck.frontends.browse.documents import outcome_word, report_status
 from modelcheck.frontends.browse.page import Document
 from modelcheck.frontends.browse.proof_pages import PROOF
 from modelcheck.frontends.browse.served_files import ServedFiles, Version
@@ -244,7 +244,7 @@ def _is_repaired(outcome: Outcome) -> bool:
 
 
 def _result(outcome: Outcome) -> tuple[str, str]:
-    status = status_word(outcome.status, outcome.check, None)
+    status = outcome_word(outcome)
     text = summary.result_text(outcome, is_brief=True)
     if not outcome:  # "holds" alone would contradict the status
         text = "; ".join(

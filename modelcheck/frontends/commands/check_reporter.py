@@ -86,7 +86,7 @@ class TerminalReporter(RunReporter):
             has_own_help = outcome.covering or outcome.began or outcome.simulation is not None
             if outcome.was_interrupted and not has_own_help:
                 self.out.say(interruption_line())
-        if self.options.grow is not None and outcome.verdict != "holds" and outcome:
+        if self.options.grow is not None and not outcome.passes_search and outcome:
             self.out.emit(Remark("`--grow` skipped the checks that do not expect `holds`"))
 
     @contextmanager

@@ -212,8 +212,9 @@ def _needs_higher_limits(outcome: Outcome, result: PropertyResult) -> bool:
     """Return true for a run that only the instance of the recovery runs can replay."""
     simulated = CheckResult.of(outcome).simulation
     is_raised = simulated is not None and bool(simulated.recoveries and simulated.recoveries.raised)
-    is_recovery = result.origin is not None and result.origin.after > 0
-    return is_raised and is_recovery and result.endless_loop is None
+    if (origin := result.origin) is None or result.endless_loop is not None:
+        return False
+    return origin.is_of_search or (is_raised and origin.after > 0)
 
 
 def _how_to_record(outcome: Outcome) -> list[str]:

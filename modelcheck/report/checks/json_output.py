@@ -40,6 +40,7 @@ from modelcheck.core.results.sample import SimulationResult
 from modelcheck.core.results.selection import unexpected_violations
 from modelcheck.core.results.start import Began
 from modelcheck.core.results.trace import LoopFairness
+from modelcheck.core.results.within_limits import WithinLimits
 from modelcheck.core.results.without_limits import WithoutLimits
 from modelcheck.report.checks import modules, simulation, summary
 from modelcheck.report.checks.covering import OBSTACLES
@@ -241,6 +242,7 @@ def _property_result(check: Check, result: PropertyResult) -> dict[str, Any]:
         "at_limit": at_limit_record(result.at_limit),
         "beyond_limits": result.is_beyond_limits,
         "without_limits": _without_limits(result.without_limits),
+        "within_limits": _within_limits(result.within_limits),
         "trap": result.trap and trap_record(result.trap),
         "endless_loop": result.endless_loop and loop_record(result.endless_loop),
         "message": result.message,
@@ -261,6 +263,18 @@ def _without_limits(known: WithoutLimits | None) -> dict[str, Any] | None:
         return None
     where = None if known.span is None else place(known.span)
     return {"proved": known.is_proved, "reason": known.reason, "place": where}
+
+
+def _within_limits(known: WithinLimits | None) -> dict[str, Any] | None:
+    if known is None:
+        return None
+    return {
+        "established": known.is_established,
+        "reason": known.reason,
+        "run": list(known.run),
+        "parameters": dict(known.parameters),
+        "recovered": known.recovered,
+    }
 
 
 def at_limit_record(at_limit: AtLimit | None) -> dict[str, Any] | None:
@@ -340,6 +354,7 @@ def _grown(grown: LargerInstances) -> dict[str, Any]:
     """Convert the results of `--grow` to JSON data: maximal instances, and the failing check."""
     return {
         "holds": [dict(zip(grown.names, sizes, strict=True)) for sizes in grown.frontier],
+        "only_within_limits": list(grown.unexamined),
         "fails": grown.failed and check(grown.failed[1]),
         "not_increased": list(grown.left_alone),
     }

@@ -93,6 +93,8 @@ def cells_that_hold(matrix: Matrix) -> str:
     if undecided and not hold:  # "0 of 4 cells hold" would say that all four are violated
         return f"{undecided} of {plural(total, 'cell')} {verb} undecided"
     text = f"{hold} of {plural(total, 'cell')} {'holds' if 1 in (hold, total) else 'hold'}"
+    if sampled := sum(outcome.verdict == "sampled" for _, outcome in matrix.cells):
+        text += f", {sampled} {'is' if sampled == 1 else 'are'} sampled"
     return f"{text}, {undecided} {verb} undecided" if undecided else text
 
 

@@ -34,6 +34,9 @@ def statements(outcome: Outcome, module: str) -> list[str]:
     results = outcome.results_of(module)
     texts = [text for r in results if r.verdict in VIOLATED for text in _symptom(outcome, r)]
     is_open = any(r.verdict is Verdict.UNDECIDED and not outcome.as_expected for r in results)
+    if not texts and outcome.passes_search and outcome.sampled_goals:
+        sampled = [finding(r) for r in results if r.verdict is Verdict.SAMPLED]
+        return sampled or ["undecided"]
     if not texts:
         return ["no failure in these runs" if outcome.verdict == "sampled" else "undecided"]
     if is_open:

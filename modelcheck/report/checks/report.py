@@ -15,6 +15,7 @@ from modelcheck.core.results.selection import leading_run, relevant_results, une
 from modelcheck.report.checks import bounded, modules, simulation, summary
 from modelcheck.report.checks.edit_notes import edit_note
 from modelcheck.report.checks.neighbours import objection_paragraphs
+from modelcheck.report.checks.open_goals import sampled_check_lines
 from modelcheck.report.checks.other_runs import (
     Reproduce,
     command_of,
@@ -54,6 +55,7 @@ def check_report(
         *estimate_lines(outcome),
         *spread_lines(outcome, in_full=stats),
         *sampling_lines(outcome),
+        *sampled_check_lines(outcome),
         *(summary.measured(outcome) if stats else ()),
     ]
     # `trace` would not find what a random run found. One command may repeat several runs.

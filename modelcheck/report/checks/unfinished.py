@@ -20,6 +20,7 @@ from modelcheck.core.model.model import (
     Sampling,
 )
 from modelcheck.core.model.settings import FINITE, Settings
+from modelcheck.core.results.beyond_limits import unexamined_goals
 from modelcheck.core.results.check_result import (
     CheckResult,
     Covering,
@@ -34,7 +35,8 @@ from modelcheck.core.results.selection import relevant_results, unexpected_viola
 from modelcheck.core.results.spread import VariableSpread
 from modelcheck.report.checks import summary
 from modelcheck.report.checks.covering import covered_states, refusal_lines
-from modelcheck.report.checks.words import expectation, few, finding
+from modelcheck.report.checks.open_goals import RECOVERY_RUNS
+from modelcheck.report.checks.words import expectation, few, finding, only_within_limits
 from modelcheck.report.status import INDENT
 from modelcheck.support.limits import StopReason
 from modelcheck.support.text import listed, visible
@@ -47,7 +49,6 @@ _ERRORS = "runtime errors"
 _MOST_VARIABLES = 3
 
 _PROPOSED_RUNS = 50_000
-_RECOVERY_RUNS = 2_000
 _BEYOND_RUNS = ("reachable", "always possible", "refines")
 
 _LEAST_STATES = 10_000
@@ -137,7 +138,7 @@ def _recovery_check(check: Check, untestable: Sequence[str]) -> list[str]:
     body = [
         *([faults] if finite else []),
         *([f"without {', '.join(untestable)}"] if untestable else []),
-        f"expect {expectation(ExpectHolds(Sampling(_RECOVERY_RUNS)))}",
+        f"expect {expectation(ExpectHolds(Sampling(RECOVERY_RUNS)))}",
     ]
     return [
         "help: random runs can test that this size recovers. Search a smaller one, and add:",
@@ -300,6 +301,8 @@ def _seconds(outcome: Outcome) -> float:
 
 def _notes(small: Outcome, first: Outcome) -> list[str]:
     notes = []
+    if unexamined := unexamined_goals(small):
+        notes.append(only_within_limits(unexamined))
     idle = [result.name for result in small.results if not result.triggered]
     if small.complete and idle:
         notes.append(f"it does not test {', '.join(few(idle))}: never triggered at this size")

@@ -18,8 +18,8 @@ from modelcheck.core.analysis.fingerprint import Content
 from modelcheck.core.analysis.goals import liveness_of, with_only_goals_of
 from modelcheck.core.model.failure import Failure
 from modelcheck.core.model.model import AlwaysPossible, Check, Model
+from modelcheck.core.results.beyond_limits import faults_at_limit, finite_faults_at_limit
 from modelcheck.core.results.endless_loop import EndlessLoop
-from modelcheck.core.results.endless_retries import faults_at_limit, finite_faults_at_limit
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.core.results.trace import Trace
@@ -69,6 +69,7 @@ class BeyondLimits:
 
     folder    that of the verdict cache, which remembers the work unless it has found a loop
     is_brief  true for a variant of a check, of which mainly a violation matters
+    is_searched  false if the result is not that of a plain search, so no sign of a loop is known
     """
 
     def __init__(
@@ -79,14 +80,16 @@ class BeyondLimits:
         deadline: Deadline,
         *,
         is_brief: bool = False,
+        is_searched: bool = True,
     ) -> None:
         self._is_brief = is_brief
         self._check = outcome.check
         self._name = result.name
         self._has_run = result.at_limit is not None
         self._holds = result.verdict is Verdict.HOLDS and not finite_faults_at_limit(outcome)
-        self._may_loop = may_loop(outcome, result)
-        self._folder = folder if isinstance(outcome.check, LoadedCheck) else None
+        self._may_loop = not is_searched or may_loop(outcome, result)
+        # Without the proof, the work is not that which the cache remembers.
+        self._folder = folder if isinstance(outcome.check, LoadedCheck) and is_searched else None
         self._deadline = deadline
         self._known = self._loaded()
         self.has_given_up = False
@@ -121,23 +124,28 @@ class BeyondLimits:
         unproved: WithoutLimits,
         budget: SharedBudget | None = None,
         runs_to_limits: Callable[[], Sequence[Trace] | None] = list,
+        *,
+        may_pass: bool = False,
     ) -> FoundLoop | WithoutLimits:
         """Return a loop that violates the property or may do so, or else all that is known.
 
         runs_to_limits  is called if the property would pass, but its graph was too large
+        may_pass        true if it may pass in spite of a hang, or a finite fault, at a limit
         """
         if self._known is not None:
             return self._known
         examination = self._examination
         if self._may_loop or examination.has_met_cycle:
-            if (found := examination.find_loop(budget)) is not None:
+            if (found := examination.find_loop(None if may_pass else budget)) is not None:
                 return found
-            is_unseen = self._holds and unproved == OUT_OF_WORK and not self._is_brief
+            is_unseen = (self._holds or may_pass) and unproved == OUT_OF_WORK and not self._is_brief
             runs = runs_to_limits() if is_unseen else ()
             if runs is None:  # with more memory the check might fail, so this is not stored
-                return WithoutLimits("the search for runs to the limits was stopped", may_fail=True)
+                return _unfinished("the search for runs to the limits was stopped")
             if runs and (found := examination.find_loop_after(self._check.model, runs)):
                 return found
+            if examination.has_repeated:
+                return _unfinished("a run that misses the goal cannot be shown")
             is_in_doubt = (self._may_loop or unproved.may_fail) and not self._has_run
             if is_in_doubt and (doubt := examination.doubt()) is not None:
                 if isinstance(doubt, FoundLoop):
@@ -188,6 +196,10 @@ class BeyondLimits:
             place = [self._sources.index(span.source), span.start, span.end]
         content = [result.reason, place, result.may_fail, result.is_vacuous, result.is_triggered]
         store(self._folder, self._key, json.dumps(content).encode())
+
+
+def _unfinished(reason: str) -> WithoutLimits:
+    return WithoutLimits(reason, may_fail=True, is_unfinished=True)
 
 
 def confirm_loop(check: Check, name: str, loop: EndlessLoop, trace: Trace) -> FoundLoop | None:

@@ -17,6 +17,7 @@ class FoundLoop(NamedTuple):
     part     the violated line of the property in `loop.model`; None if it has only one
     binding  the values of that line's `forall` variables
     is_assumed  whether that line has an assumption
+    is_doubt    true if the round is only known to lead to a similar state (`doubts.py`)
     """
 
     loop: EndlessLoop
@@ -24,3 +25,4 @@ class FoundLoop(NamedTuple):
     part: Obligation | None
     binding: Binding
     is_assumed: bool
+    is_doubt: bool = False

@@ -89,6 +89,7 @@ class Examination:
         self._best: _Candidate | None = None
         self._searches: list[SampledSearch] = []
         self._unfinished_dead_end: Trace | None = None
+        self._was_hurried = False
         self.has_met_cycle = False
         self.has_given_up = False
 
@@ -96,6 +97,11 @@ class Examination:
     def failure(self) -> Failure | None:
         """A runtime error of a real run that the search for a loop has met."""
         return next(filter(None, (search.graph.failure for search in self._searches)), None)
+
+    @property
+    def has_repeated(self) -> bool:
+        """True if some run has repeated a round that misses the goal, with or without a proof."""
+        return self._best is not None
 
     @cached_property
     def design(self) -> Design:
@@ -144,10 +150,14 @@ class Examination:
     def find_loop(self, budget: SharedBudget | None = None) -> FoundLoop | None:
         """Return the first loop that is proved, or else the first that repeats for many rounds.
 
-        Only the first call searches. A later one also knows what a proof has met since.
+        Only the first call searches, unless `budget` has cut that one short and is now None. A
+        later one also knows what a proof has met since.
         """
+        if self._was_hurried and budget is None:
+            self._searches.clear()
         if not (self._has_proved_loop() or self._searches):
             budget, work = self._unless_passing(budget), self._factor * LOOP_WORK
+            self._was_hurried = not budget.grants_all
             with self._limited(_POLLS_PER_WORK * LOOP_WORK):
                 proposals = self._proposals(budget.grant(work))
                 any(map(self._is_loop, islice(proposals, _MOST_PROPOSALS)))
@@ -186,8 +196,6 @@ class Examination:
         design = self.design
         if (end := self._unfinished_dead_end) is not None:
             return out_of_reach(design, [step.action.name for step in end.steps])
-        if self._best is not None:
-            return WithoutLimits("a run that misses the goal cannot be shown", may_fail=True)
         # The cycle with the most actions is likeliest to be a whole retry, and not just its wait.
         doubts = [doubt for search in self._searches for doubt in search.doubts()]
         doubts.sort(key=lambda doubt: (doubt.is_retry, len(doubt.actions)), reverse=True)
@@ -195,7 +203,8 @@ class Examination:
             while doubts and doubts[0].is_refuted(design):
                 del doubts[0]
             if doubts and doubts[0].is_retry:
-                return shown_doubt(design, doubts[0].goal, doubts[0].run.trace(1))
+                shown = shown_doubt(design, doubts[0].goal, doubts[0].run.trace(1))
+                return shown._replace(is_doubt=True)
         if not doubts:
             return None
         names = listing([action.name for action in doubts[0].actions])
@@ -220,7 +229,7 @@ class Examination:
             deadline=self._deadline,
             outgrown=(*self._outgrown, keys),
         )
-        if wider.find_loop() is not None or wider.doubt() is not None:
+        if wider.find_loop() is not None or wider.has_repeated or wider.doubt() is not None:
             return False
         if wider.failure is not None:
             return wider.is_clear_with_more_keys()

@@ -1,0 +1,204 @@
+"""The verdict of a liveness property in a user's check, after a search that has reached a `limit`.
+
+The first row that applies gives it:
+
+    what was found                                                          verdict
+    a hang that relies on no limit, a trap, a proved loop, or a hang
+      that the bounded search or a random run finds                         violated
+    a proof without limits that is not vacuous                              holds, without limits
+    a loop that repeats for many rounds, or a random run that does not
+      recover, without a proof; or a search for one that was stopped        undecided
+    the bounded claim (`bounded/`)                                          holds within the limits
+    no hang within the limits, no fair cycle in any graph, and random
+      runs that recover (`recovery/fixed_round.py`)                         sampled
+    anything else                                                           undecided
+
+The bounded claim says nothing about a hang that needs higher numbers. So it counts only after the
+traps, the search for loops and the random runs, each with a whole budget. A cycle that no real run
+repeats does not stand against it: most are due to messages that drain, which shapes cannot count.
+
+`hang_proofs.py` has the first two rows, and all rows of `always possible` and `refines`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, override
+
+from attrs import evolve
+
+from modelcheck.checking.hangs.hang_proofs import HangProofs, as_violation, undecided
+from modelcheck.checking.hangs.loops.found import FoundLoop
+from modelcheck.checking.hangs.shared_budget import SharedBudget
+from modelcheck.core.model.model import Liveness
+from modelcheck.core.results.expectations import with_results
+from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.core.results.reasons import (
+    MayFailBeyond,
+    NotInRuns,
+    NotRecovered,
+    Reason,
+    RecoveryUntested,
+    Stopped,
+)
+from modelcheck.core.results.within_limits import WithinLimits
+from modelcheck.core.results.without_limits import WithoutLimits
+from modelcheck.engines.native.options import SearchOptions
+from modelcheck.language.loading.file import LoadedCheck
+from modelcheck.support.deadline import Deadline
+
+if TYPE_CHECKING:
+    from modelcheck.checking.hangs.recovery.fixed_round import Tested
+
+
+class GoalVerdicts(HangProofs):
+    """Applies the table: `bound` comes before `seek_loops`, and `test_recovery` after it.
+
+    ready  by name, the results of `bounded_verdicts` that another search has already obtained. They
+           replace those of the outcome, which must be complete and count the limits it has reached
+    """
+
+    def __init__(
+        self,
+        outcome: Outcome,
+        options: SearchOptions,
+        deadline: Deadline,
+        ready: Mapping[str, PropertyResult] | None = None,
+    ) -> None:
+        ready = ready or {}
+        if ready:
+            outcome = with_results(outcome, tuple(ready.get(r.name, r) for r in outcome.results))
+        super().__init__(outcome, options, deadline, unsearched=ready)
+        self._claims: dict[str, PropertyResult] = {}
+        """The results of the goals with a bounded claim, for when nothing stands against it."""
+        self._attempts: dict[str, WithinLimits] = {}
+        self._cycles: set[str] = set()
+        """The goals of which the bounded search has left a fair cycle."""
+        self._untested: list[str] = []
+        for name in self._open.keys() & ready.keys():
+            self._note_claim(ready[name])
+
+    @override
+    def _unfinished(self) -> list[str]:
+        return [*self._open, *self._untested]
+
+    # --- the bounded claim ---
+
+    @property
+    def unbounded_goals(self) -> list[str]:
+        """The properties for which `bound` has work."""
+        return [name for name in self._open if self._is_own(name) and name not in self._attempts]
+
+    def bound(self) -> None:
+        """Try to establish the bounded claim for each open liveness property."""
+        from modelcheck.checking.hangs.bounded.verdicts import NotBounded, bounded_verdicts
+
+        check, names = self._searched.check, self.unbounded_goals
+        for name, found in bounded_verdicts(check, names, self._options, self._deadline).items():
+            searched = self._results[name]
+            if not isinstance(found, NotBounded):
+                if found.verdict is Verdict.HOLDS:
+                    self._note_claim(found)
+                    if name in self._hurried_traps:  # another property has taken its budget
+                        self._seek_trap(name, SharedBudget())
+                else:
+                    self._settle(found)
+            elif self._has_no_wait(searched):
+                self._note_claim(searched)
+            else:
+                self._attempts[name] = WithinLimits(found.why, found.run, self._parameters)
+                if found.may_hang:
+                    self._cycles.add(name)
+
+    def _note_claim(self, holding: PropertyResult) -> None:
+        self._claims[holding.name] = holding
+        self._attempts[holding.name] = WithinLimits(parameters=self._parameters)
+
+    def _has_no_wait(self, searched: PropertyResult) -> bool:
+        """Return true if the complete search shows that no wait begins within the limits.
+
+        The claim is then true, and `checking/triggers.py` demands a trigger in another check.
+        """
+        prop = self._searched.check.model.property(searched.name)
+        assert isinstance(prop, Liveness)
+        # A line with an assumption is also untriggered if its runs meet that only beyond a limit.
+        is_plain = not any(line.assumed for line in prop.obligations)
+        return searched.verdict is Verdict.HOLDS and is_plain and not searched.triggered
+
+    @property
+    def _parameters(self) -> tuple[tuple[str, int], ...]:
+        check = self._searched.check
+        if not isinstance(check, LoadedCheck):
+            return ()
+        return tuple(check.limit_parameters(self._searched.reached_limits).items())
+
+    def _is_own(self, name: str) -> bool:
+        # In `_outcome`, a liveness property stands for each refinement too.
+        return isinstance(self._searched.check.model.property(name), Liveness)
+
+    # --- the loops ---
+
+    @override
+    def _may_pass(self, name: str) -> bool:
+        if not self._is_own(name):
+            return False
+        is_clear = self._results[name].verdict is Verdict.HOLDS and name not in self._cycles
+        return is_clear or name in self._claims
+
+    @override
+    def _after_loops(
+        self, result: PropertyResult, found: FoundLoop | WithoutLimits
+    ) -> PropertyResult:
+        name = result.name
+        if not self._is_own(name):
+            return super()._after_loops(result, found)
+        has_claim, attempt = name in self._claims, self._attempts.get(name)
+        if isinstance(found, FoundLoop):
+            if not (has_claim and found.is_doubt):
+                loop = as_violation(result, found, self._searched.reached_limits)
+                return loop if loop.is_refuted else evolve(loop, within_limits=attempt)
+            found = self._unproved_of(name)
+        result = evolve(result, without_limits=found, within_limits=attempt)
+        if self._may_pass(name) and not (found.is_unfinished if has_claim else found.may_fail):
+            self._untested.append(name)
+            return result
+        if result.verdict is not Verdict.HOLDS:
+            return result
+        if self._deadline.is_over():
+            return undecided(result, Stopped((self._deadline.reason,)))
+        why = found.why if found.may_fail or attempt is None else attempt.reason or ""
+        return undecided(result, MayFailBeyond(tuple(self._searched.reached_limits), why))
+
+    # --- the random runs ---
+
+    @property
+    def has_untested_goals(self) -> bool:
+        """True if `test_recovery` has work."""
+        return bool(self._untested)
+
+    def test_recovery(self) -> None:
+        """Make the random runs for the goals that would pass, and give each its verdict."""
+        from modelcheck.checking.hangs.recovery.fixed_round import tested_recovery  # loads LLVM
+
+        check, names = self._searched.check, list(self._untested)
+        for tested in tested_recovery(check, names, self._options, self._deadline):
+            name = tested.result.name
+            self._results[name] = self._after_runs(self._results[name], tested)
+            self._untested.remove(name)
+
+    def _after_runs(self, searched: PropertyResult, tested: Tested) -> PropertyResult:
+        ran = tested.result
+        if ran.is_refuted:
+            return ran
+        reason: Reason = ran.reason or RecoveryUntested("a limit has stopped a random run")
+        if self._deadline.is_over():
+            # With more time the check might fail, and a pass must not depend on the machine.
+            reason = Stopped((self._deadline.reason,))
+        attempt = searched.within_limits
+        attempt = attempt and evolve(attempt, recovered=tested.recovered)
+        claim = self._claims.get(searched.name)
+        if claim is not None and not isinstance(reason, Stopped | NotRecovered):
+            return evolve(claim, without_limits=searched.without_limits, within_limits=attempt)
+        if isinstance(reason, NotInRuns):
+            return evolve(searched, verdict=Verdict.SAMPLED, within_limits=attempt)
+        return undecided(searched, reason) if searched.verdict is Verdict.HOLDS else searched
